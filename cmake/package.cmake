@@ -62,7 +62,7 @@ pressed(${made}/changelog changelog.Debian.gz)
 pressed(${made}/third-party-notices third-party-notices.gz)
 pressed(${PROJECT_SOURCE_DIR}/CHANGELOG.md changelog.gz)
 # The manual for users, in the directories that it has below docs/.
-file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/docs ${PROJECT_SOURCE_DIR}/docs/README.md
+file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/docs ${PROJECT_SOURCE_DIR}/docs/*.md
     ${PROJECT_SOURCE_DIR}/docs/start/*.md ${PROJECT_SOURCE_DIR}/docs/guides/*.md ${PROJECT_SOURCE_DIR}/docs/reference/*.md)
 foreach(page ${pages})
     get_filename_component(section ${page} DIRECTORY)

@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 together host daemon2 operations sim containers seeds stacks)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks)
 asked_parts=(released tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -221,13 +221,12 @@ deep_soak() {
     as_root 'real containers for a while' tests/soak/soak.py "${soak_minutes:-60}"
 }
 
-# Releases, scheduled jobs, routes, a standby and a revocation under random faults, for together_minutes.
-deep_together() {
+# The guarantees under random operations and faults: half of chaos_minutes on five nodes, and half on one to three.
+deep_chaos() {
+    local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
     compile release shoal >&2
-    as_root 'real containers under faults' env SHOAL="$root/build/release/cli/shoal" SHOAL_TEST_DEADLINE=240 \
-        PYTHONPATH="$root/tests/process:$root/tests/containerd:$root/scripts/lab:$root/scripts/demo" \
-        python3 -B scripts/lab/world.py python3 -B "$root/tests/soak/together.py" \
-        "${together_minutes:-30}" "${together_seed:-${first_seed:-$(date +%s)}}" "$root/build/together"
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half" --nodes 5 --actions $((2 * half))
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half"
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.

@@ -19,6 +19,22 @@ play() {
     exec "$@"
 }
 
+# Random operations and faults on real nodes.
+chaos() {
+    local program=${SHOAL:-$root/build/release/cli/shoal} command
+    [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
+    command=(env SHOAL="$program" XDG_CACHE_HOME="${XDG_CACHE_HOME:-$HOME/.cache}" python3 -B "$root/tests/guarantees/chaos.py" "$@")
+    # Wrong options are refused, and the help is printed, before anything is built.
+    "${command[@]}" --check
+    case " $* " in *' -h '* | *' --help '*) return ;; esac
+    if [ -z "${SHOAL:-}" ]; then
+        need test >&2
+        compile release shoal >&2
+    fi
+    [[ -f $program && -x $program ]] || usage "SHOAL names no program: $program"
+    as_root 'real containers under faults' "${command[@]}"
+}
+
 # Pictures of every screen of the web page, with 3 and with 100 nodes. One of them is the README's.
 screenshots() {
     local directory=$root/build/screenshots

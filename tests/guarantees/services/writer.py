@@ -1,15 +1,17 @@
-"""The volume of together.py: one replica appends rows to it, and its standby takes over automatically."""
+"""The volume of the five nodes: one replica appends rows to it, and its standby takes over automatically."""
 import os
 import pathlib
 
 from copy_fixtures import copiers, volume, volume_root
 from fleet import LOSSES, job
-from ticks import seconds
+from services.ticks import seconds
 
 JOB = "db"
-# The record of a row is its acknowledgement, so its time is taken after the write.
+# The record of a row is its acknowledgement, so its time is taken after the fsync.
 SCRIPT = """trap exit TERM; run=$(cat /proc/sys/kernel/random/uuid); i=0
-while :; do i=$((i+1)); echo $run-$i >> /data/rows && echo $run-$i $NODE $(busybox date +%s) >> /records/rows
+while :; do i=$((i+1))
+echo $run-$i >> /data/rows && dd if=/dev/null of=/data/rows conv=notrunc,fsync 2> /dev/null &&
+echo $run-$i $NODE $(busybox date +%s) >> /records/rows
 busybox usleep 200000; done"""
 
 

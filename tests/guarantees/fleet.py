@@ -1,4 +1,4 @@
-"""The five nodes of together.py, the faults that they suffer, and the history of those faults."""
+"""The nodes of a run, the faults that they suffer, and the history of those faults."""
 import contextlib
 import http.client
 import os
@@ -11,10 +11,12 @@ from typing import NamedTuple
 
 import lab
 import make_image
-from cluster import Cluster, Failed, Member
+from cluster import Cluster, Failed
 from containerd_process import Containerd
 from harness import DEADLINE
+from machine import Machine
 
+IMAGE_WITH_VOLUME = "test/keeping:1"
 # After these, the other nodes hear nothing of a node whose containers may still run.
 SEPARATIONS = {"partition", "cut", "freeze", "revocation"}
 # After these, the other nodes may declare it dead.
@@ -46,31 +48,35 @@ def put(member, path, body):
 
 
 class Fleet:
-    def __init__(self):
+    def __init__(self, size, machines):
+        """The first `size` machines form the cluster, and the others are spares."""
         run, folder = os.environ["SHOAL_RUN"], os.environ["TMPDIR"]
         containerd = Containerd()
         containerd.start()
-        hosts = lab.make(run, [f"n{number}" for number in range(1, 6)])
+        hosts = lab.make(run, [f"n{number}" for number in range(1, machines + 1)])
         self.bridge, self.other_bridge = f"lab-{run}", f"far-{run}"
         lab.ip("link", "add", self.other_bridge, "up", "type", "bridge")
         # Containers on all nodes record here what they have done. No fault affects it.
         self.records = pathlib.Path(tempfile.mkdtemp())
-        self.nodes = [Member(host, containerd, folder, run) for host in hosts]
-        self.members = list(self.nodes)
+        self.nodes = [Machine(host, containerd, folder, run) for host in hosts]
+        self.members = self.nodes[:size]
+        self.images = os.path.join(folder, "images.tar")
+        self.invariants = [self.check_agents]  # They are checked during every wait.
         self.revoked = None
         self.harmed = set()  # nodes that have a fault now
         self.faults = []  # those that are over
         self.history = []
 
     def boot(self):
-        archive = os.path.join(os.environ["TMPDIR"], "image.tar")
-        make_image.save_oci(archive)
+        layers = [make_image.layer(make_image.programs), make_image.layer(make_image.files)]
+        make_image.oci(self.images, [(make_image.NAME, make_image.config(layers, "")),
+                                     (IMAGE_WITH_VOLUME, make_image.config(layers, "", Volumes={"/data": {}}))], layers)
         for node in self.nodes:
             node.agent.flags += ["--allow-bind", str(self.records)]
-        Cluster(self.nodes).boot()
+        Cluster(self.members).boot()
         self.nodes[0].shoal("cluster", "secure", "-y")
-        for node in self.nodes:
-            node.load(archive)
+        for node in self.members:
+            node.load(self.images)
 
     def recording_job(self, name, script, *mounts, **settings):
         """Starts a job whose script has $NODE and the directory /records."""
@@ -100,7 +106,8 @@ class Fleet:
         """Repeats a check until it passes, and returns its result. The deadline only bounds a failure."""
         end = time.monotonic() + DEADLINE
         while True:
-            self.check_agents()
+            for invariant in self.invariants:
+                invariant()
             try:
                 return check(*arguments)
             except NOT_YET:
@@ -121,15 +128,17 @@ class Fleet:
         self.faults.append(Fault(kind, node.name, began, time.time()))
         self.note(f"  {node.name}: {kind} is over")
 
-    def report(self, directory):
+    def report(self, directory, commands):
         """Prints each node's view and the end of its log. The whole logs and the records go to the directory."""
-        directory.mkdir(parents=True, exist_ok=True)
+        (directory / "history").write_text("\n".join(self.history))
         for record in self.records.iterdir():
             (directory / record.name).write_bytes(record.read_bytes())
         for node in self.nodes:
+            if not os.path.exists(node.agent.log_path):
+                continue
             log, views = node.agent.read_log(), []
             with contextlib.suppress(subprocess.TimeoutExpired):
-                for words in ("status", "ps", "volume ls", "history once -o wide", "history often -o wide", "events"):
+                for words in ("status", "ps", "volume ls", "volume ls -o json", "events", *commands):
                     ran = node.agent.cli(*words.split(), timeout=15)
                     views.append(f"$ shoal {words}\n{ran.out}{ran.err}")
             (directory / f"{node.name}.log").write_text("\n".join([log, *views]))
@@ -171,8 +180,7 @@ def kill_proxies(_, node):
 def cut_power(_, node):
     node.cut_power()
     yield
-    node.host.heal()
-    node.agent.start()
+    node.power_on()
 
 
 @contextlib.contextmanager

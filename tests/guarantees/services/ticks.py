@@ -1,4 +1,4 @@
-"""The scheduled jobs of together.py. What their containers have recorded is compared with the history of runs."""
+"""The scheduled jobs of the five nodes. What their containers have recorded is compared with the history of runs."""
 import itertools
 from collections import defaultdict
 from datetime import datetime

@@ -1,4 +1,4 @@
-"""The releases and routes of together.py. Each replica answers with its version."""
+"""The releases and routes of the five nodes. Each replica answers with its version."""
 import contextlib
 import http.client
 import json

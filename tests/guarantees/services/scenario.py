@@ -1,24 +1,15 @@
 """Releases, scheduled jobs, routes, a standby and a revocation on five real nodes, under random faults.
 
-    together.py MINUTES SEED LOG_DIRECTORY
-
-`./dev test deep together` runs it in a world of its own (scripts/lab). Each round draws a release, a moment and up to
-two faults from the seed, and checks everything once the faults are over.
+Each round draws a release, a moment and up to two faults from the seed, and checks everything once the faults are over.
 """
 import contextlib
-import pathlib
 import random
-import sys
 import time
-import traceback
-from collections import Counter
 from typing import NamedTuple
 
 import left
-import ticks
-import website
-import writer
 from fleet import FAULTS, LOSSES, Fleet, get, job, put
+from services import ticks, website, writer
 
 JOBS = (website.JOB, writer.JOB, *ticks.JOBS)
 
@@ -44,9 +35,15 @@ def draw_plan(draw, revokes):
     return Plan(release, moment, faults, draw.choice([0, 1, 3, 8, 15, 25]), outlast)
 
 
-class Together:
-    def __init__(self, fleet):
-        self.fleet, self.counts = fleet, Counter()
+class Services:
+    REPORTED = tuple(f"history {name} -o wide" for name in ticks.JOBS)
+
+    def __init__(self, options, counts):
+        fleet = Fleet(5, machines=5)
+        self.fleet, self.counts = fleet, counts
+        # The revocation comes in the first half, and a time limit does not end the run before the round after it.
+        self.revocation = random.Random(options.seed).randint(1 + options.actions // 4, 1 + options.actions // 2)
+        self.minimum_actions = self.revocation + 1
         self.website = website.Website(fleet, self.counts)
         self.ticks = ticks.Ticks(fleet, self.counts)
         self.writer = writer.Writer(fleet, self.counts)
@@ -74,9 +71,12 @@ class Together:
             return wait(self.ticks.nodes_in_run, moment, time.time(), every=0.1)
         return [self.writer.holder.name]
 
+    def choose(self, number, draw):
+        return "round", lambda: self.play(number, draw, number == self.revocation)
+
     def play(self, number, draw, revokes):
         fleet, plan = self.fleet, draw_plan(draw, revokes)
-        fleet.note(f"round {number}: {plan}")
+        fleet.note(f"  {plan}")
         order, pick = draw.sample(fleet.members, k=len(fleet.members)), draw.random()
         earlier = len(fleet.faults)
         is_harmless = not plan.faults or (not plan.release and set(plan.faults) == {"agent restart"})
@@ -91,7 +91,6 @@ class Together:
                 with fleet.suffering(draw.choice(["agent kill", "power cut", "agent restart"]), fleet.revoked):
                     pass
             self.check_all(fleet.faults[earlier:])
-        self.counts["rounds"] += 1
 
     def inflict(self, number, plan, order):
         victims, others = dict(zip(order, plan.faults)), order[len(plan.faults):]
@@ -163,36 +162,9 @@ class Together:
         for member in self.fleet.members:
             things = left.of_jobs(member)
             things["processes"] = set(things["processes"]) - set(member.agent.gateway_pids())
+            things["mounts"] = set(things["mounts"]) - {str(disk.path) for disk in member.disks}
             assert not any(things.values()), f"{member.name} still has {things}"
 
     def finish(self):
         self.fleet.members[0].shoal("rm", "-y", *JOBS)
         self.fleet.eventually(self.check_nothing_left)
-
-
-def main(minutes, seed, logs):
-    print(f"together: {minutes} minutes with the seed {seed}", flush=True)
-    fleet = Fleet()
-    together = Together(fleet)
-    end = time.monotonic() + 60 * minutes
-    # A round takes less than a minute, so this one comes in the first half.
-    revocation = random.Random(seed).randint(1 + minutes // 4, 1 + minutes // 2)
-    try:
-        together.start()
-        number = 0
-        while time.monotonic() < end or number <= revocation:
-            number += 1
-            together.play(number, random.Random(f"{seed}/{number}"), number == revocation)
-        together.finish()
-    except Exception:
-        failure = traceback.format_exc()
-        fleet.report(logs)
-        print("== history", *fleet.history, failure, sep="\n", flush=True)
-        sys.exit(f"together: failed; the logs are in {logs}. "
-                 f"To repeat: together_seed={seed} together_minutes={minutes} ./dev test deep together")
-    counts = together.counts + Counter(f"faults: {fault.kind}" for fault in fleet.faults)
-    print(*(f"{count:7} {name}" for name, count in sorted(counts.items())), sep="\n")
-
-
-if __name__ == "__main__":
-    main(int(sys.argv[1]), int(sys.argv[2]), pathlib.Path(sys.argv[3]))

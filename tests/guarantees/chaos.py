@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""Checks docs/guarantees.md on real nodes, under a random sequence of operations and faults.
+
+SHOAL=PATH tests that program, and builds nothing.
+"""
+import argparse
+import itertools
+import json
+import math
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import time
+from collections import Counter
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+HELPERS = [str(ROOT / folder) for folder in ("tests/process", "tests/containerd", "scripts/lab", "scripts/demo")]
+
+
+def positive(text):
+    if not text.isdigit() or int(text) == 0:
+        raise argparse.ArgumentTypeError(f"'{text}' is not a positive number")
+    return int(text)
+
+
+def action_names():
+    sys.path += HELPERS
+    from data.scenario import ACTIONS
+    return sorted(ACTIONS)
+
+
+def parse_options():
+    names = action_names()
+    parser = argparse.ArgumentParser(prog="./dev chaos", description=__doc__, epilog=f"actions: {', '.join(names)}")
+    parser.add_argument("--seed", type=positive, default=int(time.time()), help="the first seed (default: a new one)")
+    length, steps = parser.add_mutually_exclusive_group(), parser.add_mutually_exclusive_group()
+    length.add_argument("--seeds", type=positive, default=1, help="how many seeds to play (default: 1)")
+    length.add_argument("--minutes", type=positive, help="play seeds for this long")
+    steps.add_argument("--actions", type=positive, default=20, help="how many actions a seed has (default: 20)")
+    steps.add_argument("--play", type=lambda text: text.split(","), default=[], metavar="ACTION,..",
+                       help="play these actions instead of random ones")
+    parser.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
+                        help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
+    parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
+    parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
+    options = parser.parse_args()
+    if unknown := set(options.play) - set(names):
+        parser.error(f"there is no action '{min(unknown)}'; --help lists them")
+    if options.play and options.nodes == 5:
+        parser.error("--play needs one to three nodes")
+    options.actions = len(options.play) or options.actions
+    options.end = time.time() + 60 * (options.minutes or math.inf)
+    return options
+
+
+def play(options, seed):
+    logs = pathlib.Path(options.logs, f"seed-{seed}")
+    shutil.rmtree(logs, ignore_errors=True)
+    logs.mkdir(parents=True)
+    print(f"== seed {seed}", flush=True)
+    ran = subprocess.run(["setpriv", "--pdeathsig", "TERM", sys.executable, "-B", ROOT / "scripts/lab/world.py",
+                          sys.executable, "-B", HERE / "play_seed.py",
+                          json.dumps({**vars(options), "seed": seed, "logs": str(logs)})],
+                         env={"SHOAL_TEST_DEADLINE": "240", **os.environ, "PYTHONPATH": ":".join(HELPERS)}, check=False)
+    if ran.returncode != 0:
+        sys.exit(f"chaos: the seed {seed} has ended with {ran.returncode}, and has no result")
+    result = json.loads((logs / "result.json").read_text())
+    if not result["failure"]:
+        shutil.rmtree(logs)
+    return {**result, "seed": seed, "logs": logs}
+
+
+def describe_failure(options, result):
+    flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
+    if options.nodes == 5:
+        flags += f" --actions {options.actions}"
+    elif result["actions"]:
+        flags += f" --play {','.join(result['actions'])}"
+    verdict = f"has met a known fault: {result['known']}" if result["known"] else f"FAILED: {result['failure']}"
+    return f"seed {result['seed']} {verdict}\n  logs: {result['logs']}\n  to repeat: ./dev chaos {flags}"
+
+
+def main():
+    options, results, counts = parse_options(), [], Counter()
+    if options.check:
+        return 0
+    for seed in itertools.islice(itertools.count(options.seed), None if options.minutes else options.seeds):
+        results.append(result := play(options, seed))
+        counts.update(result["counts"])
+        counts.update(f"actions: {name}" for name in result["actions"])
+        counts.update(seeds=1, actions=len(result["actions"]))
+        if time.time() > options.end:
+            break
+    print(*(f"{count:7} {name}" for name, count in sorted(counts.items())), sep="\n")
+    failures = [result for result in results if result["failure"]]
+    for result in failures:
+        print(describe_failure(options, result))
+    return int(any(not result["known"] for result in failures))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

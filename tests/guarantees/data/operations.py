@@ -1,0 +1,126 @@
+"""What an operator does."""
+import make_image
+from data.actions import action, has_backup, nodes, storage
+from harness import SHOAL
+
+
+@action(with_old_nodes=True)
+def edit(run, project, _draw):
+    project.revision += 1
+    run.up(project)
+
+
+@action()
+def rename(run, project, _draw):
+    """A renamed service gets a new anonymous volume. The plan must name the old one, whose data must remain."""
+    project.revision += 1
+    project.service = f"db{project.revision}"
+    if project.settings.storage != "anonymous":
+        run.up(project)
+        return
+    plan = run.shoal("up", "--dry-run", project.compose_file())
+    old = project.checker().current
+    if project.volume.removesuffix(".0") in plan.out + plan.err:
+        project.checker().allow_older()
+    run.up(project)
+    run.settle()
+    project.checker().written_off |= old.records  # From now on, they may give way on a full disk.
+    if project.settings.backup:
+        back_up(run, project, None)
+
+
+@action(with_old_nodes=True)
+def scale(run, project, _draw):
+    run.shoal("scale", "-y", f"{project.job}=0")
+    with run.restarting(project):
+        run.shoal("scale", "-d", f"{project.job}=1")
+
+
+@action(storage("named", "host"))
+def down_and_up(run, project, _draw):
+    run.shoal("down", "-y", "-p", project.name)
+    run.up(project)
+
+
+@action(storage("named", "anonymous"))
+def mount_elsewhere(run, project, _draw):
+    """Another job mounts the volume of the stopped service, and is removed."""
+    run.shoal("stop", "-y", project.name)
+    run.shoal("run", "--name", "look", "--init", "-v", f"{project.volume.removesuffix('.0')}:/data:ro",
+              make_image.NAME, "sleep", "1000")
+    run.shoal("rm", "-y", "look")
+    run.shoal("start", "-d", project.name)
+
+
+@action()
+def label(run, project, draw):
+    """For a while, the service's constraint excludes the node of its volume."""
+    run.shoal("node", "label", project.holder.name, f"avoid={project.name}")
+    run.let_pass(draw.choice([3, 8]))
+    run.shoal("node", "label", project.holder.name, "avoid-")
+
+
+@action(nodes(2, 3))
+def drain(run, _project, draw):
+    node = draw.choice(run.fleet.members)
+    run.shoal("node", "drain", "-y", node.name, *draw.choice([[], ["--volumes"]]))
+    run.shoal("node", "uncordon", node.name)
+
+
+@action(nodes(2, 3), with_old_nodes=True)
+def move(run, project, draw):
+    target = draw.choice(run.others(project.holder))
+    with run.restarting(project):
+        run.shoal("volume", "mv", "-y", project.volume, target.name)
+    assert project.checker().current.node == target.name, f"True listing: {project.name} has not moved"
+
+
+@action(has_backup, with_old_nodes=True)
+def back_up(run, project, _draw):
+    records = set(project.checker().current.records)
+    run.shoal("backup", "now", project.volume)
+    project.backed_up = records
+
+
+@action(has_backup, weight=2)
+def restore(run, project, draw):
+    if draw.random() < 0.7:
+        back_up(run, project, draw)
+    project.checker().allow_older(project.backed_up)
+    with run.restarting(project):
+        run.shoal("backup", "restore", "-y", project.volume)
+
+
+@action(nodes(1, 2), weight=0.7)
+def join(run, _project, _draw):
+    node = run.spare()
+    node.power_on()
+    run.join(node)
+
+
+@action(nodes(2, 3), weight=0.5)
+def leave(run, _project, draw):
+    node = draw.choice(run.fleet.members)
+    run.shoal("node", "drain", "-y", "--volumes", node.name)
+    run.shoal("leave", "-y", at=node)
+    run.discard(node)
+
+
+@action(nodes(2, 3))
+def leave_and_return(run, project, _draw):
+    """Volumes without a standby leave with the node, so their services are stopped until it is back."""
+    node = project.holder
+    stopped = [one for one in run.held_by(node) if not one.standby]
+    for one in stopped:
+        run.shoal("stop", "-y", one.name)
+    run.shoal("leave", "-y", at=node)
+    run.join(node)
+    for one in stopped:
+        run.shoal("start", "-d", one.name, at=node)
+
+
+@action(lambda run, _: run.old_nodes(), weight=6, with_old_nodes=True)
+def upgrade(run, _project, draw):
+    node = draw.choice(run.old_nodes())
+    with run.suffering("agent restart", node):
+        node.agent.program = SHOAL

@@ -1,0 +1,127 @@
+"""The checker accepts correct histories, and finds a planted violation of each guarantee."""
+import itertools
+import pathlib
+import re
+import unittest
+
+from data.checker import Checker, records_in
+from violations import KNOWN_FAULTS, KnownFault, Violation, known_fault
+
+HERE = pathlib.Path(__file__).resolve().parent
+
+
+class Histories(unittest.TestCase):
+    def setUp(self):
+        self.checker, self.clock = Checker("shop"), itertools.count(1)
+        self.first = self.run_container("a", "n1", [])
+
+    def run_container(self, mark, node, found, directory="d"):
+        """Starts a container that writes three records, and returns the content of its volume."""
+        self.checker.started(mark, node, directory, found)
+        written = [f"{len(found) + number:06}-{mark}" for number in (1, 2, 3)]
+        for record in written:
+            self.checker.wrote(record, next(self.clock))
+        return found + written
+
+    def assert_start_breaks(self, guarantee, node, found):
+        with self.assertRaisesRegex(Violation, f"^{guarantee}: "):
+            self.checker.started("z", node, "d", found)
+
+    def test_a_restart_and_a_move_with_all_records_pass(self):
+        last = self.run_container("c", "n2", self.run_container("b", "n1", self.first))
+        self.checker.check_answer(last, next(self.clock))
+        self.checker.check_stored(set(last))
+
+    def test_empty_older_and_incomplete_volumes_are_found(self):
+        for found in ([], self.first[:2], self.first[1:], [f"00000{number}-x" for number in range(1, 9)]):
+            self.assert_start_breaks("No silent rollback", "n1", found)
+
+    def test_a_record_that_was_never_acknowledged_may_disappear(self):
+        self.checker.started("b", "n1", "d", [*self.first, "000004-a"])
+        self.run_container("c", "n1", self.first)
+
+    def test_a_consent_counts_once(self):
+        self.checker.allow_older()
+        self.run_container("b", "n1", [])
+        self.assert_start_breaks("No silent rollback", "n1", [])
+
+    def test_a_consent_outlasts_a_complete_start(self):
+        self.checker.allow_older()
+        self.run_container("b", "n1", self.first)
+        self.run_container("c", "n1", [])
+
+    def test_a_consent_ends_with_its_action(self):
+        self.checker.allow_older()
+        self.checker.end_consents()
+        self.assert_start_breaks("No silent rollback", "n1", [])
+
+    def test_a_copy_must_have_what_it_was_said_to_have(self):
+        self.checker.allow_older(self.checker.records_before(3))
+        self.assert_start_breaks("Complete copies", "n2", self.first[:1])
+        self.run_container("b", "n2", self.first[:2])
+
+    def test_a_takeover_is_allowed_only_away_from_the_lost_node(self):
+        self.checker.allow_older(lost_node="n3")
+        self.assert_start_breaks("No silent rollback", "n2", [])
+        self.checker.allow_older(lost_node="n1")
+        self.assert_start_breaks("No silent rollback", "n1", [])
+
+    def test_a_former_holder_may_continue_but_not_start_again(self):
+        self.checker.allow_older(lost_node="n1")
+        self.run_container("b", "n2", self.first[:2])
+        self.checker.wrote("000004-a", next(self.clock))
+        self.assert_start_breaks("No silent rollback", "n1", [*self.first, "000004-a"])
+
+    def test_two_writers_in_one_directory_are_found(self):
+        self.run_container("b", "n1", self.first)
+        with self.assertRaisesRegex(Violation, "^One writer: "):
+            self.checker.wrote("000004-a", next(self.clock))
+
+    def test_the_volume_of_an_isolated_node_must_not_prevail(self):
+        self.checker.unaware_node = "n3"
+        rival = self.run_container("b", "n3", [])
+        self.checker.check_answer(self.first, next(self.clock))
+        with self.assertRaisesRegex(AssertionError, "^No silent rollback: "):
+            self.checker.check_answer(rival, next(self.clock))
+
+    def test_an_answer_needs_only_the_records_from_before_its_request(self):
+        self.checker.check_answer(self.first[:2], 3)
+        with self.assertRaisesRegex(AssertionError, "^No silent rollback: "):
+            self.checker.check_answer(self.first[:2], 4)
+
+    def test_the_losing_side_of_a_takeover_must_be_kept(self):
+        self.checker.allow_older()
+        second = self.run_container("b", "n2", self.first[:2])
+        with self.assertRaisesRegex(AssertionError, "^No loss: .*000003-a"):
+            self.checker.check_stored(set(second))
+
+    def test_a_lost_disk_excuses_only_what_no_other_had(self):
+        self.checker.write_off(set(self.first[:2]))
+        self.checker.check_stored(set(self.first[:2]))
+        with self.assertRaisesRegex(AssertionError, "^No loss: .*000002-a"):
+            self.checker.check_stored(set(self.first[:1]))
+
+    def test_damaged_records_do_not_count(self):
+        self.assertEqual(records_in(b"000001-0123\0\0\0\0\0" b"000002-0123abcd\n000003-0123abcd"), ["000002-0123abcd"])
+
+
+class Lists(unittest.TestCase):
+    def test_a_known_fault_needs_its_action_and_its_message(self):
+        faults = [KnownFault("move", "^No loss", "")]
+        self.assertIs(known_fault("move", "No loss: p1", faults), faults[0])
+        self.assertIsNone(known_fault("edit", "No loss: p1", faults))
+        self.assertIsNone(known_fault("move", "One writer: p1", faults))
+
+    def test_the_known_faults_only_shrink(self):
+        self.assertEqual(len(KNOWN_FAULTS), 0, "lower this number with each fix, and never raise it")
+
+    def test_the_manual_states_each_guarantee_that_a_failure_names(self):
+        code = "".join(path.read_text() for path in HERE.glob("data/*.py"))
+        named = set(re.findall(r'(?:Violation\(| f)"([A-Z][a-z ]+)[":]', code))
+        stated = set(re.findall(r"\*\*([\w ]+)\.\*\*", (HERE / "../../docs/guarantees.md").read_text()))
+        self.assertIn("No loss", named)
+        self.assertLessEqual(named, stated)
+
+
+if __name__ == "__main__":
+    unittest.main()
