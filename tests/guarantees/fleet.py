@@ -12,7 +12,6 @@ from typing import NamedTuple
 import lab
 import make_image
 from cluster import Cluster, Failed
-from containerd_process import Containerd
 from harness import DEADLINE
 from machine import Machine
 
@@ -51,14 +50,12 @@ class Fleet:
     def __init__(self, size, machines):
         """The first `size` machines form the cluster, and the others are spares."""
         run, folder = os.environ["SHOAL_RUN"], os.environ["TMPDIR"]
-        containerd = Containerd()
-        containerd.start()
         hosts = lab.make(run, [f"n{number}" for number in range(1, machines + 1)])
         self.bridge, self.other_bridge = f"lab-{run}", f"far-{run}"
         lab.ip("link", "add", self.other_bridge, "up", "type", "bridge")
         # Containers on all nodes record here what they have done. No fault affects it.
         self.records = pathlib.Path(tempfile.mkdtemp())
-        self.nodes = [Machine(host, containerd, folder, run) for host in hosts]
+        self.nodes = [Machine(host, folder, run) for host in hosts]
         self.members = self.nodes[:size]
         self.images = os.path.join(folder, "images.tar")
         self.invariants = [self.check_agents]  # They are checked during every wait.
@@ -73,6 +70,8 @@ class Fleet:
                                      (IMAGE_WITH_VOLUME, make_image.config(layers, "", Volumes={"/data": {}}))], layers)
         for node in self.nodes:
             node.agent.flags += ["--allow-bind", str(self.records)]
+        for node in self.members:
+            node.containerd.start()
         Cluster(self.members).boot()
         self.nodes[0].shoal("cluster", "secure", "-y")
         for node in self.members:
@@ -142,7 +141,7 @@ class Fleet:
                     ran = node.agent.cli(*words.split(), timeout=15)
                     views.append(f"$ shoal {words}\n{ran.out}{ran.err}")
             (directory / f"{node.name}.log").write_text("\n".join([log, *views]))
-            print(f"== {node.name}", *views[:3], *log.splitlines()[-25:], sep="\n")
+            print(f"== {node.name}", *views[:3], *log.splitlines()[-15:], sep="\n")
 
 
 @contextlib.contextmanager

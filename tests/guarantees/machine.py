@@ -1,17 +1,21 @@
-"""A node with one disk for its data directory and another for its volumes."""
+"""A node with its own containerd, one disk for its data directory, and another for its volumes."""
 import contextlib
 import os
 import pathlib
+import shutil
 import signal
 
+import kernel
+import run
 from cluster import Failed, Member
+from containerd_process import Containerd
 from disk import Disk, empty_image
 from harness import DEADLINE, until
 
 
 class Machine(Member):
-    def __init__(self, *arguments):
-        super().__init__(*arguments)
+    def __init__(self, host, folder, run_id):
+        super().__init__(host, Containerd(), folder, run_id)
         self.data = pathlib.Path(self.agent.data)
         self.system_disk, self.volume_disk = self.disks = Disk(self.data), Disk(self.data / "volumes")
         self.mount()
@@ -27,11 +31,12 @@ class Machine(Member):
         return ran
 
     def tree(self):
-        """Includes the agent's children, such as copiers and restic."""
+        """Includes the agent's children, such as copiers and restic, and runc."""
         pids = set(super().tree())
         for process in pathlib.Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(OSError):
-                if (process / "ns/net").samefile(self.host.network):
+                is_runc = f"{self.agent.dir}/runc/".encode() in (process / "cmdline").read_bytes()
+                if is_runc or (process / "ns/net").samefile(self.host.network):
                     pids.add(int(process.name))
         return sorted(pids)
 
@@ -40,10 +45,22 @@ class Machine(Member):
         for pid in self.tree():  # No process may react to the end of another.
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGSTOP)
+        self.containerd.kill()
         super().cut_power()
         until(lambda: not self.kill_tree(), f"the processes of {self.name} have ended")
         for disk in reversed(self.disks):
             disk.cut_power()
+        self._clear_runtime_state()
+
+    def _clear_runtime_state(self):
+        """A real machine keeps these directories in /run."""
+        directories = [*pathlib.Path(self.containerd.root).glob("state"),
+                       *(path for path in self.data.parent.iterdir() if path.is_dir() and path != self.data)]
+        for directory in directories:
+            for path in run.mounts(os.environ["SHOAL_RUN"]):
+                if pathlib.Path(path).is_relative_to(directory):
+                    kernel.unmount(path)
+            shutil.rmtree(directory)
 
     def mount(self):
         for disk in self.disks:
@@ -52,7 +69,11 @@ class Machine(Member):
 
     def power_on(self):
         self.mount()
+        self.boot()
+
+    def boot(self):
         self.host.heal()
+        self.containerd.start()
         self.agent.start()
 
     def snapshot(self):

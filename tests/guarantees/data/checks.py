@@ -41,15 +41,18 @@ def volumes_are_listed(run, _after):
             listed, node = [(one["node"], one["state"]) for one in entries], project.checker().current.node
             assert listed == [(node, "current")], \
                 f"True listing: {project.name} writes on {node}, but {member.name} lists {listed}"
-            assert not entries[0]["tasks"], f"Recovery: {member.name} lists {entries[0]}"
+            tasks = [one for one in entries[0]["tasks"] if one["standing"] != "left"]
+            assert not tasks, f"Recovery: {member.name} lists unfinished work on copies: {tasks}"
+            if project.writes_in_host_directory():
+                assert entries[0].get("path") == str(project.directory / "data"), \
+                    f"True listing: {project.name} writes in its host directory, but {member.name} lists {entries[0]}"
             project.volume, project.holder, project.standby = entries[0]["name"], run.fleet.node(node), None
             if project.settings.standby and len(run.fleet.members) > 1:
                 note_standby(run, project, entries[0])
 
 
 def note_standby(run, project, entry):
-    ready = [one for one in entry["standbys"]
-             if one["state"] == "ready" and run.fleet.node(one["node"]) in run.fleet.members]
+    ready = [one for one in entry["standbys"] if (one["state"], one["standing"]) == ("ready", "alive")]
     assert ready, f"Recovery: {project.name} has no standby: {entry}"
     since = now() - (time.time() - datetime.fromisoformat(ready[0]["since"]).timestamp())
     project.standby, project.copied = run.fleet.node(ready[0]["node"]), project.checker().records_before(since)

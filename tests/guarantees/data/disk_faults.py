@@ -18,6 +18,16 @@ def tempt(run, project, draw):
         run.shoal(*draw.choice(commands), "--timeout", "15s", may_fail=True)
 
 
+def asks_to_accept(run, project):
+    return any("shoal volume accept" in line for line in run.warnings(project, project.holder))
+
+
+def accept_if_asked(run, project):
+    run.fleet.eventually(project.check_writes, now())
+    if asks_to_accept(run, project):
+        run.shoal("volume", "accept", "-y", project.volume, at=project.holder)
+
+
 @action()
 def lose_disk(run, project, draw):
     """The disk of the volumes is replaced with an empty one, and the operator does what `status` says."""
@@ -36,8 +46,7 @@ def boot_without_disk(run, project, draw):
     node = project.holder
     with run.suffering("power cut", node):
         node.system_disk.mount()
-        node.host.heal()
-        node.agent.start()
+        node.boot()
         if run.advice(project, node):
             tempt(run, project, draw)
         node.cut_power()
@@ -76,9 +85,7 @@ def copy_to_new_disk(run, project, _draw):
         subprocess.run(["cp", "-aT", copy, node.volume_disk.path], check=True)
         node.volume_disk.sync()
     for one in run.held_by(node):
-        run.fleet.eventually(one.check_writes, now())
-        if any("shoal volume accept" in line for line in run.warnings(one, node)):
-            run.shoal("volume", "accept", "-y", one.volume)
+        accept_if_asked(run, one)
 
 
 @action()
@@ -96,7 +103,7 @@ def lose_database(run, project, _draw):
     with run.suffering("power cut", node):
         node.mount()
         shutil.rmtree(node.data / "state/db")
-    run.join(node, "--again")
+    run.join(node, "--again", "-y")
 
 
 @action(nodes(2, 3), no_host_directories, weight=0.5)
@@ -121,24 +128,24 @@ def clone_machine(run, project, _draw):
     clone.replace_disks(project.holder.snapshot())
     (clone.data / "identity.key").unlink()
     clone.power_on()
-    run.join(clone)
+    run.join(clone, "--again", "-y")
     run.settle()
     edit(run, project, None)
     run.settle()
-    run.shoal("leave", "-y", at=clone)
+    run.leave(clone)
     run.discard(clone)
 
 
 @action(nodes(2, 3), no_host_directories, weight=0.7)
 def rewind_machine(run, project, draw):
     """A machine returns from a snapshot of its disks. It may serve the older data, but `status` must say so."""
-    def check_warning():
-        assert project.checker().current.node != node.name or set(run.warnings(project, node)) - earlier, \
-            f"No silent rollback: the status of {node.name} does not say that {project.volume} went back in time"
+    def check_warning(one):
+        assert one.checker().current.node != node.name or asks_to_accept(run, one), \
+            f"No silent rollback: the status of {node.name} does not say that {one.volume} went back in time"
 
     node = project.holder
     records = {one: set(one.checker().current.records) for one in run.held_by(node)}
-    snapshot, earlier = node.snapshot(), set(run.warnings(project, node))
+    snapshot = node.snapshot()
     edit(run, project, draw)
     run.settle()
     with run.suffering("power cut", node):
@@ -146,4 +153,6 @@ def rewind_machine(run, project, draw):
         run.write_off()
         for one, required in records.items():
             one.checker().allow_older(required)
-    run.fleet.eventually(check_warning)
+    for one in records:
+        run.fleet.eventually(check_warning, one)
+        accept_if_asked(run, one)

@@ -11,20 +11,26 @@ def edit(run, project, _draw):
 
 
 @action()
-def rename(run, project, _draw):
-    """A renamed service gets a new anonymous volume. The plan must name the old one, whose data must remain."""
+def rename(run, project, draw):
+    """A renamed service gets a new anonymous volume. The plan must name the old one, whose data can be restored."""
     project.revision += 1
     project.service = f"db{project.revision}"
+    project.port += 100  # With the same port, the new service would wait for the old one anyway.
     if project.settings.storage != "anonymous":
         run.up(project)
         return
     plan = run.shoal("up", "--dry-run", project.compose_file())
-    old = project.checker().current
+    old, old_volume = project.checker().current, project.volume
     if project.volume.removesuffix(".0") in plan.out + plan.err:
         project.checker().allow_older()
     run.up(project)
     run.settle()
-    project.checker().written_off |= old.records  # From now on, they may give way on a full disk.
+    if draw.random() < 0.5:
+        project.checker().allow_older()
+        with run.restarting(project):
+            run.shoal("volume", "restore", "-y", old_volume, "--as", project.volume)
+        assert old.records <= project.checker().current.records, f"No loss: {old_volume} has not returned whole"
+        run.settle()
     if project.settings.backup:
         back_up(run, project, None)
 
@@ -102,7 +108,7 @@ def join(run, _project, _draw):
 def leave(run, _project, draw):
     node = draw.choice(run.fleet.members)
     run.shoal("node", "drain", "-y", "--volumes", node.name)
-    run.shoal("leave", "-y", at=node)
+    run.leave(node)
     run.discard(node)
 
 
@@ -113,7 +119,8 @@ def leave_and_return(run, project, _draw):
     stopped = [one for one in run.held_by(node) if not one.standby]
     for one in stopped:
         run.shoal("stop", "-y", one.name)
-    run.shoal("leave", "-y", at=node)
+    run.leave(node)
+    node.agent.start()
     run.join(node)
     for one in stopped:
         run.shoal("start", "-d", one.name, at=node)

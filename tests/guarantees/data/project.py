@@ -66,6 +66,10 @@ class Project:
         directory, = self.holder.volume_disk.path.glob(f"*/{name}/{index}")
         return directory
 
+    def writes_in_host_directory(self):
+        found = [path.stat() for path in self.directory.glob("data")]
+        return any(self.checker().current.directory == f"{one.st_dev}:{one.st_ino}" for one in found)
+
     def checker(self):
         """Returns the checker, after it has judged all that the containers have logged."""
         for kind, *words in self.fleet.recorded(f"{self.name}.log")[self._lines_read:]:

@@ -13,7 +13,7 @@ from data.actions import ACTIONS, in_random_order
 from data.checks import CHECKS
 from data.project import Project, Settings, now
 from fleet import LOSSES, Fleet
-from harness import SHOAL
+from harness import DEADLINE, SHOAL
 from violations import Violation
 
 TRY_AGAIN = (6, 7)  # the exit codes for a conflict and for an unavailable node
@@ -147,6 +147,11 @@ class Data:
             self.fleet.members.append(node)
         node.load(self.fleet.images)
 
+    def leave(self, node):
+        self.shoal("leave", "-y", at=node)
+        node.agent.process.wait(DEADLINE)
+        node.agent.kill()
+
     def discard(self, node):
         """Destroys a machine with its disks. An empty spare takes its place."""
         self.fleet.note(f"  {node.name}: is destroyed")
@@ -183,7 +188,8 @@ class Data:
     def advice(self, project, node):
         """Waits until `status` gives commands for the volume, and returns them; or none, if the service continues."""
         def look():
-            commands = REMEDY.findall("\n".join(self.warnings(project, node)))
+            lines = [line for line in self.warnings(project, node) if "--stale" not in line]  # Nothing waits for those.
+            commands = REMEDY.findall("\n".join(lines))
             checker = project.checker()
             assert commands or checker.current.records - checker.records_before(began), \
                 f"Visible waiting: {project.name} does not run, and the status of {node.name} gives no command for it"

@@ -2,7 +2,7 @@
 import os
 import pathlib
 
-from copy_fixtures import copiers, volume, volume_root
+from copy_fixtures import copiers, volume
 from fleet import LOSSES, job
 from services.ticks import seconds
 
@@ -33,7 +33,8 @@ class Writer:
                                  standby={"copies": 1, "every_ms": 5000, "after_ms": 5000})
 
     def directory(self):
-        return volume_root(self.holder.agent) / "data/0"
+        directory, = self.holder.volume_disk.path.glob("*/data/0")
+        return directory
 
     def note_copy(self):
         """Called just before a fault, which may lose only later writes."""

@@ -1,0 +1,15 @@
+# All but the test of the checker need root.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(python ${Python3_EXECUTABLE} -B)
+set(lab ${PROJECT_SOURCE_DIR}/scripts/lab)
+set(chaos ${python} ${CMAKE_CURRENT_SOURCE_DIR}/chaos.py --logs ${CMAKE_CURRENT_BINARY_DIR})
+
+add_test(NAME guarantees.checker COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/test_checker.py)
+set_tests_properties(guarantees.checker PROPERTIES LABELS house TIMEOUT 60)
+
+add_test(NAME guarantees.disk COMMAND ${python} ${lab}/world.py ${python} ${CMAKE_CURRENT_SOURCE_DIR}/test_disk.py)
+# The actions are named, so that a new kind of action does not change these tests.
+add_test(NAME guarantees.two_nodes COMMAND ${chaos} --seed 7 --play rename,move,lose-disk,restore)
+add_test(NAME guarantees.three_nodes COMMAND ${chaos} --seed 17 --play label,blackout,empty-mount-point,power-cut-in-move)
+set_tests_properties(guarantees.disk guarantees.two_nodes guarantees.three_nodes PROPERTIES LABELS containerd TIMEOUT 900
+    ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;PYTHONPATH=${lab}")
