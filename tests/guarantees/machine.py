@@ -53,7 +53,8 @@ class Machine(Member):
         self._clear_runtime_state()
 
     def _clear_runtime_state(self):
-        """A real machine keeps these directories in /run."""
+        """A real machine boots without cgroups, and has these directories in /run."""
+        until(self._remove_cgroups, f"the cgroups of {self.name} are empty")
         directories = [*pathlib.Path(self.containerd.root).glob("state"),
                        *(path for path in self.data.parent.iterdir() if path.is_dir() and path != self.data)]
         for directory in directories:
@@ -61,6 +62,12 @@ class Machine(Member):
                 if pathlib.Path(path).is_relative_to(directory):
                     kernel.unmount(path)
             shutil.rmtree(directory)
+
+    def _remove_cgroups(self):
+        for path in run.cgroups(os.environ["SHOAL_RUN"]):
+            if f"/{self.name_space}/" in path:
+                os.rmdir(path)
+        return True
 
     def mount(self):
         for disk in self.disks:

@@ -97,6 +97,17 @@ def fill_disk(run, project, draw):
         run.let_pass(draw.choice([1, 6]))
 
 
+@action(weight=0.5)
+def fill_system_disk(run, project, draw):
+    node = draw.choice([project.holder, *run.fleet.members])
+    run.fleet.note(f"  {node.name}: the disk of the data directory is full")
+    with node.system_disk.full():
+        run.put_value(node, may_fail=True)
+        tempt(run, project, draw)
+        run.let_pass(draw.choice([1, 6]))
+    run.fleet.eventually(run.put_value, node)
+
+
 @action(nodes(2, 3))
 def lose_database(run, project, _draw):
     node = project.holder

@@ -1,6 +1,7 @@
 """Faults of agents, of the network and of the power supply. No disk is damaged."""
 import contextlib
 import os
+import threading
 import time
 
 from copy_fixtures import copiers
@@ -64,10 +65,17 @@ def without_power(run, machines):
 
 @action()
 def blackout(run, _project, draw):
-    """All nodes lose their power just after a write of the cluster state."""
+    """All nodes lose their power while a client writes to the cluster state."""
+    def write():
+        while run.put_value(run.through, may_fail=True):
+            pass
+
     run.put_value(run.through)
+    client = threading.Thread(target=write, daemon=True)
+    client.start()
+    time.sleep(draw.uniform(0, 1))  # This chooses the phase of a write.
     with without_power(run, draw.sample(run.fleet.members, k=len(run.fleet.members))):
-        pass
+        client.join()
 
 
 def add_ballast(project):
@@ -151,6 +159,7 @@ def deploy_on_both_sides(run, _project, draw):
     with run.suffering("cut", isolated):
         project = run.add_project(Settings(standby=draw.choice(["", "manual"])))
         run.up(project)
+        run.let_pass(draw.choice([0, 8]))
         project.checker().unaware_node = isolated.name
         run.up(project, at=isolated)
     run.settle()

@@ -134,10 +134,12 @@ class Data:
         yield
         self.fleet.eventually(check, every=0.2)
 
-    def put_value(self, node):
+    def put_value(self, node, may_fail=False):
+        """Returns whether the write was acknowledged. From then on, every member must have the value."""
         key = f"value/{len(self.keys)}"
-        self.shoal("kv", "put", key, "written", at=node)
-        self.keys.add(key)
+        if (node.attempt if may_fail else node.shoal)("kv", "put", key, "written").code == 0:
+            self.keys.add(key)
+        return key in self.keys
 
     def join(self, node, *flags):
         seed = self.others(node)[0]
