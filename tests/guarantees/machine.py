@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import signal
+import subprocess
 
 import kernel
 import run
@@ -53,7 +54,8 @@ class Machine(Member):
         self._clear_runtime_state()
 
     def _clear_runtime_state(self):
-        """A real machine boots without cgroups, and has these directories in /run."""
+        """A real machine boots without firewall rules and cgroups, and has these directories in /run."""
+        subprocess.run([*self.host.inside, "nft", "flush", "ruleset"], check=True)
         until(self._remove_cgroups, f"the cgroups of {self.name} are empty")
         directories = [*pathlib.Path(self.containerd.root).glob("state"),
                        *(path for path in self.data.parent.iterdir() if path.is_dir() and path != self.data)]

@@ -8,6 +8,8 @@ from copy_fixtures import copiers
 from data.actions import action, nodes, standby, storage
 from data.project import Settings, now
 
+LONG_ABSENCE = 330  # seconds
+
 
 def interrupt(run, project, draw, kind):
     node = draw.choice([project.holder, *run.fleet.members])
@@ -42,14 +44,14 @@ def partition(run, project, draw):
     interrupt(run, project, draw, draw.choice(["cut", "partition"]))
 
 
-@action(nodes(2, 3), storage("anonymous"), weight=0.05)
+@action(nodes(2, 3), storage("anonymous"), lambda run, _: time.time() + LONG_ABSENCE < run.end, weight=0.05)
 def long_absence(run, project, draw):
     """The container keeps writing for longer than an anonymous volume waits for a dead node."""
     faults = [("agent restart", project.holder)]
     if len(run.fleet.members) == 3:
         faults += [("cut", node) for node in run.fleet.members if not run.held_by(node)]
     with run.suffering(*draw.choice(faults)):
-        run.let_pass(330)
+        run.let_pass(LONG_ABSENCE)
 
 
 @contextlib.contextmanager
@@ -119,8 +121,8 @@ def power_cut_in_round(run, project, draw):
         add_ballast(project)
         run.fleet.eventually(check_receiving, every=0.01)
         time.sleep(draw.uniform(0, 0.3))  # This chooses the phase of the round.
-    project.standby.cut_power()
     run.allow_takeover(project.standby)
+    project.standby.cut_power()  # It goes first, so that it cannot react to the end of the sender.
     with run.suffering("power cut", project.holder), run.restarting(project):
         with run.fleet.suffering("power cut", project.standby):
             project.checker().allow_older(project.copied, lost_node=project.holder.name)

@@ -25,7 +25,7 @@ class Data:
 
     def __init__(self, options, counts):
         self.seed, self.counts, self.script = options.seed, counts, options.play
-        self.minimum_actions = 0
+        self.minimum_actions, self.end = 0, options.end
         draw = random.Random(self.seed)
         size = draw.choice([1, 2, 2, 3, 3, 3])
         self.fleet = Fleet(options.nodes or size, machines=4)
