@@ -59,7 +59,7 @@ std::optional<NodeId> CopyMachine::awaited_peer() const {
 }
 
 bool CopyMachine::is_active() const {
-    return !ledger_.groups().empty() || !ledger_.copies().empty() || !requests_.empty() ||
+    return !ledger_.groups().empty() || !ledger_.copies().empty() || !queued_.requests.empty() ||
            !invitations_.empty() || !outranked_.empty() || !view_.unconfirmed_volumes.empty() ||
            (!jobs_with_standby_.empty() && !executor_.volumes().all().empty());
 }
@@ -132,13 +132,13 @@ void CopyMachine::request(Instant now, const CopyRequest& request, Effects& out)
                                    view_.name_of(view_.self) + trouble});
         return;
     }
-    requests_.push_back(request);
+    queued_.requests.push_back(request);
     wake(now);
 }
 
 void CopyMachine::task_done(Instant now, const CopyTaskDone& done) {
     if (!ledger_.copies().contains(done.copy)) return;
-    results_.push_back(done);
+    queued_.results.push_back(done);
     wake(now);
 }
 
@@ -169,11 +169,11 @@ void CopyMachine::tick(Instant now, WallTime wall, Effects& out) {
 // Stops at the first change of a record, so that each decision sees all earlier ones.
 void CopyMachine::decide(CopyStep& step) {
     const auto is_free = [&] { return !step.change.has_records(); };
-    for (; is_free() && !results_.empty(); results_.pop_front()) {
-        follower_.finish_task(step, results_.front());
+    for (; is_free() && !queued_.results.empty(); queued_.results.pop_front()) {
+        follower_.finish_task(step, queued_.results.front());
     }
-    for (; is_free() && !requests_.empty(); requests_.pop_front()) {
-        handle(step, requests_.front());
+    for (; is_free() && !queued_.requests.empty(); queued_.requests.pop_front()) {
+        handle(step, queued_.requests.front());
     }
     if (is_free()) holder_.advance(step);
     if (is_free()) yield_outranked(step, outranked_);

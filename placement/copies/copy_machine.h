@@ -40,6 +40,11 @@ public:
     [[nodiscard]] std::optional<NodeId> awaited_peer() const;
 
 private:
+    struct QueuedInputs {
+        std::deque<CopyRequest> requests;
+        std::deque<CopyTaskDone> results;
+    };
+
     [[nodiscard]] bool is_active() const;
     void wake(Instant now);
     void confirm_volumes(Instant now);
@@ -53,8 +58,7 @@ private:
     CopyLedger ledger_;
     GroupHolder holder_;
     CopyFollower follower_;
-    std::deque<CopyRequest> requests_;
-    std::deque<CopyTaskDone> results_;
+    QueuedInputs queued_;
     std::set<std::string> jobs_with_standby_;
     std::set<HistoryId> invitations_;  // the histories that send rounds to this node
     std::set<VolumeId> outranked_;

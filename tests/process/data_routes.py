@@ -1,0 +1,65 @@
+"""The examples of test_routes.py for the routes of volumes and backups."""
+import os
+import time
+
+from copy_fixtures import volume_root
+
+
+class DataRouteExamples:
+    def volume_copies(self):
+        nodes = self.cluster("v", "w")
+        self.apply(nodes[0], name="db", image="fake/stubborn", stop_grace_ms=600_000, standby={"copies": 1},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+
+        def ready_copy(node):
+            self.settles(node, "GET /v1/volumes",
+                         lambda volumes: any(copy["usable"] for one in volumes for copy in one["standbys"]))
+            return self.ask(node, "GET /v1/volumes")[0]["standbys"][0]
+        holder, standby = nodes if ready_copy(nodes[0])["node"] == "w" else reversed(nodes)
+        self.ask(standby, "DELETE /v1/copies/{id}", ready_copy(standby)["id"])
+        for verb in ("accept", "sync", "move"):
+            self.ask(holder, f"POST /v1/volumes/{{name}}/{verb}", "rows.0", body={})
+        self.settles(holder, "GET /v1/volumes", lambda volumes: "sealed" in volumes[0].get("move", {}))
+        self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
+        use = {"copy": ready_copy(standby)["id"], "force": True}
+        self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
+
+    def originals(self):
+        home, away = self.cluster("home", "away")
+        path = os.path.join(self.root, "site")
+        self.assertEqual(home.cli("run", "-v", f"{path}:/site", "--restart", "always", "x").code, 0)
+        name = self.ask(home, "GET /v1/volumes")[0]["name"]
+        self.assertEqual(home.cli("volume", "mv", name, "away").code, 0)
+        os.mkdir(os.path.join(path, "new"))
+        self.ask(home, "GET /v1/originals/{name}", name)
+        patch = self.ask(home, "POST /v1/originals/{name}/export", name, body={})
+        self.ask(away, "POST /v1/volumes/{name}/patch", name, body={**patch, "force": True})
+        self.ask(home, "POST /v1/originals/{name}/dismiss", name, body={**patch, "forget": True})
+        home.kill()
+        away.kill()
+
+    def deleted_volumes(self):
+        node, = self.cluster("trash")
+        self.apply(node, name="db", image="x", mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+        self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        node.kill()
+        (volume_root(node) / f".trash/old.0@{int(time.time() * 1000)}/rows").mkdir(parents=True)
+        self.settles(node.start(), "GET /v1/deleted-volumes", len)
+        self.ask(node, "POST /v1/volumes/{name}/restore", "old.0", body={"as": "new.0"})
+        node.kill()
+
+    def backups(self):
+        node, = self.cluster("saved")
+        self.apply(node, name="db", image="x", backup={"enabled": True},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+        self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        target = {"target": {"url": os.path.join(self.root, "target"), "password": "of the test"}}
+        for action, body in (("init", target), ("now", {}), ("list", {"state": True})):
+            task = self.ask(node, f"POST /v1/backup/{action}", body=body)
+            self.settles(node, "GET /v1/backup/tasks/{id}", lambda state: "result" in state, name=task["id"])
+        self.settles(node, "GET /v1/volumes", lambda volumes: "tried_age_s" in volumes[0].get("backup", {}))
+        self.assertTrue(self.ask(node, "GET /v1/backup")["configured"])
+        for action in ("list", "try", "restore"):
+            self.ask(node, f"POST /v1/backup/{action}", body={"volume": "rows"})
+        self.ask(node, "POST /v1/backup/restore-all", body=target)
+        node.kill()
