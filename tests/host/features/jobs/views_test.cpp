@@ -118,7 +118,9 @@ TEST_F(JobView, WaitsForNobodyToMoveWhoseVolumeDoesNot) {
 
 TEST_F(JobView, SaysWhoIsToMoveAndLeaveAVolumeOfItsImageBehind) {
     says("volume/data/0", placement::encode_volume({.used = true, .job = "web"}));
-    runs_at_anns(for_bob(true));
+    auto spec = for_bob(true);
+    spec.on_volume_loss = job::OnVolumeLoss::Recreate;
+    runs_at_anns(spec);
     EXPECT_EQ(outdated(), std::vector<std::uint32_t>{0});
 }
 
