@@ -25,6 +25,18 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kVolumePoll{300};
 
+// Only the node that has a volume knows its size.
+std::map<std::string, Json> measured_volumes(Context& context, const std::string& node) {
+    std::map<std::string, Json> out;
+    const auto answer = context.client.call_at(
+        node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
+    if (!answer) return out;
+    for (const auto& one : answer->body) {
+        if (one.contains("size")) out[text_at(one, "name")] = one;
+    }
+    return out;
+}
+
 Outcome<View> volume_list(Context& context, bool only_deleted) {
     auto volumes =
         only_deleted ? deleted_volumes(context) : all_volumes(context, "list the volumes");
@@ -235,15 +247,7 @@ void add_sizes(Context& context, std::vector<Json>& volumes) {
     for (auto& volume : volumes) {
         const auto node = text_at(volume, "node");
         if (volume.contains("size") || !is_on_present_node(volume)) continue;
-        if (!of_node.contains(node)) {
-            auto& known = of_node[node];
-            const auto answer = context.client.call_at(
-                node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
-            if (!answer) continue;
-            for (const auto& one : answer->body) {
-                if (one.contains("size")) known[text_at(one, "name")] = one;
-            }
-        }
+        if (!of_node.contains(node)) of_node[node] = measured_volumes(context, node);
         const auto found = of_node[node].find(text_at(volume, "name"));
         if (found == of_node[node].end()) continue;
         volume["size"] = found->second["size"];

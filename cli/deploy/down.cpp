@@ -98,9 +98,8 @@ std::vector<Json> announce_deletions(Context& context, const std::vector<Json>& 
     add_sizes(context, volumes);
     volumes.insert(volumes.end(), anonymous.begin(), anonymous.end());
     for (const auto& volume : volumes) {
-        if (may_have_data(volume))
-            context.world.err << "to delete: volume " << printable(volume_with_size(volume))
-                              << '\n';
+        if (!may_have_data(volume)) continue;
+        context.world.err << "to delete: volume " << printable(volume_with_size(volume)) << '\n';
     }
     return anonymous;
 }
