@@ -69,6 +69,7 @@ void advance_transferred(CopyStep& step, const GroupRecord& group) {
 
 // True if the data on this node does not descend from that of the standbys.
 bool has_accepted_other_data(const CopyStep& step, const GroupRecord& group) {
+    if (group.phase == GroupPhase::Transferred) return false;
     return std::ranges::any_of(group.volumes, [&](const GroupVolume& volume) {
         const VolumeRecord* own = step.executor.volumes().find(volume.id);
         return own != nullptr && has_other_data(*own, volume.record);
@@ -129,9 +130,11 @@ void GroupHolder::advance(CopyStep& step) {
     for (const auto& [history, group] : step.ledger.groups()) {
         if (!step.is_published(ids_of(group.volumes))) continue;
         Progress& progress = progress_[history];
-        if (group.phase != GroupPhase::Transferred && has_accepted_other_data(step, group)) {
+        if (has_accepted_other_data(step, group)) {
             step.change.groups[history] = std::nullopt;  // The standbys keep their copies.
-        } else if (group.phase <= GroupPhase::Sealed) {
+            return;
+        }
+        if (group.phase <= GroupPhase::Sealed) {
             advance_open(step, group, progress);
         } else if (group.phase == GroupPhase::Transferred) {
             advance_transferred(step, group);
