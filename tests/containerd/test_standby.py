@@ -1,6 +1,7 @@
 """Pauses and moves of real containers."""
 import contextlib
 import os
+import pathlib
 import signal
 
 from harness import main
@@ -25,8 +26,8 @@ class Pauses(StandbyTest):
         self.wait(lambda: is_unpacked(self.standby), "the standby has unpacked the image")
         # Loading has unpacked it on the first node.
         self.assertEqual(is_unpacked(target), target is self.members[0])
-        # The first round fails, so no container starts on the target.
-        self.data(self.holder).rename(self.data(self.holder).with_name("away"))
+        # The first round fails for lack of space, so no container starts on the target.
+        pathlib.Path(target.agent.data, "volumes/.filler").write_bytes(bytes(190 << 20))
         self.assertEqual(target.agent.cli("volume", "mv", "data", target.name).code, 1)
         self.assertTrue(is_unpacked(target))
 
