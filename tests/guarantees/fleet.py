@@ -73,7 +73,8 @@ class Fleet:
         for node in self.members:
             node.containerd.start()
         Cluster(self.members).boot()
-        self.nodes[0].shoal("cluster", "secure", "-y")
+        # The command is refused until the node knows the versions of all members.
+        self.eventually(self.nodes[0].shoal, "cluster", "secure", "-y")
         for node in self.members:
             node.load(self.images)
 
