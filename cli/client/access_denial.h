@@ -12,9 +12,7 @@ namespace shoal::cli {
 // True if the token is invalid or its role forbids the request, so that neither another attempt nor
 // another node can succeed.
 [[nodiscard]] inline bool is_access_denial(const Failure& failure) {
-    if (failure.exit != Exit::Failed) return false;
-    return failure.happened.starts_with("the access token ") ||
-           failure.happened.starts_with("the bearer token ");
+    return failure.exit == Exit::Failed && failure.cause == Cause::TokenRefused;
 }
 
 // Fails if the client has an access token that may not read `path`. Other errors are ignored.

@@ -3,6 +3,7 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
 #include "node/api/access_token.h"
+#include "node/api/released_texts.h"
 
 #include <fmt/format.h>
 
@@ -167,8 +168,22 @@ Outcome<Answer> Client::understand(const Request& request, const HttpResponse& r
                                    to_string(connections_[first_].address()), response.status),
                        "check that SHOAL_ADDR points to a shoal agent"});
     }
-    return failed({exit_of(text_at(error, "code")), request.wanted, text_at(error, "message"),
-                   text_at(error, "hint")});
+    return failed(failure_of(request.wanted, error));
+}
+
+Failure failure_of(const std::string& wanted, const Json& error) {
+    const auto code = text_at(error, "code");
+    const auto message = text_at(error, "message");
+    Cause cause = parse_cause(text_at(error, "cause"));
+    if (cause == Cause::Unknown && !error.contains("field")) {
+        cause = api::released_error_cause(message);
+    }
+    return {exit_of(code), wanted, message, text_at(error, "hint"), cause, code};
+}
+
+Cause cause_at(const Json& object, const char* name) {
+    return api::with_code({text_at(object, name), {parse_cause(text_at(object, "cause"))}})
+        .code.cause;
 }
 
 }  // namespace shoal::cli

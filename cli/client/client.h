@@ -83,4 +83,10 @@ private:
     std::size_t first_ = 0;
 };
 
+// Converts the member "error" of a response.
+[[nodiscard]] Failure failure_of(const std::string& wanted, const Json& error);
+
+// Returns the cause of the status text `name` of an object in a response.
+[[nodiscard]] Cause cause_at(const Json& object, const char* name);
+
 }  // namespace shoal::cli

@@ -15,9 +15,7 @@ namespace shoal::cli {
 
 // Rewords the error of an agent that does not have the route yet.
 [[nodiscard]] inline Failure naming_older_agent(const Failure& failure) {
-    const bool lacks_route = failure.happened.starts_with("POST is not possible on ") ||
-                             failure.happened.starts_with("there is nothing at ");
-    return lacks_route ? older_agent_failure(failure.wanted) : failure;
+    return failure.cause == Cause::NoSuchRoute ? older_agent_failure(failure.wanted) : failure;
 }
 
 }  // namespace shoal::cli

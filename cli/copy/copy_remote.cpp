@@ -124,7 +124,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
         }
         if (failure.exit == Exit::NoProgram) {
             failure = {Exit::Failed, wanted, lack_of(command.front()),
-                       "shoal exec web cat FILE, or a volume"};
+                       "shoal exec web cat FILE, or a volume", Cause::StartFailed};
         }
         failure.wanted = wanted;
         return failed(std::move(failure));
@@ -165,7 +165,7 @@ Outcome<std::vector<PathKind>> RemoteShell::kinds_of(const std::vector<std::stri
         }
         const ScratchFile kinds;
         if (auto ran = run(command, -1, kinds.descriptor()); !ran) {
-            has_sh = ran.error().happened != lack_of("sh");
+            has_sh = ran.error().cause != Cause::StartFailed;
             if (has_sh) return failed(ran.error());
             return kinds_by_tar(*this, paths);
         }

@@ -70,7 +70,7 @@ Outcome<void> show_values(Context& context, ShownKeys& shown, const std::string&
         deleted.erase(key);
         const auto value = context.client.call({.wanted = kWatch, .path = key_path(key)});
         // It was deleted after the list was made, which the next answer of the watch reports.
-        if (!value && value.error().happened.starts_with("there is no value ")) continue;
+        if (!value && value.error().cause == Cause::NoSuchValue) continue;
         if (!value) return failed(value.error());
         print_line(context, key, value->body);
         shown.insert(key);

@@ -101,10 +101,7 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
                                              .path = "/v1/services/" + url_escaped(id),
                                              .body = std::move(body),
                                              .repeatable = true});
-    if (!answer) {
-        const bool is_older = answer.error().happened.find("more_checks") != std::string::npos;
-        return failed(is_older ? older_agent_failure(wanted) : answer.error());
-    }
+    if (!answer) return failed(naming_older_agent(answer.error()));
     const bool has_all_checks = checks->empty() || answer->body.contains("checks");
     if (!has_all_checks) {
         warn(context, fmt::format("the agent runs an older shoal, which applies only {}",

@@ -36,7 +36,8 @@ Outcome<void> check_volume_move(const std::string& wanted, const Json& volume,
         return failed({Exit::Failed,
                        wanted,
                        text_at(move, "error") + "; the volume stays on " + text_at(volume, "node"),
-                       {}});
+                       {},
+                       cause_at(move, "error")});
     }
     if (text_at(member(volume, "group"), "phase") == "transferred") {
         if (auto going = tasks.check(volume, text_at(move, "to_id")); !going) return going;
@@ -265,6 +266,7 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
     std::set<std::string> tried;
     std::vector<std::string> errors;
     auto exit = Exit::Failed;
+    Cause cause{};
     for (;;) {
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
@@ -287,11 +289,12 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
                            fmt::format("the move of {} continues in the background", name),
                            "run the command again to move the other volumes"});
         }
+        if (cause != Cause::RunInProgress) cause = moved.error().cause;
         errors.push_back(fmt::format("{}: {}", name, moved.error().happened));
     }
     if (errors.empty()) return {};
     return failed(
-        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls"});
+        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls", cause});
 }
 
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,

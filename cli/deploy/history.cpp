@@ -122,7 +122,7 @@ std::string subject_name(const std::string& subject) {
 Outcome<Json> ask_history(Context& context, const Request& request) {
     auto answer = context.client.call(request);
     if (answer) return std::move(answer->body);
-    if (!answer.error().happened.starts_with("there is nothing at ")) return failed(answer.error());
+    if (answer.error().cause != Cause::NoSuchRoute) return failed(answer.error());
     return failed({Exit::Conflict, request.wanted,
                    "the agent runs an older shoal, which keeps no history of releases",
                    "upgrade it, or use another node"});

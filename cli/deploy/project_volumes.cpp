@@ -81,7 +81,7 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
     for (const auto& name : texts_of(all->body, "name")) {
         if (names.empty() || std::count(own_names.begin(), own_names.end(), name) > 0) continue;
         const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
-        if (!job && job.error().happened.starts_with("there is no job '")) continue;
+        if (!job && job.error().cause == Cause::NoSuchJob) continue;
         if (!job) return failed(job.error());
         for (const auto& mount : items_at(job->body, "mounts")) {
             const auto volume = text_at(mount, "source");

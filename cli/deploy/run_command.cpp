@@ -57,9 +57,7 @@ Outcome<Made> create(Context& context, const RunWords& words, const Json& job) {
         auto answer = create(context, job, name, id);
         if (answer) return Made{std::move(name), std::move(*answer)};
         auto failure = answer.error();
-        const bool is_name_taken =
-            failure.exit == Exit::Conflict && failure.happened.find("exists") != std::string::npos;
-        if (!is_name_taken) return failed(std::move(failure));
+        if (failure.cause != Cause::AlreadyExists) return failed(std::move(failure));
         const bool try_another = words.name.empty() && words.submission.empty() && left > 1;
         if (try_another) continue;
         failure.hint = fmt::format(

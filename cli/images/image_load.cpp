@@ -59,7 +59,7 @@ private:
         auto answer = context_.client.call(request);
         if (answer) return answer;
         auto failure = answer.error();
-        if (failure.happened.starts_with("there is no upload ")) {
+        if (failure.cause == Cause::NoSuchTransfer) {
             failure.happened =
                 "the upload is lost: the agent has restarted, another node answers now, or "
                 "nothing was sent for a long time";

@@ -71,7 +71,7 @@ private:
 
     // Only the agent that began a pull knows its id, and only in memory.
     static Failure explained(Failure failure) {
-        if (!failure.happened.starts_with("there is no pull ")) return failure;
+        if (failure.cause != Cause::NoSuchTransfer) return failure;
         failure.happened = "the pull is lost: the agent has restarted, or another node answers now";
         failure.hint = "run the command again";
         return failure;

@@ -64,16 +64,6 @@ Outcome<Json> replica_that_runs(Context& context, const std::string& job,
     return failed({Exit::Failed, wanted, "the job has no running replica", "shoal ps " + job});
 }
 
-// Nodes answer so for a path they do not know; this one is known since `shoal exec` is.
-bool is_unknown_path(const Failure& failure) {
-    return failure.happened.starts_with("there is nothing at /v1/slots/");
-}
-
-// A relaying node answers so if it passed the request on, and lost the connection to `node` then.
-bool is_broken_relay(const Failure& failure, const std::string& node) {
-    return failure.exit == Exit::Unreachable && failure.happened.starts_with("node " + node + ": ");
-}
-
 }  // namespace
 
 Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted) {
@@ -96,8 +86,11 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
                           .body = std::move(body),
                           .upgrade = api::kExecProtocol};
     auto line = open_exec_line(context.client.verified_settings(), request);
-    if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
-    if (line || !is_unknown_path(line.error())) return line;
+    if (line) return line;
+    if (line.error().exit == Exit::Unreachable && line.error().cause == Cause::RelayBroken) {
+        return failed(exec_connection_broke());
+    }
+    if (line.error().cause != Cause::NoSuchRoute) return line;
     auto failure = line.error();
     failure.happened = "node " + node + " runs an older shoal, which has no exec";
     failure.hint = "update shoal there";

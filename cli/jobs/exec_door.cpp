@@ -146,8 +146,7 @@ Failure refusal(const Request& request, const Address& address, const RawAnswer&
                             to_string(address), answer.status),
                 "check that SHOAL_ADDR points to a shoal agent"};
     }
-    return {exit_of(text_at(error, "code")), request.wanted, text_at(error, "message"),
-            text_at(error, "hint")};
+    return failure_of(request.wanted, error);
 }
 
 Failure missing_answer(const Request& request, const Address& address, bool has_timed_out) {

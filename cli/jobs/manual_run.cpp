@@ -91,7 +91,7 @@ private:
             const bool may_return = answer.error().exit == Exit::Unreachable &&
                                     context_.world.now() - answered_at_ < kManualRunSilenceMax;
             if (may_return) return {};
-            if (job_.is_object() && answer.error().happened.starts_with("there is no job '")) {
+            if (job_.is_object() && answer.error().cause == Cause::NoSuchJob) {
                 return failed(job_is_gone());
             }
             return failed(answer.error());

@@ -62,8 +62,8 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
                 {Exit::Usage, wanted, std::move(several), "use the full name of one job"});
         }
         if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
-            return failed(
-                {Exit::Failed, wanted, "there is no job '" + meant.front() + "'", "shoal ls"});
+            return failed({Exit::Failed, wanted, "there is no job '" + meant.front() + "'",
+                           "shoal ls", Cause::NoSuchJob});
         }
         for (const auto& job : meant) {
             if (std::find(out.begin(), out.end(), job) == out.end()) out.push_back(job);
@@ -75,7 +75,7 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
 Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why) {
     // A name without a project is outside the projects of every deploy token.
     const bool is_outside = is_access_denial(why) && name.find('/') == std::string::npos;
-    if (!is_outside && !why.happened.starts_with("there is no job '")) return failed(why);
+    if (!is_outside && why.cause != Cause::NoSuchJob) return failed(why);
     const auto answer = context.client.call({.wanted = why.wanted, .path = "/v1/jobs"});
     if (!answer) return failed(why);
     auto meant = jobs_meant(context, texts_of(answer->body, "name"), name);

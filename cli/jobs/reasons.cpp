@@ -15,12 +15,9 @@ bool has_slot_in_state(const Json& job, const char* state) {
                        [&](const Json& slot) { return text_at(slot, "state") == state; });
 }
 
-// Nodes may bid for such a replica, but none can start it. The texts are those of Pins::of().
+// Nodes may bid for such a replica, but none can start it.
 bool cannot_get_volumes(const Json& pending) {
-    const auto sentence = text_at(pending, "sentence");
-    return sentence.find("is external and which no node holds") != std::string::npos ||
-           sentence.find("to start empty instead") != std::string::npos ||
-           sentence.find("one node with all its volumes") != std::string::npos;
+    return cause_at(pending, "sentence") == Cause::VolumeUnavailable;
 }
 
 }  // namespace

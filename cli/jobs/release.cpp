@@ -254,7 +254,7 @@ Failure release_failure(Context& context, const Json& job) {
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
     const auto reason = text_at(failure, "reason");
     // The container of a failed reload keeps running, and its log says nothing about the failure.
-    const auto log = reason.find(": could not reload its files: ") == std::string::npos
+    const auto log = cause_at(failure, "reason") != Cause::ReloadFailed
                          ? last_words_of_epoch(context, hook.empty() ? name : hook, failure)
                          : std::string{};
     return {Exit::Unhealthy, "update " + name,

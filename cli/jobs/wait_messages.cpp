@@ -20,10 +20,8 @@
 namespace shoal::cli {
 namespace {
 
-constexpr std::string_view kOrderlyEnd = "exited with status 0";  // as agents report it
-
 std::string repeated_failure(const Json& slot) {
-    if (text_at(slot, "detail").find("is in use on this host") == std::string::npos) {
+    if (cause_at(slot, "detail") != Cause::PortInUse) {
         return " keeps crashing";
     }
     return " cannot start on " + text_at(slot, "node") +
@@ -172,7 +170,7 @@ Failure WaitMessages::crashing(Context& context, const std::string& name) const 
     const auto slot = slot_named(name);
     const bool once = (count_at(slot, "restarts") == 0 || is_batch_replica(slot)) &&
                       text_at(slot, "state") == "failed";
-    const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
+    const bool orderly = cause_at(slot, "detail") == Cause::Completed;
     const auto headline = name + (once      ? " has failed"
                                   : orderly ? " exits with status 0 and is restarted repeatedly"
                                             : repeated_failure(slot));

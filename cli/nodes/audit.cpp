@@ -31,7 +31,7 @@ Outcome<std::vector<AuditedNode>> nodes_to_audit(Context& context) {
     const auto listed = context.client.call({.wanted = "read the audit log", .path = "/v1/nodes"});
     if (!listed) {
         // A node keeps its log after it has left its cluster.
-        if (listed.error().happened != "this node is in no cluster") return failed(listed.error());
+        if (listed.error().code != "not-member") return failed(listed.error());
         return std::vector<AuditedNode>(1);
     }
     std::vector<AuditedNode> nodes;
@@ -67,7 +67,7 @@ Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int6
     }
     for (int pages = 0; pages < kAuditPagesMax; ++pages) {
         const auto page = context.client.call_at(node.id, request);
-        if (!page && page.error().happened.starts_with("there is nothing at /v1/audit")) {
+        if (!page && page.error().cause == Cause::NoSuchRoute) {
             return failed({Exit::Failed, request.wanted,
                            "the node runs an older shoal, which has no audit log",
                            "upgrade shoal on that node"});

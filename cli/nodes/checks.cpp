@@ -4,6 +4,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/containerd_version.h"
+#include "node/api/released_texts.h"
 #include "node/api/shell_word.h"
 
 #include <fmt/format.h>
@@ -43,13 +44,14 @@ bool has_line(std::string_view text, std::string_view word) {
                        [&](std::string_view line) { return trimmed(line).ends_with(word); });
 }
 
-// Sentences of the agent with one of these words in them.
-std::vector<std::string> warnings_with(const Json& status,
-                                       std::initializer_list<const char*> words) {
+std::vector<std::string> warnings_of_kind(const Json& status, std::string_view kind) {
     std::vector<std::string> out;
+    for (const auto& one : items_at(status, "warning_details")) {
+        if (text_at(one, "kind") == kind) out.push_back(text_at(one, "text"));
+    }
+    if (status.contains("warning_details")) return out;
     for (const auto& text : texts_at(status, "warnings")) {
-        const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
-        if (std::any_of(words.begin(), words.end(), has)) out.push_back(text);
+        if (api::released_warning_kind(text) == kind) out.push_back(text);
     }
     return out;
 }
@@ -121,7 +123,7 @@ Check data_dir(const Patient& patient) {
                                path, folder.mode),
                    "sudo chmod 700 " + api::shell_word(path));
     }
-    const auto complaints = warnings_with(patient.status, {"database", "journal"});
+    const auto complaints = warnings_of_kind(patient.status, "database");
     if (!complaints.empty()) {
         return warning("data", join(complaints, "\n"),
                        "see \"A damaged database\" in docs/guides/troubleshooting.md");
@@ -155,7 +157,7 @@ Check clock(const Patient& patient) {
 
 // Sentences of the agent that speak of what does not arrive.
 std::vector<std::string> complaints_of_net(const Json& status) {
-    auto out = warnings_with(status, {"UDP", "TCP"});
+    auto out = warnings_of_kind(status, "connection");
     for (const auto& seed : items_at(status, "seeds")) {
         const auto error = text_at(seed, "error");
         if (!error.empty()) out.push_back(text_at(seed, "address") + ": " + error);
@@ -250,7 +252,7 @@ Check cgroups(const Patient& patient) {
 
 Check network(const Patient& patient) {
     const auto& facts = patient.facts;
-    const auto complaints = warnings_with(patient.status, {"no container can be started here"});
+    const auto complaints = warnings_of_kind(patient.status, "container-network");
     if (!complaints.empty()) {
         return bad("network", join(complaints, "\n"),
                    facts.nft.empty() ? install_advice(facts, "nftables")

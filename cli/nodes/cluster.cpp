@@ -167,7 +167,7 @@ Outcome<Exit> reset(Context& context) {
         {.wanted = wanted, .method = "POST", .path = "/v1/reset", .body = Json::object()});
     if (!answer) {
         auto failure = answer.error();
-        const bool is_member = failure.happened.find("not a member") == std::string::npos;
+        const bool is_member = failure.cause != Cause::NodeExcluded;
         if (failure.exit == Exit::Conflict && failure.hint.empty() && is_member) {
             failure.hint = "shoal leave (moves the replicas and removes this node permanently)";
         }

@@ -129,7 +129,7 @@ void warn_of_failed_stop_hooks(Context& context, const Json& node, const Json& e
     const auto later = events_of_node(context, node, count_at(known.back(), "sequence"));
     for (const auto& event : items_at(later, "events")) {
         const auto text = text_at(event, "text");
-        if (text.find(": pre_stop hook ") != std::string::npos) warn(context, text);
+        if (cause_at(event, "text") == Cause::PreStopFailed) warn(context, text);
     }
 }
 
@@ -137,7 +137,7 @@ void warn_of_failed_stop_hooks(Context& context, const Json& node, const Json& e
 Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
                                       const std::string& id) {
     auto moved = move_volumes_away(context, wanted, id);
-    if (moved || moved.error().happened.find("would be interrupted") == std::string::npos) {
+    if (moved || moved.error().cause != Cause::RunInProgress) {
         return moved;
     }
     Json before = Json::object();

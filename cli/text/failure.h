@@ -5,6 +5,7 @@
 #pragma once
 
 #include "cli/text/exit.h"
+#include "node/base/cause.h"
 #include "node/base/result.h"
 
 #include <ostream>
@@ -18,6 +19,8 @@ struct Failure {
     std::string wanted{};    // "scale job 'web'", read after "cannot"
     std::string happened{};  // usually one line; a list has one line an item
     std::string hint{};      // what to try; may be empty
+    Cause cause{};           // Commands decide by this and by the code, never by the wording.
+    std::string code{};      // of an error of the API
 
     friend bool operator==(const Failure&, const Failure&) = default;
 };

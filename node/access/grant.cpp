@@ -1,5 +1,6 @@
 #include "node/access/grant.h"
 
+#include "node/base/cause.h"
 #include "node/base/wire.h"
 #include "node/job/spec.h"
 
@@ -136,8 +137,10 @@ Grant with_key_limit(Grant grant, const std::vector<std::string>& prefixes) {
 
 tl::unexpected<Error> deny(const Grant& grant, const std::string& action) {
     if (grant.name.empty()) return fail(Errc::Denied, "this caller may not " + action);
-    return fail(Errc::Denied, "the access token '" + grant.name + "' (role " +
-                                  std::string{role_name(grant.role)} + ") may not " + action);
+    return fail(Errc::Denied,
+                "the access token '" + grant.name + "' (role " +
+                    std::string{role_name(grant.role)} + ") may not " + action,
+                Cause::TokenRefused);
 }
 
 Bytes encode_grant(const Grant& grant) {

@@ -28,4 +28,13 @@ std::string_view to_string(Errc code) {
     return "unknown";
 }
 
+std::pair<std::string, std::string> field_and_problem(const Error& error) {
+    const std::string& text = error.detail;
+    const auto end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.[]");
+    if (error.code != Errc::Malformed || end == std::string::npos || text.substr(end, 2) != ": ") {
+        return {"", text};
+    }
+    return {text.substr(0, end), text.substr(end + 2)};
+}
+
 }  // namespace shoal

@@ -4,6 +4,7 @@
 // configuration, containerd. An alias of tl::expected, which is std::expected for C++20.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -24,9 +25,12 @@ enum class Errc {
     Io,           // the operating system said no
 };
 
+enum class Cause : std::uint8_t;  // see cause.h
+
 struct Error {
     Errc code = Errc::Io;
     std::string detail{};  // For a person; code decides, never the text.
+    Cause cause{};         // for callers that the code does not tell enough
 
     friend bool operator==(const Error&, const Error&) = default;
 };
@@ -35,13 +39,17 @@ template <class T>
 using Result = tl::expected<T, Error>;
 
 // `return fail(Errc::NotFound, "no such node: " + name);`
-[[nodiscard]] inline tl::unexpected<Error> fail(Errc code, std::string detail) {
-    return tl::unexpected<Error>{Error{code, std::move(detail)}};
+[[nodiscard]] inline tl::unexpected<Error> fail(Errc code, std::string detail, Cause cause = {}) {
+    return tl::unexpected<Error>{Error{code, std::move(detail), cause}};
 }
 
 [[nodiscard]] inline tl::unexpected<Error> fail(Error error) {
     return tl::unexpected<Error>{std::move(error)};
 }
+
+// An error about one field of the input has the form "FIELD: PROBLEM", where FIELD is a path such
+// as "probes[0].interval_ms". Returns both parts; FIELD is empty for any other error.
+[[nodiscard]] std::pair<std::string, std::string> field_and_problem(const Error& error);
 
 [[nodiscard]] std::string_view to_string(Errc code);
 

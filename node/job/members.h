@@ -23,7 +23,14 @@ struct Member {
     const char* flag = "";              // of `shoal run`, as "-u,--user"; empty: none
     const char* takes = "";             // what stands behind the flag
     std::uint32_t level = kFirstLevel;  // of nodes that know it (node/base/level.h)
+    bool is_confidential = false;
 };
+
+// Marks a member that can contain a password. Only those who may deploy the job can read it.
+[[nodiscard]] constexpr Member confidential(Member member) {
+    member.is_confidential = true;
+    return member;
+}
 
 // How a member is written, where the type of its field does not say so.
 namespace form {
@@ -125,7 +132,7 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
 }
 
 void each_member(Is<HealthCheck> auto& check, auto&& see) {
-    see(Member{"test", "command that checks health inside the container; exit status 0 means healthy", "--health-cmd", "LINE"}, form::CheckTest{}, check);
+    see(confidential(Member{"test", "command that checks health inside the container; exit status 0 means healthy", "--health-cmd", "LINE"}), form::CheckTest{}, check);
     see(Member{"interval_ms", "time between checks; default 30s", "--health-interval", "TIME"}, form::Span{}, check.interval_ms);
     see(Member{"timeout_ms", "time after which a check counts as failed; default 30s", "--health-timeout", "TIME"}, form::Span{}, check.timeout_ms);
     see(Member{"retries", "consecutive failures before a replica is unhealthy; default 3", "--health-retries", "N"}, form::Plain{}, check.retries);
@@ -135,7 +142,7 @@ void each_member(Is<HealthCheck> auto& check, auto&& see) {
 
 void each_member(Is<Probe> auto& probe, auto&& see) {
     see(Member{"type", "readiness decides whether the replica gets traffic, liveness whether the container is restarted, and startup delays both until it passes"}, form::words<ProbeType>({{"readiness", ProbeType::Readiness}, {"liveness", ProbeType::Liveness}, {"startup", ProbeType::Startup}}), probe.type);
-    see(Member{"test", "HTTP or HTTPS with PORT[/PATH] and any headers as NAME: VALUE; TCP with a port; GRPC with a port and an optional service; CMD or CMD-SHELL as in a health check"}, form::CheckTest{}, probe.check);
+    see(confidential(Member{"test", "HTTP or HTTPS with PORT[/PATH] and any headers as NAME: VALUE; TCP with a port; GRPC with a port and an optional service; CMD or CMD-SHELL as in a health check"}), form::CheckTest{}, probe.check);
     see(Member{"delay_ms", "time from the container's start to the first check; default 0s"}, form::Span{}, probe.delay_ms);
     see(Member{"interval_ms", "time between checks; default 10s"}, form::Span{}, probe.check.interval_ms);
     see(Member{"timeout_ms", "time after which a check counts as failed; default 1s"}, form::Span{}, probe.check.timeout_ms);
@@ -148,9 +155,9 @@ void each_member(Is<PodContainer> auto& container, auto&& see) {
     see(Member{"name", "lower-case letters, digits, '-' and '_'"}, form::Plain{}, container.name);
     see(Member{"role", "companion (default) starts after the main container; sidecar starts before it and stops after it; init must succeed before the next container starts"}, form::words<ContainerRole>({{"companion", ContainerRole::Companion}, {"sidecar", ContainerRole::Sidecar}, {"init", ContainerRole::Init}}), container.role);
     see(Member{"image", "image to run"}, form::Plain{}, container.image);
-    see(Member{"entrypoint", "override the image's entrypoint; \"\" clears it"}, form::ProgramWords{}, container.entrypoint);
-    see(Member{"command", "override the image's command; \"\" clears it"}, form::ProgramWords{}, container.command);
-    see(Member{"environment", "environment variables"}, form::Plain{}, container.environment);
+    see(confidential(Member{"entrypoint", "override the image's entrypoint; \"\" clears it"}), form::ProgramWords{}, container.entrypoint);
+    see(confidential(Member{"command", "override the image's command; \"\" clears it"}), form::ProgramWords{}, container.command);
+    see(confidential(Member{"environment", "environment variables"}), form::Plain{}, container.environment);
     see(Member{"cpus", "CPU limit"}, form::Cores{}, container.need.cpu_milli);
     see(Member{"memory", "memory limit"}, form::Size{}, container.need.memory_bytes);
     see(Member{"cpu_reservation", "CPUs that the node reserves; default: the limit"}, form::Cores{}, container.reservation.cpu_milli);
@@ -197,10 +204,10 @@ void each_member(Is<Hold> auto& hold, auto&& see) {
 }
 
 void each_member(Is<ExecHook> auto& hook, auto&& see) {
-    see(Member{"command", "program and its arguments"}, form::Plain{}, hook.command);
+    see(confidential(Member{"command", "program and its arguments"}), form::Plain{}, hook.command);
     see(Member{"user", "user to run as: USER or USER:GROUP; default: the container's user"}, form::Plain{}, hook.user);
     see(Member{"working_dir", "working directory; default: the container's"}, form::Plain{}, hook.working_dir);
-    see(Member{"environment", "environment variables in addition to the container's"}, form::Plain{}, hook.environment);
+    see(confidential(Member{"environment", "environment variables in addition to the container's"}), form::Plain{}, hook.environment);
     see(Member{"timeout_ms", "time after which the hook is killed and counts as failed; default 30s"}, form::Span{}, hook.timeout_ms);
     see_container(hook, see);
 }
@@ -213,7 +220,7 @@ void each_member(Is<ReleaseHooks> auto& hooks, auto&& see) {
 
 void each_member(Is<OnChange> auto& on_change, auto&& see) {
     see(Member{"signal", "if only the contents of files change, update them in the running containers and send this signal, such as SIGHUP", "--on-change", "SIGNAL", 4}, form::Plain{}, on_change.signal);
-    see(Member{"check", "command that validates the new files inside the container before the signal is sent", "--on-change-check", "LINE", 4}, form::CheckTest{}, on_change.check);
+    see(confidential(Member{"check", "command that validates the new files inside the container before the signal is sent", "--on-change-check", "LINE", 4}), form::CheckTest{}, on_change.check);
 }
 
 void each_member(Is<After> auto& after, auto&& see) {
@@ -354,7 +361,7 @@ void each_member(Is<Route> auto& route, auto&& see) {
     see(Member{"breaker", "avoid a replica for about 2 seconds after five consecutive errors"}, kPlain, route.breaker);
     see(Member{"cache_ms", "time for which responses without a Cache-Control header are cached"}, form::Span{}, route.cache_ms);
     see(Member{"timeout_ms", "time for which a replica may be silent; default 5m, or 1h with h2c"}, form::Span{}, route.timeout_ms);
-    see(Member{"request_headers", "headers to set in each request; an empty value removes one"}, kPlain, route.request_headers);
+    see(confidential(Member{"request_headers", "headers to set in each request; an empty value removes one"}), kPlain, route.request_headers);
     see(Member{"response_headers", "headers to set in each response; an empty value removes one"}, kPlain, route.response_headers);
     see(Member{"respond", "response that the gateway sends itself, see below"}, form::Sparse{}, route.respond);
     see(Member{"redirect", "URL to which requests are redirected, with their path and query"}, kPlain, route.redirect);
@@ -367,9 +374,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"image", "image to run"}, kPlain, container.image);
     see(Member{"mode", "replicated, or global for one replica on each node"}, form::words<bool>({{"replicated", false}, {"global", true}}), spec.global);
     see(Member{"replicas", "number of replicas; for a global job, the number of nodes"}, kPlain, spec.replicas);
-    see(Member{"entrypoint", "override the image's entrypoint; '' clears it", "--entrypoint", "PROGRAM"}, form::ProgramWords{}, container.entrypoint);
-    see(Member{"command", "override the image's command; \"\" clears it"}, form::ProgramWords{}, container.command);
-    see(Member{"environment", "environment variables"}, kPlain, container.environment);
+    see(confidential(Member{"entrypoint", "override the image's entrypoint; '' clears it", "--entrypoint", "PROGRAM"}), form::ProgramWords{}, container.entrypoint);
+    see(confidential(Member{"command", "override the image's command; \"\" clears it"}), form::ProgramWords{}, container.command);
+    see(confidential(Member{"environment", "environment variables"}), kPlain, container.environment);
     see(Member{"labels", "set a label on the containers", "--label", "K=V"}, kPlain, container.labels);
     see(Member{"cpus", "CPU limit, such as 2, 0.5 or 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
     see(Member{"memory", "memory limit, such as 64MiB or 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);

@@ -54,7 +54,7 @@ std::string probe_fault(const Probe& probe) {
     } else if (!asks(check)) {
         return "test: expected CMD, CMD-SHELL, HTTP, HTTPS, TCP or GRPC, and its arguments";
     } else if (const auto good = validate({.kind = check.kind, .test = check.test}); !good) {
-        return good.error().detail.substr(std::string_view{"health."}.size());
+        return "test: " + field_and_problem(good.error()).second;
     }
     if (check.interval_ms < kCheckEveryMin || check.interval_ms > kCheckSpanMax) {
         return "interval_ms: expected 100ms to 24h";

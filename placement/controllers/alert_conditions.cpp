@@ -231,10 +231,10 @@ std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, cons
     if (phase == ReleasePhase::Failed || phase == ReleasePhase::RolledBack) {
         const ReleaseReport report = report_release(view, spec);
         out.push_back(
-            {AlertKind::ReleaseFailed, report.generation, spec.name + ": " + report.reason});
+            {AlertKind::ReleaseFailed, report.generation, spec.name + ": " + report.reason.text});
         if (phase == ReleasePhase::RolledBack) {
             out.push_back({AlertKind::ReleaseRolledBack, report.generation,
-                           spec.name + ": " + release_summary(report, spec)});
+                           spec.name + ": " + release_summary(report, spec).text});
         }
     } else if (auto rollback = requested_rollback_incident(view, spec, note)) {
         out.push_back(std::move(*rollback));

@@ -55,13 +55,13 @@ std::optional<ReleaseVerdict> judge_release(const View& view, const job::Spec& s
     out.index = claim.slot.index;
     out.epoch = claim.epoch;
     out.node = failed.node;
-    if (hook) {
-        out.hook = claim.slot.job;
-        out.why = "hook " + out.hook + " on " + view.name_of(out.node) + ": " + claim.detail;
-        return out;
-    }
+    if (hook) out.hook = claim.slot.job;
     const std::string replica = spec.global ? spec.name : to_string(claim.slot);
-    out.why = replica + " on " + view.name_of(out.node) + ": " + claim.stumbled;
+    const auto why =
+        own_words((hook ? "hook " + out.hook : replica) + " on " + view.name_of(out.node) + ": ") +
+        (hook ? status_of(claim) : StatusText{claim.stumbled, claim.stumbled_code});
+    out.why = why.text;
+    out.why_code = why.code;
     return out;
 }
 
@@ -106,8 +106,8 @@ void ReleaseController::follow(const std::string& name, Effects& out) {
     if (is_new && phase != ReleasePhase::Unproven && !release.paused) return;
     const ReleaseReport report = report_release(view_, *spec);
     if (report.state == ReleaseState::Current && phase != ReleasePhase::Proven) return;
-    out.push_back(
-        SlotDecided{{name, 0}, SlotDecided::What::Release, {}, release_summary(report, *spec)});
+    const auto [text, code] = release_summary(report, *spec);
+    out.push_back(SlotDecided{{name, 0}, SlotDecided::What::Release, {}, text, code});
 }
 
 void ReleaseController::judge(const std::string& name, Rank& rank, Effects& out) {

@@ -9,11 +9,11 @@ namespace {
 constexpr std::uint64_t kRunTimerMaxMs = 60'000;  // The wall clock may be set meanwhile.
 constexpr std::int64_t kClockStepMs = 1'000;
 
-std::string describe_run_event(const RunRecord& run) {
-    std::string out = "run " + format_run_time(run.for_ms, run.utc_offset) + ": ";
-    out += to_string(run.state);
-    if (!run.why.empty()) out.append(": ").append(run.why);
-    if (run.twice) out += "; a replica was started on two nodes";
+StatusText describe_run_event(const RunRecord& run) {
+    std::string what = "run " + format_run_time(run.for_ms, run.utc_offset) + ": ";
+    what += to_string(run.state);
+    auto out = with_reason(own_words(what), {run.why, run.why_code});
+    if (run.twice) out = out + own_words("; a replica was started on two nodes");
     return out;
 }
 
@@ -89,7 +89,8 @@ void RunController::plan(const std::string& name, WallTime wall, Effects& out) {
     if (planned.addition.runs.empty()) return;
     notes_.add(name, planned.addition, out);
     for (const RunRecord& run : planned.addition.runs) {
-        out.push_back(SlotDecided{{name, 0}, SlotDecided::What::Run, {}, describe_run_event(run)});
+        const auto [text, code] = describe_run_event(run);
+        out.push_back(SlotDecided{{name, 0}, SlotDecided::What::Run, {}, text, code});
     }
 }
 

@@ -84,6 +84,7 @@ private:
 
     void record_as(RunRecord run, RunState state, std::string why) {
         run.state = state;
+        run.why_code = own_words(why).code;
         run.why = std::move(why);
         if (was_started(run)) run.ended_ms = std::max(run.started_ms, now_);
         record(run);
@@ -128,7 +129,9 @@ private:
             if (step->state == RunState::Running) return;
             since_ms = std::max(since_ms, step->ended_ms);
         }
-        if (is_due(since_ms + kRunOverdueMs)) run.why = std::move(*reason);
+        if (!is_due(since_ms + kRunOverdueMs)) return;
+        run.why = std::move(*reason);
+        run.why_code = {Cause::Other};
     }
 
     // The oldest run of a later step of a chain that waits for a run of this job.

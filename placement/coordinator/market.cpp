@@ -100,7 +100,7 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
     std::vector<Reason> out;
     const NodeFacts& facts = view.facts.at(node);
     if (!facts.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
-    if (facts.draining) out.push_back({Filter::Draining, 0, 0, "is draining"});
+    if (facts.draining) out.push_back({Filter::Draining, 0, 0, "is draining", Cause::NodeLeaving});
     if (is_too_old(view, node, spec.name)) {
         out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
     }
@@ -109,7 +109,8 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
     }
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts)) {
-            out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint)});
+            out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint),
+                           Cause::ConstraintUnmet});
         }
     }
     for (auto& why :

@@ -14,16 +14,17 @@ constexpr std::uint32_t kQuickRoundMs = 2'000;
 constexpr std::uint32_t kLongPauseMs = 1'000;
 
 // Why the replicas must not be stopped now; empty if they may.
-std::string sealing_obstacle(const CopyStep& step, const GroupRecord& group) {
+StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group) {
     for (const GroupVolume& volume : group.volumes) {
         for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
             if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) {
-                return promise->slot.job + " is running, and would be interrupted";
+                return own_words(promise->slot.job + " is running, and would be interrupted",
+                                 Cause::RunInProgress);
             }
         }
     }
     const auto obstacle = obstacle_for_group(step.view, group.move.to, ids_of(group.volumes));
-    return obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle;
+    return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
 }
 
 }  // namespace
@@ -35,11 +36,12 @@ void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target) {
     step.log(ids_of(group.volumes), "a move to " + step.view.name_of(target) + " has begun");
 }
 
-void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reason) {
+void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reason, Cause cause) {
     if (!group.move.active) return;
     group.phase = GroupPhase::Open;
     group.move.active = false;
     group.move.error = reason;
+    group.move.cause = cause;
     step.log(ids_of(group.volumes),
              "the move to " + step.view.name_of(group.move.to) + " has failed: " + reason);
 }
@@ -75,7 +77,7 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy) 
         return;
     }
     const auto obstacle = sealing_obstacle(step, group);
-    if (!obstacle.empty()) return abandon(step, group, obstacle);
+    if (!obstacle.empty()) return abandon(step, group, obstacle.text, obstacle.code.cause);
     group.phase = GroupPhase::Sealed;
     group.move.sealed = step.wall;
 }

@@ -14,7 +14,8 @@ public:
     void begin(CopyStep& step, GroupRecord& group, const NodeId& target);
     void advance(CopyStep& step, GroupRecord& group);
     // Reopens the group, which must not be transferred.
-    static void abandon(CopyStep& step, GroupRecord& group, const std::string& reason);
+    static void abandon(CopyStep& step, GroupRecord& group, const std::string& reason,
+                        Cause cause = Cause::Other);
 
 private:
     void prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy);

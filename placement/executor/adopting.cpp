@@ -50,7 +50,7 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
         }
         if (run.stopping) run.act_at = now;  // It was being stopped; ask again.
         use_volumes(report.id, out);
-        runs_now(now, report, "adopted after an agent restart", out);
+        runs_now(now, report, own_words("adopted after an agent restart", Cause::Adopted), out);
         // Its claim may be the same as before the restart, and then no change prompts this.
         reconsider(now, report.id, out);
     }
@@ -77,7 +77,7 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
             exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
         } else if (was_interrupted(view_, *ledger_.find(id))) {
             runs_.change(id).exit_code = kInterruptedExitCode;
-            runs_.change(id).detail = "was interrupted by a restart of its node";
+            runs_.change(id).detail = own_words("was interrupted by a restart of its node");
             give_up(now, id, ClaimState::Failed, true, out);
         }
     }
@@ -89,7 +89,8 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     // This node's log still shows these replicas as they were before the restart. Were one shown as
     // healthy, another node might end its replica for it.
     for (const ContainerId& id : idle()) {
-        set_state(now, id, ClaimState::Awarded, "does not run; its node has just started", out);
+        set_state(now, id, ClaimState::Awarded,
+                  own_words("does not run; its node has just started"), out);
     }
 }
 
@@ -171,7 +172,7 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     publish_volumes(promise, out);
     use_volumes(report.id, out);
     Supervisor{*this, now, report.id, out}.adopt_pod(true);
-    runs_now(now, report, "adopted; the node had no record of it", out);
+    runs_now(now, report, own_words("adopted; the node had no record of it", Cause::Adopted), out);
     reconsider(now, report.id, out);
 }
 
@@ -194,7 +195,7 @@ void Executor::may_restart(Instant now, Effects& out) {
         const auto& spec = ledger_.find(id)->spec;
         if (!settled_ && may_be_taken_over(view_, spec, id.slot.index)) {
             set_state(now, id, ClaimState::Awarded,
-                      "waits to hear whether a standby has taken over", out);
+                      own_words("waits to hear whether a standby has taken over"), out);
             continue;
         }
         const job::Spec* wanted = view_.spec(id.slot.job);
@@ -202,8 +203,8 @@ void Executor::may_restart(Instant now, Effects& out) {
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
             must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec) ||
             is_run_taken_over(view_, *ledger_.find(id))) {
-            set_state(now, id, ClaimState::Lost, done ? "has already completed" : "runs elsewhere",
-                      out);
+            set_state(now, id, ClaimState::Lost,
+                      own_words(done ? "has already completed" : "runs elsewhere"), out);
             release(now, id, out);
         } else {
             launch(now, id, out);

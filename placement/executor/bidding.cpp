@@ -81,7 +81,7 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     if (!facts_.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
     const bool ignored = SHOAL_MUTANT(BidInTrouble);
     if (!trouble_.empty() && !ignored) out.push_back({Filter::NoRuntime, 0, 0, trouble_});
-    if (draining_) out.push_back({Filter::Draining, 0, 0, "is draining"});
+    if (draining_) out.push_back({Filter::Draining, 0, 0, "is draining", Cause::NodeLeaving});
     if (!may_bid(facts_.availability, view_.spec(request.job), ledger_, volumes_)) {
         out.push_back({Filter::Draining, 0, 0, closed_reason(facts_)});
     }
@@ -104,7 +104,8 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     }
     for (const Constraint& constraint : request.constraints) {
         if (!holds(constraint, facts_)) {
-            out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint)});
+            out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint),
+                           Cause::ConstraintUnmet});
         }
     }
     // An older coordinator asks nodes of all architectures.

@@ -23,7 +23,7 @@ bool was_well_before(const Claim* told) {
 // The replica is healthy now. During an update it is on trial first, before an old replica ends for
 // it: a program that crashes after three seconds was healthy, too. Without an update there is no
 // trial.
-void Executor::got_well(Instant now, const ContainerId& id, const std::string& detail,
+void Executor::got_well(Instant now, const ContainerId& id, const StatusText& detail,
                         Effects& out) {
     if (Supervisor{*this, now, id, out}.is_held_back()) return;
     Run& run = runs_.change(id);
@@ -40,7 +40,7 @@ void Executor::got_well(Instant now, const ContainerId& id, const std::string& d
     set_state(now, id, ClaimState::Healthy, detail, out);
 }
 
-void Executor::runs_now(Instant now, const ContainerReport& report, const std::string& detail,
+void Executor::runs_now(Instant now, const ContainerReport& report, const StatusText& detail,
                         Effects& out) {
     const ContainerId& id = report.id;
     Run& run = runs_.change(id);
@@ -54,7 +54,7 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
     if (run.hooks.is_active() || !run.hooks.failure().empty()) return;
     run.hooks = HookRunner::post_start(*ledger_.find(id), now, report.image_check);
     if (run.hooks.is_active()) {
-        set_state(now, id, ClaimState::Starting, "running its post_start hooks", out);
+        set_state(now, id, ClaimState::Starting, own_words("running its post_start hooks"), out);
         return;
     }
     Supervisor{*this, now, id, out}.begin_probes(adopted);
@@ -68,8 +68,8 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
     if (was_well) {
         got_well(now, id, detail, out);
     } else {
-        set_state(now, id, ClaimState::Starting, "running; its health check has not passed yet",
-                  out);
+        set_state(now, id, ClaimState::Starting,
+                  own_words("running; its health check has not passed yet"), out);
     }
 }
 
@@ -104,7 +104,7 @@ void Executor::hook_ended(Instant now, const CheckReport& report, Effects& out) 
     const ContainerId id = replica_id(report.id);
     Run& run = runs_.change(id);
     run.hooks.finish(now, report);
-    const std::string failure = run.hooks.failure();
+    const StatusText failure = run.hooks.failure();
     if (!failure.empty()) tell(id, "has a failed hook", failure, out);
     if (run.stopping) {
         run.act_at = now;
@@ -120,25 +120,28 @@ void Executor::hook_ended(Instant now, const CheckReport& report, Effects& out) 
     Promise& promise = *ledger_.find(id);
     promise.post_start_passed = run.hooks.passed();
     out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
-    runs_now(now, {.id = id, .image_check = run.hooks.image_check()}, "", out);
+    runs_now(now, {.id = id, .image_check = run.hooks.image_check()}, {}, out);
 }
 
 void Executor::became(Instant now, const ContainerId& id, Health health, Effects& out) {
     const Run& run = *runs_.find(id);
     if (health == Health::Healthy) {
-        got_well(now, id, "", out);
+        got_well(now, id, {}, out);
         return;
     }
     if (health == Health::Starting) {
         set_state(now, id, ClaimState::Starting,
-                  "adopted; its health check has not passed since the agent restarted", out);
+                  own_words("adopted; its health check has not passed since the agent restarted",
+                            Cause::Adopted),
+                  out);
         return;
     }
-    std::string why = "its health check failed " + std::to_string(run.watch.failures()) + " times";
-    if (!run.watch.output().empty()) why += ": " + run.watch.output();
+    const auto times = std::to_string(run.watch.failures()) + " times";
+    auto why = with_reason(own_words("its health check failed " + times, Cause::CheckFailed),
+                           quotation(run.watch.output()));
     runs_.change(id).monitor.fail(view_, ledger_.find(id)->spec, why, false);
     const bool stays = ledger_.find(id)->spec.restart == RestartPolicy::Never;
-    if (stays) why = "keeps running because its restart policy is never; " + why;
+    if (stays) why = own_words("keeps running because its restart policy is never; ") + why;
     set_state(now, id, ClaimState::Unhealthy, std::move(why), out);
     if (!stays && !SHOAL_MUTANT(IgnoreUnhealthy)) restart_unwell(now, id, out);
 }

@@ -83,7 +83,7 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .host_ports = published_ports(promise),
             .restarts = run.restarts,
             .exit_code = run.exit_code,
-            .detail = run.detail,
+            .detail = run.detail.text,
             .serves = served_ports(promise),
             .health = run.health(promise.spec.container),
             .check_failures = run.watch.failures(),
@@ -92,12 +92,14 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
                         (canary && !SHOAL_MUTANT(TrialEndsCanary)),
             .host_port_counts = published_port_counts(promise),
             .watched = run.monitor.is_running(),
-            .stumbled = run.monitor.stumble(),
+            .stumbled = run.monitor.stumble().text,
             .waits_for_stop = run.waits_for_stop,
             .canary = canary,
             .reload_shape = reload_shape(promise.spec),
             .reload = run.reload,
-            .run = promise.spec.run.time_ms};
+            .run = promise.spec.run.time_ms,
+            .detail_code = run.detail.code,
+            .stumbled_code = run.monitor.stumble().code};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -107,14 +109,15 @@ void Executor::say(const ContainerId& id, Effects& out) const {
     out.push_back(PublishClaim{id.slot, id.epoch, claim_of(promise->second, *runs_.find(id))});
 }
 
-void Executor::tell(const ContainerId& id, const std::string& what, const std::string& why,
+void Executor::tell(const ContainerId& id, const std::string& what, const StatusText& why,
                     Effects& out) const {
-    auto text = what + " on " + view_.name_of(view_.self) + (why.empty() ? "" : ": " + why);
-    out.push_back(SlotDecided{id.slot, SlotDecided::What::Replica, view_.self, std::move(text)});
+    auto [text, code] = with_reason(own_words(what + " on " + view_.name_of(view_.self)), why);
+    out.push_back(
+        SlotDecided{id.slot, SlotDecided::What::Replica, view_.self, std::move(text), code});
 }
 
 void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState state,
-                         std::string detail, Effects& out) {
+                         StatusText detail, Effects& out) {
     Run& run = runs_.change(id);
     // A container that ran on while its agent restarted keeps its age.
     const bool adopted = run.running && run.state == ClaimState::Awarded;
@@ -199,19 +202,19 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     run.act_at = kNever;
     // Promised before this node was told otherwise.
     if (!facts_.runtime) {
-        run.detail = kNoRuntime;
+        run.detail = own_words(std::string{kNoRuntime});
         give_up(now, id, ClaimState::Failed, true, out);
         return;
     }
     if (auto why = start_obstacle(view_, facts_, promise->spec); !why.empty()) {
-        run.detail = std::move(why);
+        run.detail = own_words(std::move(why));
         give_up(now, id, ClaimState::Failed, false, out);
         return;
     }
     if (mounts_locked_volume(view_, promise->spec, id.slot.index))
         return stop(now, id, StopReason::VolumeMoved, out);
     if (waits_for_another(now, id, out)) return;
-    set_state(now, id, ClaimState::Starting, "", out);
+    set_state(now, id, ClaimState::Starting, {}, out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;
     const bool is_pod = run.pod || job::is_pod(promise->spec.container);
     const bool is_new_attempt = begin_attempt(*promise);
@@ -256,13 +259,13 @@ void Executor::replica_reported(Instant now, const ContainerReport& report, Effe
     if (report.state == ContainerState::Running) {
         use_volumes(report.id, out);
         if (run.running && !report.detail.empty() && !run.stopping) {  // News of one that runs on.
-            run.detail = report.detail;
+            run.detail = status_of(report);
             say(report.id, out);
             return;
         }
         if (run.running && (run.watch.active() || run.readiness != Health::None))
             return;  // Said twice.
-        runs_now(now, report, "", out);
+        runs_now(now, report, {}, out);
         return;
     }
     if (report.state == ContainerState::Pulling) {
@@ -271,8 +274,8 @@ void Executor::replica_reported(Instant now, const ContainerReport& report, Effe
     }
     run.running = false;
     run.watch.end();
-    std::string failure = std::exchange(run.hooks, HookRunner{}).failure();
-    if (!run.probes.failure().empty()) failure = "its " + run.probes.failure();
+    StatusText failure = std::exchange(run.hooks, HookRunner{}).failure();
+    if (!run.probes.failure().empty()) failure = own_words("its ") + run.probes.failure();
     run.probes = {};
     run.readiness = Health::None;
     run.exit_code = report.exit_code;
@@ -288,7 +291,8 @@ void Executor::replica_reported(Instant now, const ContainerReport& report, Effe
         run.restarting = false;
         run.act_at = kNever;
         run.exit_code = 1;
-        exited(now, report.id, {report.id, ContainerState::Exited, 1, failure}, out);
+        exited(now, report.id,
+               {report.id, ContainerState::Exited, 1, failure.text, {}, failure.code}, out);
     } else if (run.restarting) {
         run.restarting = false;
         try_again(now, report.id, false, out);
@@ -303,9 +307,10 @@ void Executor::pulls(Instant now, const ContainerReport& report, Effects& out) {
     Run& run = runs_.change(report.id);
     if (run.running) return;
     if (run.state == ClaimState::Starting) {
-        set_state(now, report.id, ClaimState::Pulling, report.detail, out);
-    } else if (run.state == ClaimState::Pulling && run.detail != report.detail) {  // How far it is.
-        run.detail = report.detail;
+        set_state(now, report.id, ClaimState::Pulling, status_of(report), out);
+    } else if (run.state == ClaimState::Pulling &&
+               run.detail != status_of(report)) {  // How far it is.
+        run.detail = status_of(report);
         say(report.id, out);
     }
 }
@@ -332,7 +337,7 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
         if (run.state != ClaimState::Awarded) try_again(now, id, false, out);
         return;
     }
-    run.detail = report.detail;
+    run.detail = status_of(report);
     if (!starts_again(report)) {
         give_up(now, id, is_clean(report) ? ClaimState::Complete : ClaimState::Failed, false, out);
         return;
@@ -362,7 +367,7 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     const auto jitter = random_.below(static_cast<std::uint64_t>(wait.count()) / 4 + 1);
     run.act_at = now + wait + Duration{static_cast<Duration::rep>(jitter)};
     set_state(now, id, ClaimState::Backoff, run.detail, out);
-    tell(id, "starts again", run.detail.empty() ? "it exited" : run.detail, out);
+    tell(id, "starts again", run.detail.empty() ? own_words("it exited") : run.detail, out);
 }
 
 // The slot goes back to the coordinator; the claim stays in the log as the record of what happened.
@@ -418,7 +423,7 @@ void Executor::release(Instant now, const ContainerId& id, Effects& out) {
     if (promise != nullptr && is_stopped_for_good(*promise) && !given_up_.contains(id)) {
         Run& run = runs_.change(id);
         run.exit_code = kInterruptedExitCode;
-        run.detail = std::string{"was stopped: "}.append(to_string(promise->reason));
+        run.detail = own_words(std::string{"was stopped: "}.append(to_string(promise->reason)));
         return give_up(now, id, ClaimState::Failed, true, out);
     }
     end_promise(id, out);

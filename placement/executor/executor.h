@@ -153,7 +153,7 @@ private:
         std::uint32_t restarts = 0;
         std::uint32_t fast_failures = 0;
         std::int32_t exit_code = 0;
-        std::string detail{};
+        StatusText detail{};
         Instant well_since{};         // when it got healthy; none: not since it started
         Instant trial_ends = kNever;  // an update that is healthy is on trial until then
         HealthWatch watch{};          // of a running replica that has a check
@@ -182,14 +182,14 @@ private:
     void say(const ContainerId& id, Effects& out) const;
     void say_unheard(Effects& out);
     // Reports an event. The claim itself shows only the latest state.
-    void tell(const ContainerId& id, const std::string& what, const std::string& why,
+    void tell(const ContainerId& id, const std::string& what, const StatusText& why,
               Effects& out) const;
     void keep_record(const ContainerId& id, const Claim& claim, Effects& out);
-    void set_state(Instant now, const ContainerId& id, ClaimState state, std::string detail,
+    void set_state(Instant now, const ContainerId& id, ClaimState state, StatusText detail,
                    Effects& out);
     void launch(Instant now, const ContainerId& id, Effects& out);
     void replica_reported(Instant now, const ContainerReport& report, Effects& out);
-    void runs_now(Instant now, const ContainerReport& report, const std::string& detail,
+    void runs_now(Instant now, const ContainerReport& report, const StatusText& detail,
                   Effects& out);
     void ask_if_well(Instant now, const ContainerId& id, Effects& out);
     void became(Instant now, const ContainerId& id, Health health, Effects& out);
@@ -197,7 +197,7 @@ private:
     // The claim of this replica as this node's own log has it.
     [[nodiscard]] const Claim* told_before(const ContainerId& id) const;
     void hook_ended(Instant now, const CheckReport& report, Effects& out);
-    void got_well(Instant now, const ContainerId& id, const std::string& detail, Effects& out);
+    void got_well(Instant now, const ContainerId& id, const StatusText& detail, Effects& out);
     void exited(Instant now, const ContainerId& id, const ContainerReport& report, Effects& out);
     void pulls(Instant now, const ContainerReport& report, Effects& out);
     void try_again(Instant now, const ContainerId& id, bool hopeless, Effects& out);

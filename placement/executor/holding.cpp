@@ -223,7 +223,8 @@ void Executor::move_displaced_ports(Effects& out) {
         if (!is_synced(id) || !ledger_.move_ports(id)) continue;
         out.push_back(Persist{++last_token_, {ledger_.row(*ledger_.find(id))}});
         say(id, out);
-        tell(id, "gets another host port", "a job publishes the one that the node had chosen", out);
+        tell(id, "gets another host port",
+             own_words("a job publishes the one that the node had chosen"), out);
     }
 }
 
@@ -253,19 +254,20 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
     const bool waits_for_claim = awaits_own_claim(view_, *promise);
     runs_.change(id).waits_for_claim = waits_for_claim;
     if (waits_for_claim) {
-        set_state(now, id, ClaimState::Awarded, "", out);
+        set_state(now, id, ClaimState::Awarded, {}, out);
         return true;
     }
     const bool waits_for_stop = predecessor_runs(view_, *promise);
     runs_.change(id).waits_for_stop = waits_for_stop;
     if (waits_for_stop) {
         const auto node = view_.name_of(promise->replaces->node);
-        set_state(now, id, ClaimState::Awarded, "waits for the replica on " + node + " to stop",
-                  out);
+        set_state(now, id, ClaimState::Awarded,
+                  own_words("waits for the replica on " + node + " to stop"), out);
         return true;
     }
     if (const Promise* writer = departing_writer(ledger_, *promise)) {
-        auto detail = "waits for " + to_string(writer->slot) + " to stop writing to its volume";
+        auto detail =
+            own_words("waits for " + to_string(writer->slot) + " to stop writing to its volume");
         if (runs_.find(id)->detail != detail)
             set_state(now, id, ClaimState::Awarded, std::move(detail), out);
         runs_.change(id).act_at = now + kDepartingWriterPoll;
@@ -275,7 +277,8 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
     const Run* other = runs_.find(before);
     if (promise->after == 0 || other == nullptr) return false;
     if (SHOAL_MUTANT(StartBeside)) return false;
-    set_state(now, id, ClaimState::Awarded, "waits for the previous replica to stop", out);
+    set_state(now, id, ClaimState::Awarded, own_words("waits for the previous replica to stop"),
+              out);
     if (!other->stopping) stop(now, before, StopReason::Replaced, out);
     return true;
 }

@@ -66,9 +66,11 @@ void HookRunner::finish(Instant now, const CheckReport& report) {
         due_ = now + kHookRetry;
         return;
     }
-    failure_ = is_pre_stop_ ? "pre_stop hook " : "post_start hook ";
-    failure_ += std::to_string(next_ + 1);
-    failure_ += has_no_result ? " could not be run" : " failed: " + report.output;
+    const auto hook =
+        (is_pre_stop_ ? "pre_stop hook " : "post_start hook ") + std::to_string(next_ + 1);
+    const Cause cause = is_pre_stop_ ? Cause::PreStopFailed : Cause::PostStartFailed;
+    failure_ = has_no_result ? own_words(hook + " could not be run", cause)
+                             : own_words(hook + " failed: ", cause) + quotation(report.output);
 }
 
 }  // namespace shoal::placement

@@ -46,7 +46,7 @@ public:
     [[nodiscard]] std::uint32_t passed() const { return next_; }
 
     // Empty unless a hook has failed: "post_start hook 1 failed: exited with status 1".
-    [[nodiscard]] const std::string& failure() const { return failure_; }
+    [[nodiscard]] const StatusText& failure() const { return failure_; }
 
     [[nodiscard]] const HealthCheck& image_check() const { return image_check_; }
 
@@ -56,7 +56,7 @@ private:
     std::uint32_t next_ = 0;
     std::uint64_t awaited_ = 0;  // the number of the running hook; 0 if none runs
     Instant due_ = kNever;
-    std::string failure_{};
+    StatusText failure_{};
     HealthCheck image_check_{};
 };
 

@@ -21,14 +21,14 @@ ContainerId id_in_pod(const PodStep& step, const std::string& name) {
     return {step.promise.slot, step.promise.epoch, name};
 }
 
-std::string describe_container(const std::string& name, bool is_init, const std::string& what) {
-    return (is_init ? "init container " : "container ") + name + ": " + what;
+StatusText describe_container(const std::string& name, bool is_init, const StatusText& what) {
+    return own_words((is_init ? "init container " : "container ") + name + ": ") + what;
 }
 
-std::string describe_end(const ContainerReport& report) {
-    if (!report.detail.empty()) return report.detail;
-    if (report.state != ContainerState::Exited) return "was removed";
-    return "exited with status " + std::to_string(report.exit_code);
+StatusText describe_end(const ContainerReport& report) {
+    if (!report.detail.empty()) return status_of(report);
+    if (report.state != ContainerState::Exited) return own_words("was removed");
+    return own_words("exited with status " + std::to_string(report.exit_code));
 }
 
 }  // namespace
@@ -146,7 +146,7 @@ void Pod::reported(const ContainerReport& report, PodStep& step) {
     } else if (report.state == ContainerState::Pulling) {
         if (!is_starting) return;
         member.phase = Phase::Pulling;
-        member.detail = report.detail;
+        member.detail = status_of(report);
     } else if (member.is_up()) {
         // A container that exits while it is being stopped is reported a second time, as gone.
         if (!is_starting || report.state != ContainerState::Gone) ended(index, report, step);
@@ -185,8 +185,9 @@ void Pod::ended(std::size_t index, const ContainerReport& report, PodStep& step)
     } else if (index == next_ &&
                (member.is_init() || report.state == ContainerState::StartFailed)) {
         if (!std::exchange(wants_main_, false)) return;
+        const auto status = describe_container(member.name, member.is_init(), member.detail);
         step.report = {replica_id(report.id), report.state, report.exit_code,
-                       describe_container(member.name, member.is_init(), member.detail)};
+                       status.text,           {},           status.code};
     } else if (!is_halted_) {
         back_off(member, step);
     }
@@ -236,7 +237,7 @@ void Pod::stop_alone(Member& member, StopReason reason, PodStep& step) {
 
 void Pod::interrupt(StopReason reason, PodStep& step) {
     Member& member = members_[runs_init_container() ? next_ : main_];
-    member.detail = to_string(reason);
+    member.detail = own_words(std::string{to_string(reason)});
     stop_alone(member, reason, step);
 }
 
@@ -287,24 +288,25 @@ bool Pod::runs_init_container() const {
     return members_[next_].is_init() && members_[next_].is_up();
 }
 
-std::string Pod::status_of(const Member& member) {
-    std::string what = member.detail;
-    if (member.name.empty()) return member.phase == Phase::Pulling ? what : std::string{};
+StatusText Pod::member_status(const Member& member) {
+    StatusText what = member.detail;
+    if (member.name.empty()) return member.phase == Phase::Pulling ? what : StatusText{};
     if (member.phase == Phase::Done) return {};
     if (member.phase == Phase::Running) {
-        what = member.hooks.is_active() ? "running its post_start hooks" : member.probes.obstacle();
-        if (member.is_init()) what = "running";
+        what = member.hooks.is_active() ? own_words("running its post_start hooks")
+                                        : member.probes.obstacle();
+        if (member.is_init()) what = own_words("running");
         if (what.empty()) return {};
     } else if (member.phase == Phase::Starting || what.empty()) {
-        what = "starting";
+        what = own_words("starting");
     }
     return describe_container(member.name, member.is_init(), what);
 }
 
-std::string Pod::obstacle() const {
+StatusText Pod::obstacle() const {
     for (const Member& member : members_) {
         if (member.is_init() || member.name.empty()) continue;
-        if (auto status = status_of(member); !status.empty()) return status;
+        if (auto status = member_status(member); !status.empty()) return status;
     }
     return {};
 }

@@ -29,7 +29,7 @@ struct PodStep {
     std::function<std::string()> start_obstacle;  // returns why the node may not start the job
     Effects& out;
     std::optional<ContainerReport> report{};  // about the replica
-    std::vector<std::string> restarts{};      // why each container will be started again
+    std::vector<StatusText> restarts{};       // why each container will be started again
 };
 
 class Pod {
@@ -65,12 +65,12 @@ public:
     [[nodiscard]] bool runs_init_container() const;
 
     // What the main container waits for, and whether that is an image.
-    [[nodiscard]] std::string progress() const { return status_of(members_[next_]); }
+    [[nodiscard]] StatusText progress() const { return member_status(members_[next_]); }
 
     [[nodiscard]] bool is_pulling() const { return members_[next_].phase == Phase::Pulling; }
 
     // Why a sidecar or a companion keeps the replica from being ready; empty if none does.
-    [[nodiscard]] std::string obstacle() const;
+    [[nodiscard]] StatusText obstacle() const;
 
 private:
     enum class Phase : std::uint8_t { Down, Starting, Pulling, Running, Stopping, Done };
@@ -82,7 +82,7 @@ private:
         Instant act_at{};  // when it may start again, or when its stop is requested again
         Instant since{};   // when it began to run
         std::uint32_t fast_failures = 0;
-        std::string detail{};  // what it pulls, why it is being stopped, or how it has ended
+        StatusText detail{};  // what it pulls, why it is being stopped, or how it has ended
         HookRunner hooks{};
         ProbeWatch probes{};
 
@@ -102,7 +102,7 @@ private:
     [[nodiscard]] bool may_start(std::size_t index) const;
     // Whether an additional container that has ended is never started again.
     [[nodiscard]] bool is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const;
-    [[nodiscard]] static std::string status_of(const Member& member);
+    [[nodiscard]] static StatusText member_status(const Member& member);
     void launch(std::size_t index, PodStep& step);
     void now_runs(std::size_t index, Health before, PodStep& step);
     void ended(std::size_t index, const ContainerReport& report, PodStep& step);

@@ -24,8 +24,8 @@ std::string probe_name(ProbeType type) {
     return type == ProbeType::Liveness ? "liveness probe" : "startup probe";
 }
 
-std::string with_probe_output(const std::string& text, const std::string& output) {
-    return output.empty() ? text : text + ": " + output;
+StatusText with_probe_output(const std::string& text, const std::string& output) {
+    return with_reason(own_words(text, Cause::ProbeFailed), quotation(output));
 }
 
 }  // namespace
@@ -133,7 +133,7 @@ void ProbeWatch::failed(Instant now, State& state, const std::string& output) {
     suspend();
 }
 
-std::string ProbeWatch::obstacle() const {
+StatusText ProbeWatch::obstacle() const {
     const ProbeType type = has_started() ? ProbeType::Readiness : ProbeType::Startup;
     for (const State& state : states_) {
         if (state.probe.type != type || state.passes) continue;

@@ -34,10 +34,10 @@ public:
     [[nodiscard]] bool has_started() const;
 
     // Why the container is not ready: "readiness probe has not passed yet". Empty if it is ready.
-    [[nodiscard]] std::string obstacle() const;
+    [[nodiscard]] StatusText obstacle() const;
 
     // Why the container has to be restarted: "liveness probe failed 3 times". Otherwise empty.
-    [[nodiscard]] const std::string& failure() const { return failure_; }
+    [[nodiscard]] const StatusText& failure() const { return failure_; }
 
 private:
     struct State {
@@ -58,7 +58,7 @@ private:
 
     std::vector<State> states_{};
     Instant since_{};
-    std::string failure_{};
+    StatusText failure_{};
 };
 
 }  // namespace shoal::placement

@@ -19,9 +19,10 @@ constexpr std::size_t kReloadDetailMax = 250;
 constexpr Duration kHealthCheckAfterReload = std::chrono::seconds{1};
 
 void tell_of_reload(const View& view, const ContainerId& id, const std::string& what,
-                    const std::string& why, Effects& out) {
-    auto text = what + " on " + view.name_of(view.self) + (why.empty() ? "" : ": " + why);
-    out.push_back(SlotDecided{id.slot, SlotDecided::What::Replica, view.self, std::move(text)});
+                    const StatusText& why, Effects& out) {
+    auto [text, code] = with_reason(own_words(what + " on " + view.name_of(view.self)), why);
+    out.push_back(
+        SlotDecided{id.slot, SlotDecided::What::Replica, view.self, std::move(text), code});
 }
 
 }  // namespace
@@ -50,7 +51,7 @@ void Reloader::requested(const ReloadRequest& request, Effects& out) {
     tasks_.change(id) = {.target = std::move(target),
                          .check = job::resolve(spec.on_change.check, {}),
                          .token = token};
-    show(id, false, "", out);
+    show(id, false, {}, out);
 }
 
 void Reloader::persisted(Token token, Effects& out) {
@@ -102,14 +103,14 @@ void Reloader::checked(Instant now, const CheckReport& report, Effects& out) {
 void Reloader::applied(Instant now, const CheckReport& report, Effects& out) {
     const ContainerId& id = report.id;
     Task& task = tasks_.change(id);
-    const std::string why = report.output.substr(0, kReloadDetailMax);
+    const auto why = quotation(report.output.substr(0, kReloadDetailMax));
     if (report.outcome == CheckOutcome::Passed) {
         executor_.take_template(now, id, task.target, out);
-        tell_of_reload(view_, id, "has reloaded its files", "", out);
+        tell_of_reload(view_, id, "has reloaded its files", {}, out);
         tasks_.erase(id);
     } else if (report.outcome == CheckOutcome::Failed) {
         tell_of_reload(view_, id, "could not reload its files", why, out);
-        show(id, true, "could not reload its files: " + why, out);
+        show(id, true, own_words("could not reload its files: ", Cause::ReloadFailed) + why, out);
         if (SHOAL_MUTANT(KeepRejectedFiles)) return finish(id, out);
         run(id, Step::Restoring, out);
     } else {
@@ -145,10 +146,10 @@ void Reloader::run(const ContainerId& id, Step step, Effects& out) {
     out.push_back(std::move(request));
 }
 
-void Reloader::show(const ContainerId& id, bool failed, std::string detail, Effects& out) {
+void Reloader::show(const ContainerId& id, bool failed, const StatusText& detail, Effects& out) {
     const job::Before& target = tasks_.find(id)->target;
     executor_.show_reload(
-        id, {target.template_gen, target.template_hash, failed, std::move(detail)}, out);
+        id, {target.template_gen, target.template_hash, failed, detail.text, detail.code}, out);
 }
 
 // The files are those of the promise again. A failure stays in the claim.
@@ -198,11 +199,11 @@ void Executor::take_template(Instant now, const ContainerId& id, const job::Befo
     run.monitor = {};
     run.fast_failures = 0;
     if (run.state != ClaimState::Healthy) return say(id, out);
-    if (!run.watch.active()) return got_well(now, id, "", out);
+    if (!run.watch.active()) return got_well(now, id, {}, out);
     // As for a new replica, the trial begins when the health check has passed.
     run.trial_ends = kNever;
     run.watch.confirm_at(now + kHealthCheckAfterReload);
-    set_state(now, id, ClaimState::Healthy, "", out);
+    set_state(now, id, ClaimState::Healthy, {}, out);
 }
 
 }  // namespace shoal::placement

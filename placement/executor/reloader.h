@@ -47,7 +47,7 @@ private:
 
     void run(const ContainerId& id, Step step, Effects& out);
     void applied(Instant now, const CheckReport& report, Effects& out);
-    void show(const ContainerId& id, bool failed, std::string detail, Effects& out);
+    void show(const ContainerId& id, bool failed, const StatusText& detail, Effects& out);
     void finish(const ContainerId& id, Effects& out);
     [[nodiscard]] bool is_in_force(const ContainerId& id, const job::Before& target) const;
 

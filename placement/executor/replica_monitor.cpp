@@ -79,7 +79,7 @@ bool ReplicaMonitor::expire(Instant now) {
     return true;
 }
 
-void ReplicaMonitor::fail(const View& view, const job::Spec& running, const std::string& why,
+void ReplicaMonitor::fail(const View& view, const job::Spec& running, const StatusText& why,
                           bool is_final) {
     const auto pace = monitored_pace(view, running);
     if (!pace || !stumble_.empty()) return;
@@ -87,13 +87,14 @@ void ReplicaMonitor::fail(const View& view, const job::Spec& running, const std:
     if (has_passed_ && !other_replicas(view, running).of_other_template) return;
     // Without update settings, a new replica may restart a few times before it is healthy.
     if (!pace->is_configured && !has_passed_ && !is_final) return;
-    stumble_ = why.empty() ? std::string{"it exited"} : why.substr(0, kStumbleTextMax);
+    stumble_ = why.empty() ? own_words("it exited")
+                           : StatusText{why.text.substr(0, kStumbleTextMax), why.code};
 }
 
 void ReplicaMonitor::restore(const Claim* published, const job::Spec& running) {
     // After a reload, the published claim is still that of the previous template.
     if (published == nullptr || !is_of(*published, running)) return;
-    if (stumble_.empty()) stumble_ = published->stumbled;
+    if (stumble_.empty()) stumble_ = {published->stumbled, published->stumbled_code};
 }
 
 }  // namespace shoal::placement

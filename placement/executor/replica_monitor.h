@@ -31,7 +31,7 @@ public:
 
     // The replica has exited, turned unhealthy or failed to start, and its node is not at fault.
     // `is_final`: the node does not start it again.
-    void fail(const View& view, const job::Spec& running, const std::string& why, bool is_final);
+    void fail(const View& view, const job::Spec& running, const StatusText& why, bool is_final);
 
     // Takes over the failure that a claim from before the agent's restart reports.
     void restore(const Claim* published, const job::Spec& running);
@@ -41,12 +41,12 @@ public:
     [[nodiscard]] bool is_running() const { return ends_ != kNever; }
 
     // The first failure that counted; empty if none did.
-    [[nodiscard]] const std::string& stumble() const { return stumble_; }
+    [[nodiscard]] const StatusText& stumble() const { return stumble_; }
 
 private:
     Instant ends_ = kNever;
     bool has_passed_ = false;  // the replica was healthy for a whole monitor period
-    std::string stumble_{};
+    StatusText stumble_{};
 };
 
 }  // namespace shoal::placement

@@ -37,8 +37,8 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     promise->reason = reason;
     out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     const std::string why{to_string(reason)};
-    set_state(now, id, ClaimState::Draining, why, out);
-    tell(id, "stops", why, out);
+    set_state(now, id, ClaimState::Draining, own_words(why), out);
+    tell(id, "stops", own_words(why), out);
     if (!hands_over && !run.hooks.is_active()) ask_to_stop(now, id, out);
 }
 

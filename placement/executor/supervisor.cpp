@@ -46,7 +46,7 @@ void Executor::Supervisor::step_pod(const std::function<void(Pod&, PodStep&)>& e
                  out_};
     if (event) event(*run.pod, step);
     run.pod->advance(step);
-    for (const std::string& why : step.restarts) {
+    for (const StatusText& why : step.restarts) {
         if (executor_.trouble_.empty()) run.monitor.fail(executor_.view_, promise.spec, why, false);
         ++run.restarts;
         executor_.tell(id_, "starts a container again", why, out_);
@@ -140,13 +140,13 @@ void Executor::Supervisor::begin_probes(bool adopted) {
 bool Executor::Supervisor::is_held_back() {
     Run& run = executor_.runs_.change(id_);
     if (run.readiness == Health::None) return false;
-    std::string why = run.probes.obstacle();
-    if (!why.empty()) why.insert(0, "its ");
+    StatusText why = run.probes.obstacle();
+    if (!why.empty()) why = own_words("its ") + why;
     if (why.empty() && run.pod && !SHOAL_MUTANT(IgnoreSidecarReadiness)) why = run.pod->obstacle();
     if (why.empty()) return false;
     const bool is_new = run.readiness == Health::Starting;
     const ClaimState state = is_new ? ClaimState::Starting : ClaimState::Unhealthy;
-    why.insert(0, is_new ? "running; " : "not ready; ");
+    why = own_words(is_new ? "running; " : "not ready; ") + why;
     if (!is_new) run.readiness = Health::NotReady;
     show_state(state, std::move(why));
     return true;
@@ -162,11 +162,11 @@ void Executor::Supervisor::review_readiness() {
     }
     const bool check_passes = !run->watch.active() || run->watch.health() == Health::Healthy;
     if (run->readiness == Health::None || !check_passes || is_held_back()) return;
-    if (run->state != ClaimState::Healthy) executor_.got_well(now_, id_, "", out_);
+    if (run->state != ClaimState::Healthy) executor_.got_well(now_, id_, {}, out_);
 }
 
 // Publishes only what has changed. A new detail does not reset the age of the state.
-void Executor::Supervisor::show_state(ClaimState state, std::string detail) {
+void Executor::Supervisor::show_state(ClaimState state, StatusText detail) {
     Run& run = executor_.runs_.change(id_);
     if (run.state != state) return executor_.set_state(now_, id_, state, std::move(detail), out_);
     if (run.detail == detail) return;
@@ -187,7 +187,8 @@ bool Executor::Supervisor::probed(const CheckReport& report) {
     }
     // The container is stopped, and replica_reported() then applies the restart policy.
     run.readiness = Health::Unhealthy;
-    executor_.set_state(now_, id_, ClaimState::Unhealthy, "its " + run.probes.failure(), out_);
+    executor_.set_state(now_, id_, ClaimState::Unhealthy, own_words("its ") + run.probes.failure(),
+                        out_);
     executor_.restart_unwell(now_, id_, out_);
     return true;
 }

@@ -47,7 +47,7 @@ public:
 private:
     [[nodiscard]] Health health_before_adoption() const;
     void review_readiness();
-    void show_state(ClaimState state, std::string detail);
+    void show_state(ClaimState state, StatusText detail);
 
     Executor& executor_;
     Instant now_;

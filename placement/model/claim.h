@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
+#include "node/base/status_text.h"
 #include "node/base/time.h"
 #include "node/job/port_range.h"
 #include "placement/model/job_words.h"
@@ -113,18 +114,21 @@ auto fields(Is<ServedPort> auto& v) {
 
 // The template whose files a replica is loading, or has failed to load (executor/reload.md).
 struct ReloadStatus {
-    std::uint64_t template_gen = 0;  // 0: there is none
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
+    std::uint64_t template_gen = 0;                    // 0: there is none
     std::uint64_t template_hash = 0;
     bool failed = false;
     std::string detail{};  // why it has failed, or what it waits for
+    StatusCode code{};
     friend bool operator==(const ReloadStatus&, const ReloadStatus&) = default;
 };
 
 auto fields(Is<ReloadStatus> auto& v) {
-    return std::tie(v.template_gen, v.template_hash, v.failed, v.detail);
+    return std::tie(v.template_gen, v.template_hash, v.failed, v.detail, v.code);
 }
 
 struct Claim {
+    static constexpr std::size_t kReleasedFields = 27;  // see fields_in_use()
     SlotId slot{};
     Epoch epoch = 0;
     std::uint64_t template_gen = 0;
@@ -152,6 +156,8 @@ struct Claim {
     std::uint64_t reload_shape = 0;  // see reload_shape()
     ReloadStatus reload{};
     std::int64_t run = 0;  // job::LatestRun::time_ms; 0 for a job without a trigger
+    StatusCode detail_code{};
+    StatusCode stumbled_code{};
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -160,7 +166,11 @@ auto fields(Is<Claim> auto& v) {
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
                     v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.canary,
-                    v.reload_shape, v.reload, v.run);
+                    v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code);
+}
+
+[[nodiscard]] inline StatusText status_of(const Claim& claim) {
+    return {claim.detail, claim.detail_code};
 }
 
 // Returns the published host ports. A claim does not say their protocols, so all count as TCP.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/base/fields.h"
+#include "node/base/status_text.h"
 #include "placement/model/claim.h"
 #include "placement/model/job_words.h"
 
@@ -48,16 +49,28 @@ enum class ContainerState : std::uint8_t {
 }
 
 struct ContainerReport {
+    static constexpr std::size_t kReleasedFields = 5;  // see fields_in_use()
     ContainerId id{};
     ContainerState state = ContainerState::Running;
     std::int32_t exit_code = 0;
     std::string detail{};
     HealthCheck image_check{};  // of a running one: what its image says, Kind::Image for nothing
+    StatusCode code{};          // of the detail; without one, it follows from the state
     friend bool operator==(const ContainerReport&, const ContainerReport&) = default;
 };
 
 auto fields(Is<ContainerReport> auto& v) {
-    return std::tie(v.id, v.state, v.exit_code, v.detail, v.image_check);
+    return std::tie(v.id, v.state, v.exit_code, v.detail, v.image_check, v.code);
+}
+
+// The error of a start counts as a quotation, because runtimes repeat the command in it.
+[[nodiscard]] inline StatusText status_of(const ContainerReport& report) {
+    if (report.code.cause != Cause::Unknown) return {report.detail, report.code};
+    if (report.state == ContainerState::StartFailed) {
+        return quotation(report.detail, Cause::StartFailed);
+    }
+    if (report.state != ContainerState::Exited) return own_words(report.detail);
+    return own_words(report.detail, report.exit_code == 0 ? Cause::Completed : Cause::Exited);
 }
 
 enum class CheckOutcome : std::uint8_t {

@@ -2,6 +2,7 @@
 // writer, and the first two are also in that node's ledger.
 #pragma once
 
+#include "node/base/cause.h"
 #include "node/base/time.h"
 #include "node/job/data_protection.h"
 #include "placement/model/copy_types.h"
@@ -38,17 +39,19 @@ enum class GroupPhase : std::uint8_t {
 
 // The current or the most recent move of a group.
 struct GroupMove {
+    static constexpr std::size_t kReleasedFields = 6;  // see fields_in_use()
     NodeId from{};
     NodeId to{};
     std::uint64_t first_round = 0;  // identifies the move
     bool active = false;
     WallTime sealed{};    // when the replicas were told to stop
     std::string error{};  // why it failed
+    Cause cause{};
     friend bool operator==(const GroupMove&, const GroupMove&) = default;
 };
 
 auto fields(Is<GroupMove> auto& v) {
-    return std::tie(v.from, v.to, v.first_round, v.active, v.sealed, v.error);
+    return std::tie(v.from, v.to, v.first_round, v.active, v.sealed, v.error, v.cause);
 }
 
 // The holder's record of volumes that are copied together. It exists only while the group wants a

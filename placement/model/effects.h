@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/journal.h"
+#include "node/base/status_text.h"
 #include "placement/model/claim.h"
 #include "placement/model/container.h"
 #include "placement/model/copy_types.h"
@@ -92,11 +93,12 @@ struct SlotDecided {
     } what = What::Pending;
     NodeId node{};
     std::string sentence{};
+    StatusCode code{};
     friend bool operator==(const SlotDecided&, const SlotDecided&) = default;
 };
 
 auto fields(Is<SlotDecided> auto& v) {
-    return std::tie(v.slot, v.what, v.node, v.sentence);
+    return std::tie(v.slot, v.what, v.node, v.sentence, v.code);
 }
 
 // Write the job in the registry as it follows from what this node coordinates. Two nodes that do so

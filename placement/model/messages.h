@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/base/bytes.h"
+#include "node/base/cause.h"
 #include "node/base/choice.h"
 #include "node/base/fields.h"
 #include "node/base/id.h"
@@ -49,15 +50,17 @@ enum class Filter : std::uint8_t {
 [[nodiscard]] std::string_view to_string(Filter filter);
 
 struct Reason {
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
     Filter filter = Filter::Cpu;
     std::uint64_t need = 0;
     std::uint64_t have = 0;
     std::string detail{};  // one sentence, numbers included
+    Cause cause{};         // where one filter has several
     friend bool operator==(const Reason&, const Reason&) = default;
 };
 
 auto fields(Is<Reason> auto& v) {
-    return std::tie(v.filter, v.need, v.have, v.detail);
+    return std::tie(v.filter, v.need, v.have, v.detail, v.cause);
 }
 
 using Request = std::uint64_t;  // the asker's number, unique per its boot

@@ -6,6 +6,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
+#include "node/base/status_text.h"
 #include "placement/model/alert.h"
 #include "placement/model/claim.h"
 #include "placement/model/run_record.h"
@@ -30,7 +31,8 @@ inline constexpr std::size_t kVerdictReasonMax = 400;
 
 // The outcome of the release of one template.
 struct ReleaseVerdict {
-    std::uint64_t generation = 0;  // with `hash`, the template that it is about
+    static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
+    std::uint64_t generation = 0;                      // with `hash`, the template that it is about
     std::uint64_t hash = 0;
     std::uint32_t sees = 0;  // how many members were present for the node that judged
     bool proven = false;     // false: the release failed
@@ -40,12 +42,13 @@ struct ReleaseVerdict {
     Epoch epoch = 0;
     NodeId node{};
     std::string hook{};  // the job of that replica, if it is a hook job
+    StatusCode why_code{};
     friend bool operator==(const ReleaseVerdict&, const ReleaseVerdict&) = default;
 };
 
 auto fields(Is<ReleaseVerdict> auto& v) {
-    return std::tie(v.generation, v.hash, v.sees, v.proven, v.why, v.index, v.epoch, v.node,
-                    v.hook);
+    return std::tie(v.generation, v.hash, v.sees, v.proven, v.why, v.index, v.epoch, v.node, v.hook,
+                    v.why_code);
 }
 
 struct Note {

@@ -3,6 +3,7 @@
 
 #include "node/base/fields.h"
 #include "node/base/id.h"
+#include "node/base/status_text.h"
 #include "placement/model/job_words.h"
 
 #include <cstddef>
@@ -30,6 +31,7 @@ enum class RunState : std::uint8_t { Running, Complete, Failed, Skipped, Missed,
 
 // All times are milliseconds since 1970.
 struct RunRecord {
+    static constexpr std::size_t kReleasedFields = 16;  // see fields_in_use()
     std::int64_t time_ms = 0;  // of the tick or the request; it identifies and orders the run
     RunState state = RunState::Running;
     std::string why{};             // for a run that did not complete
@@ -46,13 +48,14 @@ struct RunRecord {
     std::int32_t exit_code = 0;
     std::uint64_t signature = 0;  // of the replicas that gave the result; 0: unknown
     bool twice = false;           // a replica was started on two nodes
+    StatusCode why_code{};
     friend bool operator==(const RunRecord&, const RunRecord&) = default;
 };
 
 auto fields(Is<RunRecord> auto& v) {
     return std::tie(v.time_ms, v.state, v.why, v.for_ms, v.utc_offset, v.generation, v.request,
                     v.no_deps, v.count, v.first_epoch, v.started_ms, v.ended_ms, v.node,
-                    v.exit_code, v.signature, v.twice);
+                    v.exit_code, v.signature, v.twice, v.why_code);
 }
 
 [[nodiscard]] inline bool was_started(const RunRecord& run) {

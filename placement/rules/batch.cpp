@@ -81,10 +81,10 @@ std::optional<AttemptResult> end_attempt(Promise& promise, const ContainerReport
                                 promise.spec.batch.timeout_ms != 0 && attempts.failed > 0 &&
                                 !attempts.started;
     if (attempts.phase == AttemptPhase::Ended || is_late_answer) return std::nullopt;
-    AttemptResult out{ClaimState::Failed, report.exit_code, report.detail};
+    AttemptResult out{ClaimState::Failed, report.exit_code, status_of(report)};
     if (timed_out) {
         out.exit_code = kTimedOutExitCode;
-        out.detail = describe_timeout(promise.spec.batch.timeout_ms);
+        out.detail = own_words(describe_timeout(promise.spec.batch.timeout_ms));
     } else if (report.state == ContainerState::StartFailed && is_node_healthy &&
                promise.spec.run.time_ms != 0) {
         out.exit_code = kNotStartedExitCode;  // A run that never ends would block the schedule.

@@ -42,7 +42,7 @@ inline constexpr std::int32_t kTimedOutExitCode = 124;
 struct AttemptResult {
     ClaimState state = ClaimState::Complete;  // or Failed, or Backoff if another attempt follows
     std::int32_t exit_code = 0;
-    std::string detail{};
+    StatusText detail{};
 };
 
 // Call when the container has ended. Returns nothing if that end was counted before.

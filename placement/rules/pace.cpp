@@ -91,7 +91,10 @@ Stumbles stumbles_of(const View& view, const job::Spec& spec, const Pace& pace) 
         if (!out.first) out.first = Held{found->first.first, found->second};
     }
     if (failed == 0) return out;
-    if (Claim& claim = out.first->claim; !is_of(claim, spec)) claim.stumbled = claim.reload.detail;
+    if (Claim& claim = out.first->claim; !is_of(claim, spec)) {
+        claim.stumbled = claim.reload.detail;
+        claim.stumbled_code = claim.reload.code;
+    }
     const std::uint64_t released =
         spec.hold.canary != 0 ? canary_count(spec) : wanted_slots(view, spec).size();
     const std::uint64_t slots = std::max(failed, released);

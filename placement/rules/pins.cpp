@@ -115,7 +115,8 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
             return {.waits = "one node with all its volumes: volume " + to_string(id) + " is on " +
                              name + ", but " + out.why +
                              "; to bring them together: shoal volume mv " + to_string(id) + " " +
-                             view_.name_of(*out.only)};
+                             view_.name_of(*out.only),
+                    .is_split = true};
         }
         out.only = holder;
         out.why = "volume " + to_string(id) + " is on " + name;

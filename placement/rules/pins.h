@@ -23,8 +23,9 @@ public:
 
     struct Pin {
         std::optional<NodeId> only{};
-        std::string waits{};  // not empty: it may run nowhere yet, for this reason
-        std::string why{};    // why on `only` alone
+        std::string waits{};    // not empty: it may run nowhere yet, for this reason
+        std::string why{};      // why on `only` alone
+        bool is_split = false;  // it waits because its volumes are on several nodes
     };
 
     // All volumes of a slot have to be on one node.

@@ -51,7 +51,7 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
         out.state = phase == ReleasePhase::Failed ? ReleaseState::Failed : ReleaseState::RolledBack;
         const ReleaseVerdict& verdict = *verdict_on(wish, view.notes.joined(spec.name));
         out.failure = verdict;
-        out.reason = release + " failed: " + verdict.why;
+        out.reason = own_words(release + " failed: ") + StatusText{verdict.why, verdict.why_code};
         return out;
     }
     // A stopped job has nothing to release.
@@ -64,26 +64,27 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
     const bool is_replacing =
         has_slots && phase != ReleasePhase::Proven && has_outdated_replicas(view, spec);
     if (!out.awaits_verdict && !is_replacing) {
-        out.reason = release + " is current";
+        out.reason = own_words(release + " is current");
     } else if (spec.hold.paused) {
         out.state = ReleaseState::Paused;
-        out.reason = release + " is paused";
+        out.reason = own_words(release + " is paused");
     } else if (out.canary) {
         out.state = ReleaseState::Canary;
-        out.reason = release + " is a canary: " + std::to_string(out.canary->ready) + " of " +
-                     std::to_string(out.canary->wanted) + " ready, weight " +
-                     std::to_string(out.canary->weight) + "%";
+        out.reason = own_words(release + " is a canary: " + std::to_string(out.canary->ready) +
+                               " of " + std::to_string(out.canary->wanted) + " ready, weight " +
+                               std::to_string(out.canary->weight) + "%");
     } else {
         out.state = ReleaseState::Rolling;
-        out.reason = release + " is rolling out";
+        out.reason = own_words(release + " is rolling out");
     }
     return out;
 }
 
-std::string release_summary(const ReleaseReport& report, const job::Spec& spec) {
+StatusText release_summary(const ReleaseReport& report, const job::Spec& spec) {
     if (report.state != ReleaseState::RolledBack) return report.reason;
-    return report.reason + "; rolled back to release " +
-           std::to_string(release_number(spec.release, spec.template_gen));
+    return report.reason +
+           own_words("; rolled back to release " +
+                     std::to_string(release_number(spec.release, spec.template_gen)));
 }
 
 Duration configured_wait(const job::Spec& spec, std::uint64_t replicas) {

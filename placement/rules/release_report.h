@@ -28,7 +28,7 @@ struct ReleaseReport {
     bool awaits_verdict = false;
     std::optional<ReleaseVerdict> failure{};
     // "release 8 failed: web.0 on n2: its health check failed 2 times"
-    std::string reason{};
+    StatusText reason{};
     std::optional<CanaryReport> canary{};  // until the promotion, also during a pause
 };
 
@@ -40,7 +40,7 @@ struct ReleaseReport {
 [[nodiscard]] ReleaseReport report_release(const View& view, const job::Spec& spec);
 
 // The reason, and after a rollback the release that is in force.
-[[nodiscard]] std::string release_summary(const ReleaseReport& report, const job::Spec& spec);
+[[nodiscard]] StatusText release_summary(const ReleaseReport& report, const job::Spec& spec);
 
 // How much longer a release and its rollback may take because of the job's delays and monitor
 // periods.

@@ -110,14 +110,15 @@ bool has_been_started(const Claim& claim) {
 }  // namespace
 
 RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, WallTime now) {
-    const auto end = [&](RunState state, std::string why, WallTime when) {
+    const auto end = [&](RunState state, StatusText why, WallTime when) {
         run.state = state;
-        run.why = std::move(why);
+        run.why = std::move(why.text);
+        run.why_code = why.code;
         run.ended_ms = std::max(run.started_ms, std::min(when.ms, now.ms));
         return run;
     };
     if (auto why = broken_dependency(view, spec); !why.empty()) {
-        return end(RunState::Failed, std::move(why), now);
+        return end(RunState::Failed, own_words(std::move(why)), now);
     }
     const RunTally tally = tally_run(view, spec);
     // The slots behind a lost one may never get their turn.
@@ -125,18 +126,18 @@ RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, Wall
     if (tally.open != 0 && !is_blocked) return run;
     if (tally.lost) {
         run.node = tally.lost->node;
-        return end(RunState::Lost, replica_of_run(view, spec, *tally.lost) + ": the node was lost",
-                   now);
+        return end(RunState::Lost,
+                   own_words(replica_of_run(view, spec, *tally.lost) + ": the node was lost"), now);
     }
-    if (!tally.last) return end(RunState::Failed, "no node is eligible", now);
+    if (!tally.last) return end(RunState::Failed, own_words("no node is eligible"), now);
     const Held& decisive = tally.failure ? *tally.failure : *tally.last;
     run.node = decisive.node;
     run.signature = tally.signature;
-    if (!tally.failure) return end(RunState::Complete, "", tally.last->claim.since);
+    if (!tally.failure) return end(RunState::Complete, {}, tally.last->claim.since);
     const bool is_lost = decisive.claim.of_node;
     run.exit_code = is_lost ? 0 : decisive.claim.exit_code;
     return end(is_lost ? RunState::Lost : RunState::Failed,
-               replica_of_run(view, spec, decisive) + ": " + decisive.claim.detail,
+               own_words(replica_of_run(view, spec, decisive) + ": ") + status_of(decisive.claim),
                tally.last->claim.since);
 }
 

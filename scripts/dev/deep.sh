@@ -5,7 +5,7 @@
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
     released1 check released3 chaos host daemon2 operations sim containers seeds stacks)
-asked_parts=(released tidy consul docker compose s3 arm64) # never in the gate
+asked_parts=(released tidy consul docker compose openapi s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -273,6 +273,19 @@ deep_s3() {
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin \
         PYTHONPATH=$root/tests/process:$root/tests/images \
         python3 -B scripts/lab/world.py python3 -B "$root/tests/containerd/backup_s3.py"
+}
+
+# Generated requests against the OpenAPI document. Schemathesis comes from PyPI, so only by hand.
+deep_openapi() {
+    local programs=$kept/schemathesis
+    if [ ! -x "$programs/bin/schemathesis" ]; then
+        python3 -m venv "$programs" || die 'Schemathesis comes from PyPI: install python3-venv first'
+        "$programs/bin/pip" install --quiet schemathesis==4.32.5
+    fi
+    compile release shoal >&2
+    as_root 'testing in a network of its own' env SHOAL="$root/build/release/cli/shoal" \
+        SCHEMATHESIS="$programs/bin/schemathesis" \
+        python3 -B scripts/lab/world.py python3 -B "$root/tests/process/openapi_conformance.py"
 }
 
 # The jobs that `up` sends against `docker-compose config`. It comes from conda-forge, so only by hand.

@@ -106,6 +106,21 @@ def disks(root):
             yield f"{path}: touches no file any more: off the list in tests/house/rules.py"
 
 
+_SEARCHED_SENTENCE = re.compile(r"""\b(happened|detail|sentence|summary|remark)(\.text|"\))?\s*
+                                    (\.(find|rfind|starts_with|ends_with)\(\s*("|k[A-Z])|[!=]=\s*"[^"])""", re.X)
+# These files read the messages of tar and of gRPC, which have no codes.
+READS_OTHER_PROGRAMS = ("cli/copy/copy.cpp", "node/host/containerd/containerd_runtime.cpp")
+
+
+def sentences(root):
+    """Programs read codes. Only node/api/released_texts.cpp interprets the sentences of older agents."""
+    for path, lines in files(root, SOURCES):
+        if within(path, ("tests/", "chaos/")) or path in READS_OTHER_PROGRAMS:
+            continue
+        for found in _SEARCHED_SENTENCE.finditer("\n".join(lines)):
+            yield f"{path}: searches the wording of '{found[1]}'; use a Cause (node/base/cause.h)"
+
+
 def sizes(root):
     for path, lines in files(root, SOURCES + (".py", ".sh", ".cmake", ".ts", ".tsx", ".css", ".mjs", "")):
         count = len(lines) - (lines[-1] == "")
@@ -192,4 +207,4 @@ def links(root):
 
 
 ALL = (layers, floors, agent_users, writers, folder_sizes, determinism, disks, sizes, class_sizes, headers, words,
-       readmes, references, links)
+       sentences, readmes, references, links)

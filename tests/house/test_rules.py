@@ -43,6 +43,11 @@ class Planted(unittest.TestCase):
             self.assertEqual(1, len(self.complaints(rule, path, bad)))
             self.assertEqual([], self.complaints(rule, path, good))
 
+    def test_programs_read_codes(self):
+        for bad in ('why.happened.starts_with("there is no")', 'text_at(slot, "detail").find("in use")',
+                    'reason.detail != "is draining"', "slot.detail.text.ends_with(kEnd)"):
+            self.expect(rules.sentences, "cli/a.cpp", bad, "why.cause == Cause::NoSuchJob")
+
     def test_siblings_and_the_world_are_strangers_to_a_machine(self):
         base = '#include "node/base/id.h"\n'
         for path, bad in (

@@ -106,6 +106,22 @@ class RouteList:
             walk(self.schema(operation), operation)
         return out
 
+    def texts(self, schema, shape, path=(), is_owned=False):
+        """Yields (shape, path, class) of each text in a schema. The class is confidential, owned or shared."""
+        members = self.members(schema, shape)
+        if "x-confidential" in schema:
+            yield shape, path, "confidential"
+            return
+        is_opaque = schema.get("type") == "object" and not members and "additionalProperties" not in schema
+        if is_opaque or (schema.get("type") == "string" and not {"enum", "x-owner"} & schema.keys()):
+            yield shape, path, "owned" if is_owned else "shared"
+        is_owned = is_owned or any("x-owner" in member for _, member in members.values())
+        for name, (whose, member) in members.items():
+            yield from self.texts(member, whose, (*path, name) if whose == shape else (name,), is_owned)
+        for inner in [schema.get("items"), schema.get("additionalProperties"), *schema.get("anyOf", [])]:
+            if inner:
+                yield from self.texts(inner, shape, path, is_owned)
+
     def unsound(self):
         """What the rules of OpenAPI forbid, of those that such a list can break."""
         names = [operation["operationId"] for operation in self.operations.values()]

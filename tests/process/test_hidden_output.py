@@ -2,16 +2,12 @@
 import contextlib
 import glob
 import json
-import re
-import urllib.parse
 
 import releases
-from faces import FacesTest
-from harness import AGENT, UnixConnection, free_port, main, until
-from route_list import RouteList
+from harness import UnixConnection, main, until
+from team_case import MARKER, TeamTest, leaks_in
 
 # The fake runtime answers `test -e FILE` with "there is no FILE". Parts of the name imitate shoal's own clauses.
-MARKER = "swordfish"
 FAILS = ["test", "-e", f"/{MARKER}; waiting for {MARKER}: container {MARKER}; release 1 failed: {MARKER} on a"]
 CHECK = {"test": ["CMD", *FAILS], "interval_ms": 200, "retries": 2}
 HOOK = [{"command": FAILS}]
@@ -52,40 +48,10 @@ PROGRAMS = {
     "init": ({"containers": [{"name": "first", "role": "init", "image": "fake/no-program", "command": [MARKER]}]},
              "init container first: (hidden)"),
 }
-FACES = {"consul": ["/v1/health/state/any", "/v1/agent/checks", "/v1/health/node/a", "/v1/catalog/node/a",
-                    "/v1/health/service/shop-{}", "/v1/health/checks/shop-{}", "/v1/agent/health/service/name/shop-{}"],
-         "marathon": ["/v2/apps", "/v2/tasks", "/v2/deployments", "/v2/apps/shop/{}"],
-         "eureka": ["/eureka/apps"], "nacos": ["/nacos/v1/ns/instance/list?serviceName=shop-{}"],
-         "prometheus": ["/metrics", "/targets/all"]}
+CAUSES = {"health": "check-failed", "readiness": "probe-failed", "sidecar": "probe-failed", "reload": "reload-failed"}
 
 
-def leaks_in(responses):
-    return sorted(request for request, body in responses.items() if MARKER in json.dumps(body))
-
-
-class HiddenOutput(FacesTest):
-    def start(self, program=AGENT):
-        """The jobs run on node a, and node b answers the requests."""
-        self.a, self.b = self.node("a", program=program), self.node("b")
-        self.ports = {face: free_port() for face in FACES}
-        self.open_consul = free_port()
-        self.b.flags += [f"--face={face}=127.0.0.1:{port},token" for face, port in self.ports.items()]
-        self.b.flags += [f"--face=consul=127.0.0.1:{self.open_consul}"]
-        self.joined(self.a, self.b)
-        roles = {"admin": [], "deploy": ["--project", "shop"], "read": []}
-        self.tokens = {role: self.b.cli("access", "add", role, "--role", role, *flags).out.strip()
-                       for role, flags in roles.items()}
-
-    def bearer(self, role):
-        return {"Authorization": "Bearer " + self.tokens[role]}
-
-    def get(self, role, path):
-        return self.b.api("GET", path, headers=self.bearer(role))[1]
-
-    def deploy(self, name, fields):
-        self.apply(self.b, **{"name": "shop/" + name, "image": "example/web", "ports": ["80"],
-                              "constraints": ["node.name == a"], **fields})
-
+class HiddenOutput(TeamTest):
     def story(self, role, name):
         """The job, and the events about it."""
         events = [one for node in "ab" for one in self.get(role, "/v1/events?node=" + node)["events"]]
@@ -107,22 +73,6 @@ class HiddenOutput(FacesTest):
             until(lambda: MARKER in self.story("admin", name), f"{name} fails", self.a)
             until(lambda: shown.removesuffix("(hidden)") in self.story("admin", name), f"{name}: {shown}", self.a)
 
-    def responses(self, role, jobs):
-        """Every response to a read that the role can make, by its request."""
-        names = ["a", "shop", *("shop/" + name for name in jobs)]
-        operations = RouteList(self.b.api("GET", "/v1/openapi.json")[1]).operations
-        paths = {re.sub(r"\{\w+\}", urllib.parse.quote(name), operation.removeprefix("GET "))
-                 for operation in operations if operation.startswith("GET ") for name in names}
-        queries = ("", "?node=a", "?ending=1&show_values=1")
-        out = {path + query: self.get(role, path + query) for path in paths for query in queries}
-        for face, patterns in FACES.items():
-            for path in {pattern.format(name) for pattern in patterns for name in jobs}:
-                # Consul's answers are cached, and that of an administrator must not reach the next caller.
-                self.ask(self.ports[face], "GET", path, headers=self.bearer("admin"))
-                out[f"{face} {path}"] = self.ask(self.ports[face], "GET", path, headers=self.bearer(role))[1]
-        out["consul without a token"] = self.ask(self.open_consul, "GET", "/v1/health/state/any")[1]
-        return out
-
     def docker_responses(self, jobs):
         """The same for a replica with a Docker socket, which shows no variables by default."""
         mount = {"type": "docker-socket", "target": "/socket"}
@@ -140,6 +90,7 @@ class HiddenOutput(FacesTest):
     def check(self, jobs):
         self.provoke(jobs)
         self.assertEqual(leaks_in({**self.responses("read", jobs), **self.docker_responses(jobs)}), [])
+        self.assert_other_team_sees_nothing(jobs)
         for name, (_, shown) in jobs.items():
             self.assertIn(shown, self.story("read", name))
         for role in ("admin", "deploy"):
@@ -153,6 +104,10 @@ class HiddenOutput(FacesTest):
         self.check({**JOBS, **PROGRAMS})
         for name in (*JOBS, *PROGRAMS):
             self.assertIn(MARKER, self.story("deploy", name))
+        for name, cause in CAUSES.items():
+            own, read = (self.get(role, "/v1/jobs/shop/" + name)["slots"][0] for role in ("deploy", "read"))
+            self.assertEqual((read["cause"], read["output"]), (cause, "(hidden)"))
+            self.assertIn(MARKER, own["output"])
 
     def test_nor_does_one_about_a_compose_file_with_a_hook_job(self):
         self.start()

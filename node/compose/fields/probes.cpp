@@ -103,12 +103,11 @@ private:
     void validate() {
         const auto valid = job::validate(std::vector{out_});
         if (valid) return;
-        const std::string& detail = valid.error().detail;
-        const auto begin = detail.find('.') + 1;
-        auto key = detail.substr(begin, detail.find_first_of("_:", begin) - begin);
+        const auto [field, problem] = field_and_problem(valid.error());
+        const auto begin = field.find('.') + 1;
+        auto key = field.substr(begin, field.find('_', begin) - begin);
         if (key == "test") key = request_key_;
-        problems_.add(at(probe_.value, key).mark,
-                      name_ + "." + key + detail.substr(detail.find(':')));
+        problems_.add(at(probe_.value, key).mark, name_ + "." + key + ": " + problem);
     }
 
     const Member& probe_;

@@ -142,8 +142,8 @@ void Lane::sweep_next() {
 
 // ---- starting
 
-void Lane::failed_to_start(const std::string& why) {
-    site_->say({.id = id_, .state = ContainerState::StartFailed, .detail = why});
+void Lane::failed_to_start(const std::string& why, Cause cause) {
+    site_->say({.id = id_, .state = ContainerState::StartFailed, .detail = why, .code = {cause}});
 }
 
 Awaitable<void> Lane::run(const placement::StartContainer& request) {
@@ -154,6 +154,7 @@ Awaitable<void> Lane::run(const placement::StartContainer& request) {
     }
     auto give_up_at = steady_clock::now() + site_->settings.start_patience;
     std::string last;
+    Cause cause{};
     for (bool again = false; !site_->closed; again = true) {
         const bool connected = co_await site_->connected_by(give_up_at);
         if (site_->closed || stop_is_asked()) co_return;  // The stop will answer.
@@ -178,10 +179,11 @@ Awaitable<void> Lane::run(const placement::StartContainer& request) {
             co_return;
         }
         last = started.error().detail;
+        cause = started.error().cause;
         if (!may_pass(started.error())) break;
         co_await pause(site_->executor, kLaneRetry);
     }
-    failed_to_start(oci::describe_start_failure(last));
+    failed_to_start(oci::describe_start_failure(last), cause);
     sweep_next();
 }
 
@@ -208,7 +210,8 @@ Awaitable<Result<void>> Lane::fetch_image(std::string name) {
         site_->say({.id = id_, .state = ContainerState::Pulling, .detail = what});
     };
     talk.runs = true;
-    const auto done = co_await ensure_image(*site_, std::move(name), std::move(talk));
+    auto done = co_await ensure_image(*site_, std::move(name), std::move(talk));
+    if (!done) done.error().cause = Cause::ImageUnavailable;
     co_return done;
 }
 
@@ -314,10 +317,12 @@ Awaitable<std::optional<Lane::End>> Lane::ask_how_it_ended() {
 
 placement::ContainerReport Lane::exit_report() const {
     const End end = end_.value_or(End{});
+    const bool lacked_memory = end.detail.empty() && oci::is_out_of_memory(end.code, shortage_);
     return {.id = id_,
             .state = ContainerState::Exited,
             .exit_code = end.code,
-            .detail = end.detail.empty() ? oci::describe_exit(end.code, shortage_) : end.detail};
+            .detail = end.detail.empty() ? oci::describe_exit(end.code, shortage_) : end.detail,
+            .code = {lacked_memory ? Cause::OutOfMemory : Cause::Unknown}};
 }
 
 Awaitable<void> Lane::run(const Ended& /*ended*/) {

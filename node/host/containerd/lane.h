@@ -81,7 +81,8 @@ private:
     void begin_watch();
     Awaitable<placement::ContainerReport> running_report();
     Awaitable<void> tell_of_shortage();
-    void failed_to_start(const std::string& why);
+    // An error with a cause does not quote the command.
+    void failed_to_start(const std::string& why, Cause cause = {});
     [[nodiscard]] placement::ContainerReport exit_report() const;
 
     std::shared_ptr<Site> site_;

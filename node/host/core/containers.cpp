@@ -60,7 +60,7 @@ Result<void> Containers::open() {
     });
     if (!runtime) return fail(runtime.error());
     runtime_ = std::move(*runtime);
-    runtime_->on_trouble([this](const std::string& why) { world_.troubled(why); });
+    runtime_->on_trouble([this](const std::string& why) { world_.troubled({"runtime", why}); });
     return {};
 }
 
@@ -108,13 +108,13 @@ void Containers::go() {
 void Containers::try_again(const std::string& why) {
     if (why != missing_) {
         missing_ = why;
-        world_.troubled("no container can be started here: " + why +
-                        "; this node tries again every few seconds");
+        world_.troubled({"container-network", "no container can be started here: " + why +
+                                                  "; this node tries again every few seconds"});
     }
     again_.set_in(kRuntimeAgain, [this] {
         if (const auto opened = open(); !opened) return try_again(opened.error().detail);
         missing_.clear();
-        world_.troubled("");
+        world_.troubled({});
         go();
     });
 }
@@ -153,7 +153,8 @@ void Containers::start_with_volumes(const agent::StartContainer& what) {
     if (const auto opened = open_docker_sockets(whole); !opened) {
         return world_.feed(agent::RuntimeReported{{.id = what.id,
                                                    .state = placement::ContainerState::StartFailed,
-                                                   .detail = opened.error().detail}});
+                                                   .detail = opened.error().detail,
+                                                   .code = {Cause::StartFailed}}});
     }
     scratch_.note(whole);
     runtime_->start(whole);

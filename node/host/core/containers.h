@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/agent/secret_content.h"
+#include "node/api/warning.h"
 #include "node/host/core/device_watch.h"
 #include "node/host/core/network_publisher.h"
 #include "node/host/core/scratch_sweeper.h"
@@ -34,7 +35,7 @@ public:
         std::function<Result<std::unique_ptr<Runtime>>(Runtime::Report)> make_runtime{};
         std::function<void(agent::Input)> feed{};
         // Why no container can be started; empty once they can.
-        std::function<void(const std::string&)> troubled{};
+        std::function<void(const api::Warning&)> troubled{};
         // The runtime is there, and has not been asked for anything.
         std::function<void()> ready{};
         const Signer* signer = nullptr;  // verifies stored files

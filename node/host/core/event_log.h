@@ -3,6 +3,7 @@
 // Bounded: the oldest go. Followers are told of each new one.
 #pragma once
 
+#include "node/base/status_text.h"
 #include "node/base/time.h"
 
 #include <cstdint>
@@ -21,14 +22,16 @@ struct Event {
     std::string kind{};     // "member", "job", "slot", "notice"
     std::string subject{};  // node or job or slot it is about
     std::string text{};     // one sentence
+    StatusCode code{};
 };
 
 class EventLog {
 public:
     using Follower = std::function<void(const Event&)>;
 
-    void add(WallTime at, std::string kind, std::string subject, std::string text) {
-        events_.push_back({++sequence_, at, std::move(kind), std::move(subject), std::move(text)});
+    void add(WallTime at, std::string kind, std::string subject, StatusText text) {
+        events_.push_back({++sequence_, at, std::move(kind), std::move(subject),
+                           std::move(text.text), text.code});
         if (events_.size() > kKept) events_.pop_front();
         const auto followers = followers_;  // One may leave while it is told.
         for (const auto& [id, follower] : followers) {

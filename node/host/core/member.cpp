@@ -50,10 +50,11 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
     std::unique_ptr<Member> out{new Member{dependencies, std::move(birth), std::move(events)}};
     if (out->birth_.lost_journal) {
         const char* condition = out->birth_.is_secured ? " after 'shoal join --again'" : "";
-        out->reporter_.warn("journal",
-                            "there was no database at " + out->birth_.state_path +
-                                ": this node fetches the cluster state from the other nodes" +
-                                condition + "; data that only this node had is lost");
+        out->reporter_.warn(
+            "journal",
+            {"database", "there was no database at " + out->birth_.state_path +
+                             ": this node fetches the cluster state from the other nodes" +
+                             condition + "; data that only this node had is lost"});
     }
     if (const auto opened = out->open(key); !opened) return fail(opened.error());
     return out;
@@ -77,12 +78,14 @@ Result<void> Member::open(const Secret& key) {
     if (!journal) return fail(journal.error());
     journal_ = std::move(journal->file);
     for (const auto& [about, text] : journal->remarks) {
-        reporter_.warn(about, text);
+        reporter_.warn(about, {"database", text});
     }
     if (journal_->cut_short()) {
-        reporter_.warn("journal", birth_.state_path +
-                                      " was damaged and was recovered to an earlier state: this "
-                                      "node's latest writes are lost unless other nodes have them");
+        reporter_.warn(
+            "journal",
+            {"database", birth_.state_path +
+                             " was damaged and was recovered to an earlier state: this "
+                             "node's latest writes are lost unless other nodes have them"});
     }
     std::optional<Recorder> recorder;
     if (!birth_.record.empty()) {
@@ -145,7 +148,7 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
         MemberImages::Dependencies{*peers_, *space_, birth_.disks, view, feed});
 
     Containers::World world{.feed = feed,
-                            .troubled = [this](const std::string& why) { runtime_troubled(why); },
+                            .troubled = [this](const api::Warning& why) { runtime_troubled(why); },
                             .ready = [this] { images_->begin(*runtime()); },
                             .signer = &dependencies_.signer,
                             .disks = birth_.disks,
@@ -202,17 +205,18 @@ void Member::space_changed(const std::string& wrong) {
                           "new replicas again");
     } else {
         reporter_.warn(
-            "space", "this node " + wrong + ": it accepts no new replicas until that is resolved");
+            "space",
+            {"disk", "this node " + wrong + ": it accepts no new replicas until that is resolved"});
     }
 }
 
-void Member::runtime_troubled(const std::string& why) {
-    if (why.empty()) {
+void Member::runtime_troubled(const api::Warning& why) {
+    if (why.text.empty()) {
         reporter_.resolve("runtime", "containers can be started again");
     } else {
         reporter_.warn("runtime", why);
     }
-    machine_->feed(agent::RuntimeTroubled{why});
+    machine_->feed(agent::RuntimeTroubled{why.text});
 }
 
 // ---- what the agent wants done
@@ -317,9 +321,12 @@ void Member::carry(const agent::ReloadContainer& effect) {
 
 void Member::carry(const agent::DeleteVolume& effect) {
     copies_->release(effect.volume);
-    const auto report = [this, name = to_string(effect.volume)](Result<void> gone) {
+    const auto report = [this, name = to_string(effect.volume),
+                         id = effect.volume](Result<void> gone) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
-        reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);
+        reporter_.warn("volume " + name, {.kind = "volume-removal",
+                                          .text = "volume " + name + ": " + gone.error().detail,
+                                          .volume = id.name});
     };
     if (!effect.recoverable) return volumes_.keeper.remove(effect.volume, report);
     volumes_.trash->add(effect.volume, [this, report](const Result<void>& gone) {

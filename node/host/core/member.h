@@ -2,6 +2,7 @@
 // member passes each effect of the agent to the part that carries it out, and decides nothing.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/event_log.h"
 #include "node/host/core/reporter.h"
 #include "node/host/core/sight.h"
@@ -96,9 +97,7 @@ public:
 
     [[nodiscard]] const Birth& birth() const { return birth_; }
 
-    [[nodiscard]] std::vector<std::string> warnings() const {
-        return reporter_.warnings(cluster());
-    }
+    [[nodiscard]] api::Warnings warnings() const { return reporter_.warnings(cluster()); }
 
     // Only features call these four, after allow() has accepted the caller. The first two set the
     // field `request`.
@@ -157,7 +156,7 @@ private:
     void make_parts(const Secret& key, std::uint64_t boot);
     void make_volume_parts();
     void space_changed(const std::string& wrong);
-    void runtime_troubled(const std::string& why);
+    void runtime_troubled(const api::Warning& why);
 
     void carry_out(const agent::Effect& effect);
     void carry(const agent::Persist& effect);

@@ -71,12 +71,12 @@ std::string view_address(const ClusterView& cluster, const placement::Held& held
     return address == 0 ? "" : asio::ip::address_v4{address}.to_string();
 }
 
-std::vector<std::string> network_warnings(const Sight& sight) {
-    std::vector<std::string> out;
+api::Warnings network_warnings(const Sight& sight) {
+    api::Warnings out;
     if (sight.network == nullptr) return out;
     const auto& view = sight.cluster.view();
     if (agent::has_lost_subnet(view, agent::subnet_claims(sight.cluster.store(), view.self))) {
-        out.push_back(lost_subnet_text("this node's", sight.network->claim));
+        out.push_back({"subnet", lost_subnet_text("this node's", sight.network->claim)});
     }
     std::size_t detours = 0;
     for (const auto& [node, why] : sight.network->detours) {
@@ -86,13 +86,16 @@ std::vector<std::string> network_warnings(const Sight& sight) {
         const char* effect = sight.network->tunnel_only
                                  ? "with --tunnel-only, their replicas are unreachable"
                                  : "only declared ports answer there, unencrypted";
-        out.push_back("the tunnel does not reach " + std::to_string(detours) +
-                      " of the other nodes: " + effect + "; 'shoal node reachability' says why");
+        out.push_back({"tunnel", "the tunnel does not reach " + std::to_string(detours) +
+                                     " of the other nodes: " + effect +
+                                     "; 'shoal node reachability' says why"});
     }
     for (const PortNews& one : sight.network->ports) {
         if (one.trouble.empty()) continue;
-        out.push_back("port " + job::to_string(one.port) + " of " + one.job +
-                      " does not answer here: " + one.trouble);
+        out.push_back({.kind = "port",
+                       .text = "port " + job::to_string(one.port) + " of " + one.job +
+                               " does not answer here: " + one.trouble,
+                       .job = one.job});
     }
     return out;
 }

@@ -1,6 +1,7 @@
 // The network of containers, as the API shows it.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/sight.h"
 
 #include <nlohmann/json.hpp>
@@ -18,6 +19,6 @@ namespace shoal::host {
 // Empty: it has none, or its node has not told.
 [[nodiscard]] std::string view_address(const ClusterView& cluster, const placement::Held& held);
 
-[[nodiscard]] std::vector<std::string> network_warnings(const Sight& sight);
+[[nodiscard]] api::Warnings network_warnings(const Sight& sight);
 
 }  // namespace shoal::host

@@ -39,12 +39,14 @@ void Node::leave_network() {
 
 Result<std::vector<std::string>> Node::reset() {
     if (const auto count = member_ ? member_->cluster().ledger().all().size() : 0; count > 0) {
+        const bool is_excluded = member_->peers().trust().is_excluded();
         const std::string remedy =
-            member_->peers().trust().is_excluded()
-                ? kExcludedNodeRemedy
-                : "run 'shoal leave' to move its work to other nodes, or remove the jobs";
-        return fail(Errc::Conflict, "this node runs " + std::to_string(count) +
-                                        (count == 1 ? " replica; " : " replicas; ") + remedy);
+            is_excluded ? kExcludedNodeRemedy
+                        : "run 'shoal leave' to move its work to other nodes, or remove the jobs";
+        return fail(Errc::Conflict,
+                    "this node runs " + std::to_string(count) +
+                        (count == 1 ? " replica; " : " replicas; ") + remedy,
+                    is_excluded ? Cause::NodeExcluded : Cause::Other);
     }
     leave_network();
     drop_member();

@@ -24,7 +24,7 @@ OperationResult<WriteReceipt> result_of_write(const store::WriteDone& written, W
         case store::WriteOutcome::Done:
             return receipt;
         case store::WriteOutcome::Exists:
-            return reject(Errc::Conflict, subject + " " + written.why);
+            return reject(Error{Errc::Conflict, subject + " " + written.why, Cause::AlreadyExists});
         case store::WriteOutcome::NotEnough:
             return reject(Errc::TimedOut, too_few_copies(written, receipt), "shoal node ls");
         case store::WriteOutcome::TooLarge:
@@ -49,7 +49,7 @@ std::function<void(const store::WriteDone&)> completing(ClusterView cluster,
     return [cluster, submission, subject = std::move(subject),
             done = std::move(done)](const store::WriteDone& written) {
         if (written.outcome == store::WriteOutcome::Failed && cluster.trust().is_excluded()) {
-            return done(reject(Errc::Conflict, written.why, "shoal status"));
+            return done(reject({Errc::Conflict, written.why, "shoal status", Cause::NodeExcluded}));
         }
         WriteReceipt receipt{submission, written.gen, written.acked, written.wanted};
         for (const auto& node : written.missing) {

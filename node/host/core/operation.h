@@ -2,6 +2,7 @@
 // speaks: routes and compatible APIs only translate its arguments and its result.
 #pragma once
 
+#include "node/base/cause.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/host/sys/secret.h"
@@ -19,6 +20,7 @@ struct OperationError {
     Errc code = Errc::Io;
     std::string detail{};
     std::string hint{};  // what the caller can do about it; may be empty
+    Cause cause{};
 };
 
 template <class T>
@@ -34,7 +36,7 @@ using OperationResult = tl::expected<T, OperationError>;
 }
 
 [[nodiscard]] inline tl::unexpected<OperationError> reject(const Error& why) {
-    return reject(why.code, why.detail);
+    return reject(OperationError{why.code, why.detail, {}, why.cause});
 }
 
 struct WriteOptions {

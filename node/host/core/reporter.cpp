@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/agent/node_settings.h"
+#include "node/api/released_texts.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/sys/clock.h"
@@ -65,27 +66,28 @@ Reporter::Reporter(const Clock& clock, EventLog& log, Endpoint advertised)
       advertised_(std::move(advertised)),
       limited_([](const std::string& line) { spdlog::warn("{}", line); }) {}
 
-std::vector<std::string> Reporter::warnings(const ClusterView& cluster) const {
+api::Warnings Reporter::warnings(const ClusterView& cluster) const {
     auto out = warnings_.at(clock_.now());
     for (const auto& member : cluster.membership().members()) {
         if (!member.streams_blocked || !present(member.standing)) continue;
-        out.push_back(no_tcp_to(display_name(cluster, member.claim.about), member.claim.endpoint));
+        out.push_back({"connection", no_tcp_to(display_name(cluster, member.claim.about),
+                                               member.claim.endpoint)});
     }
     const auto& trouble = cluster.store().journal_trouble();
-    if (!trouble.empty()) out.push_back("the database refuses writes: " + trouble);
+    if (!trouble.empty()) out.push_back({"database", "the database refuses writes: " + trouble});
     if (is_nearly_full(cluster.store().own_log())) {
-        out.push_back(full_log_warning(display_name(cluster, cluster.self())));
+        out.push_back({"state-full", full_log_warning(display_name(cluster, cluster.self()))});
     }
     for (const auto& [node, log] : cluster.store().logs()) {
         if (!is_nearly_full(log) || !present(standing_of(cluster, node))) continue;
-        out.push_back(full_log_warning(display_name(cluster, node)));
+        out.push_back({"state-full", full_log_warning(display_name(cluster, node))});
     }
     return out;
 }
 
-void Reporter::warn(const std::string& about, const std::string& text) {
-    warnings_.set(about, text);
-    tell("notice", "", text);
+void Reporter::warn(const std::string& about, const api::Warning& warning) {
+    warnings_.set(about, warning);
+    tell("notice", "", warning.text);
 }
 
 void Reporter::resolve(const std::string& about, const std::string& text) {
@@ -97,7 +99,7 @@ void Reporter::warn_limited(const std::string& kind, const std::string& text) {
 }
 
 void Reporter::tell(const std::string& kind, const std::string& subject, const std::string& text) {
-    log_.add(clock_.wall(), kind, subject, text);
+    log_.add(clock_.wall(), kind, subject, own_words(text));
     spdlog::log(kind == "notice" ? spdlog::level::warn : spdlog::level::info, "{}", text);
 }
 
@@ -178,14 +180,17 @@ void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& eff
 void Reporter::report(const agent::SlotDecided& effect) {
     using What = placement::SlotDecided::What;
     if (effect.what == What::Satisfied) return;
-    if (effect.what == What::Run) {
-        return tell("run", effect.slot.job, effect.slot.job + ": " + effect.sentence);
-    }
-    if (effect.what == What::Release) {
-        return tell("release", effect.slot.job, effect.slot.job + ": " + effect.sentence);
-    }
-    const auto subject = effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
-    tell("slot", subject, subject + ": " + effect.sentence);
+    const bool is_of_job = effect.what == What::Run || effect.what == What::Release;
+    const auto subject =
+        is_of_job || effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
+    // The coordinator's sentences have no code, because they quote nothing.
+    const bool has_code = is_of_job || effect.what == What::Replica;
+    auto text =
+        own_words(subject + ": ") +
+        (has_code ? api::with_code({effect.sentence, effect.code}) : own_words(effect.sentence));
+    spdlog::info("{}", text.text);
+    const char* job_kind = effect.what == What::Run ? "run" : "release";
+    log_.add(clock_.wall(), is_of_job ? job_kind : "slot", subject, std::move(text));
 }
 
 void Reporter::report(const ClusterView& cluster, const membership::Notice& effect) {
@@ -220,7 +225,7 @@ void Reporter::report(const ClusterView& cluster, const membership::Notice& effe
             tell("notice", name, "no seed has answered yet; still trying");
             return;
     }
-    warnings_.set("udp " + to_hex(effect.node), text);
+    warnings_.set("udp " + to_hex(effect.node), {"connection", text});
     tell("notice", name, text);
 }
 
@@ -236,7 +241,7 @@ void Reporter::twin_seen(const ClusterView& cluster, const Endpoint& at) {
     const auto text = "this node's identity is known at " + to_string(at) +
                       ", too: a cloned disk? Then delete identity.key on one of the two and join "
                       "again. After a restore from a backup there is nothing to do";
-    warnings_.set("twin", text, clock_.now() + kTwinWarned);
+    warnings_.set("twin", {"cloned-identity", text}, clock_.now() + kTwinWarned);
     tell("notice", name, text);
 }
 

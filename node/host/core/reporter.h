@@ -2,6 +2,7 @@
 // status.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/event_log.h"
 #include "node/host/core/member_news.h"
 #include "node/host/core/sight.h"
@@ -23,7 +24,7 @@ public:
     // Adds an event, and logs it.
     void tell(const std::string& kind, const std::string& subject, const std::string& text);
     // Adds an event, and keeps its text among the warnings until it is resolved.
-    void warn(const std::string& about, const std::string& text);
+    void warn(const std::string& about, const api::Warning& warning);
     // If there is a warning about that subject, removes it and adds an event with the text.
     void resolve(const std::string& about, const std::string& text);
     // Logs a warning that others can cause, at most once in ten seconds for each kind.
@@ -39,7 +40,7 @@ public:
     // While this is set, changed members come from the database of an earlier run, and are no news.
     void set_remembering(bool remembering) { remembering_ = remembering; }
 
-    [[nodiscard]] std::vector<std::string> warnings(const ClusterView& cluster) const;
+    [[nodiscard]] api::Warnings warnings(const ClusterView& cluster) const;
 
     // The nodes whose datagrams do not pass.
     [[nodiscard]] const std::map<NodeId, Blocked>& blocked() const { return blocked_; }

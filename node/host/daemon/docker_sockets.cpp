@@ -135,9 +135,10 @@ void DockerSockets::answer_replica(const placement::ContainerId& replica,
     const bool writes = request.method != "GET" && request.method != "HEAD";
     if (writes && !std::exchange(socket.has_written, true)) {
         const auto name = to_string(replica.slot);
-        const auto text = "the Docker socket of " + name + " only reads, and has refused " +
-                          in_one_line(request.method + " " + request.path);
-        spdlog::warn("{}", text);
+        const auto text =
+            own_words("the Docker socket of " + name + " only reads, and has refused ") +
+            quotation(in_one_line(request.method + " " + request.path));
+        spdlog::warn("{}", text.text);
         node_.events().add(node_.clock().wall(), "slot", name, text);
     }
     answer(socket.scope, request, respond);

@@ -21,9 +21,12 @@ std::string to_string(const Peer& peer) {
 }
 
 Response json_error(int status, std::string_view code, std::string_view message,
-                    std::string_view hint) {
+                    std::string_view hint, const ErrorCodes& more) {
     nlohmann::ordered_json error{{"code", code}, {"message", message}};
     if (!hint.empty()) error["hint"] = hint;
+    const Cause cause = status == 401 ? Cause::TokenRefused : more.cause;
+    if (cause != Cause::Unknown) error["cause"] = to_string(cause);
+    if (!more.field.empty()) error["field"] = more.field;
     const nlohmann::ordered_json body{{"error", std::move(error)}};
     Response out{};
     out.status = status;

@@ -1,6 +1,7 @@
 // What the API server takes in and gives out: requests and answers as plain values.
 #pragma once
 
+#include "node/base/cause.h"
 #include "node/base/endpoint.h"
 #include "node/base/id.h"
 #include "node/host/sys/pipe.h"
@@ -93,10 +94,16 @@ struct Refusal {
     friend bool operator==(const Refusal&, const Refusal&) = default;
 };
 
+// What an error tells programs besides its code.
+struct ErrorCodes {
+    Cause cause{};
+    std::string field{};
+};
+
 // {"error": {"code", "message", "hint"}}; without a hint if it is empty. Bytes that are not UTF-8
 // are replaced, so text of a stranger is safe to quote.
 [[nodiscard]] Response json_error(int status, std::string_view code, std::string_view message,
-                                  std::string_view hint = {});
+                                  std::string_view hint = {}, const ErrorCodes& more = {});
 [[nodiscard]] Response to_response(const Refusal& refusal);
 
 }  // namespace shoal::host::http

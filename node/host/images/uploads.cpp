@@ -1,5 +1,6 @@
 #include "node/host/images/uploads.h"
 
+#include "node/base/cause.h"
 #include "node/host/images/spool.h"
 
 #include <algorithm>
@@ -131,7 +132,9 @@ Result<std::uint64_t> Uploads::goes_on(const std::string& id, std::uint64_t offs
                                        std::size_t size, Moment now) {
     expire(now);
     auto* upload = find(id);
-    if (upload == nullptr) return fail(Errc::NotFound, "there is no upload " + id);
+    if (upload == nullptr) {
+        return fail(Errc::NotFound, "there is no upload " + id, Cause::NoSuchTransfer);
+    }
     if (upload->state != State::Receiving) {
         return fail(Errc::Conflict, "upload " + id + " accepts no more data");
     }

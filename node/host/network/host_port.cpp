@@ -1,5 +1,6 @@
 #include "node/host/network/host_port.h"
 
+#include "node/base/cause.h"
 #include "node/host/network/netlink/files.h"
 #include "node/os/descriptor.h"
 
@@ -43,7 +44,8 @@ Result<os::Descriptor> bound_socket(const Publication& port) {
         case 0:
             return socket;
         case EADDRINUSE:
-            return fail(Errc::Conflict, to_string(port) + " is in use on this host");
+            return fail(Errc::Conflict, to_string(port) + " is in use on this host",
+                        Cause::PortInUse);
         case EADDRNOTAVAIL:
             return fail(Errc::Refused, to_string(port) + ": " + to_string(port.host) +
                                            " is not an address of this host");

@@ -21,12 +21,16 @@ std::string about_limit(std::uint64_t limit) {
 
 }  // namespace
 
+bool is_out_of_memory(std::int32_t code, const Shortage& shortage) {
+    return shortage.killed && code == kBySignal + SIGKILL;
+}
+
 std::string describe_exit(std::int32_t code, const Shortage& shortage) {
     const bool by_signal = code > kBySignal && code <= kBySignal + kSignals;
     const auto how = by_signal ? fmt::format("killed by signal {}", code - kBySignal)
                                : fmt::format("exited with status {}", code);
     if (!shortage.killed) return how;
-    if (code == kBySignal + SIGKILL) {
+    if (is_out_of_memory(code, shortage)) {
         return "out of memory: " + how + "; " + about_limit(shortage.limit);
     }
     return how + "; before that, " + describe(shortage);

@@ -17,7 +17,9 @@ struct Shortage {
 // exits by itself is not said to be out of memory, even if a child of it was killed before.
 [[nodiscard]] std::string describe_exit(std::int32_t code, const Shortage& shortage);
 
-// The same for a container that runs on.
+[[nodiscard]] bool is_out_of_memory(std::int32_t code, const Shortage& shortage);
+
+// Describes a shortage of a container that runs on.
 [[nodiscard]] std::string describe(const Shortage& shortage);
 
 // Returns a short sentence if the runtime's error is that it cannot execute the program, and else

@@ -13,36 +13,37 @@ http::Response answer(const json& body, int status) {
             .body = body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n"};
 }
 
-http::Response error(Errc code, const std::string& message, const std::string& hint) {
+http::Response error(Errc code, const std::string& message, const std::string& hint, Cause cause) {
+    const http::ErrorCodes more{cause, field_and_problem({code, message}).first};
     switch (code) {
         case Errc::Malformed:
-            return http::json_error(400, "malformed", message, hint);
+            return http::json_error(400, "malformed", message, hint, more);
         case Errc::TooLarge:
-            return http::json_error(413, "too-large", message, hint);
+            return http::json_error(413, "too-large", message, hint, more);
         case Errc::NotFound:
-            return http::json_error(404, "not-found", message, hint);
+            return http::json_error(404, "not-found", message, hint, more);
         case Errc::Conflict:
-            return http::json_error(409, "conflict", message, hint);
+            return http::json_error(409, "conflict", message, hint, more);
         case Errc::Refused:
         case Errc::Denied:
-            return http::json_error(403, "forbidden", message, hint);
+            return http::json_error(403, "forbidden", message, hint, more);
         case Errc::Unavailable:
-            return http::json_error(503, "unavailable", message, hint);
+            return http::json_error(503, "unavailable", message, hint, more);
         case Errc::TimedOut:
-            return http::json_error(504, "timeout", message, hint);
+            return http::json_error(504, "timeout", message, hint, more);
         case Errc::Full:
         case Errc::Io:
-            return http::json_error(507, "disk", message, hint);
+            return http::json_error(507, "disk", message, hint, more);
     }
-    return http::json_error(507, "disk", message, hint);
+    return http::json_error(507, "disk", message, hint, more);
 }
 
 http::Response error(const Error& why) {
-    return error(why.code, why.detail);
+    return error(why.code, why.detail, "", why.cause);
 }
 
 http::Response error(const OperationError& why) {
-    return error(why.code, why.detail, why.hint);
+    return error(why.code, why.detail, why.hint, why.cause);
 }
 
 http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {

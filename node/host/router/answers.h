@@ -13,7 +13,7 @@ namespace shoal::host {
 
 [[nodiscard]] http::Response answer(const nlohmann::json& body, int status = 200);
 [[nodiscard]] http::Response error(Errc code, const std::string& message,
-                                   const std::string& hint = "");
+                                   const std::string& hint = "", Cause cause = {});
 [[nodiscard]] http::Response error(const Error& why);
 [[nodiscard]] http::Response error(const OperationError& why);
 

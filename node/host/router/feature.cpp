@@ -25,12 +25,10 @@ Features::~Features() {
     node_.observe({});
 }
 
-std::vector<std::string> Features::warnings(const Member& member) const {
+api::Warnings Features::warnings(const Member& member) const {
     auto out = member.warnings();
     for (const auto& feature : all_) {
-        for (auto& warning : feature->warnings(member)) {
-            out.push_back(std::move(warning));
-        }
+        append(out, feature->warnings(member));
     }
     return out;
 }

@@ -2,6 +2,7 @@
 // node/host/features/README.md.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/base/check.h"
 #include "node/host/router/route_table.h"
 
@@ -34,9 +35,7 @@ public:
     virtual void end() {}
 
     // The warnings that the feature adds to the status of the node.
-    [[nodiscard]] virtual std::vector<std::string> warnings(const Member& /*member*/) const {
-        return {};
-    }
+    [[nodiscard]] virtual api::Warnings warnings(const Member& /*member*/) const { return {}; }
 
 private:
     std::span<const Route> routes_;
@@ -55,7 +54,7 @@ public:
     [[nodiscard]] const RouteTable& table() const { return table_; }
 
     // The member's own warnings, followed by those of each feature.
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const;
 
     // Returns the feature of that class, which must be in the list.
     template <class Wanted>

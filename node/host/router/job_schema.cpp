@@ -145,9 +145,10 @@ json schema_of_object() {
             add("size", "returned instead of the content",
                 {{"type", "integer"}, {"readOnly", true}});
             add("digest", "returned instead of the content",
-                {{"type", "string"}, {"readOnly", true}});
+                {{"type", "string"}, {"readOnly", true}, {"x-confidential", "whole"}});
         } else {
             add(member.name, member.help, shape_of(how, field));
+            if (member.is_confidential) properties[member.name]["x-confidential"] = "whole";
         }
     };
     T any{};  // Not const: of a mount that is told, only the members of its kind are seen.
@@ -159,6 +160,7 @@ json schema_of_object() {
 
 json job_schemas() {
     auto wanted = schema_of_object<job::Spec>();
+    wanted["properties"]["name"]["x-owner"] = "job";
     json all = json::array();
     for (const auto& member : wanted["properties"].items()) {
         all.push_back(member.key());

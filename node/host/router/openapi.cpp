@@ -55,9 +55,7 @@ json content_of(std::string_view text) {
 
 json responses_of(const Route& route) {
     json out{{"default", {{"description", "an error"}, {"content", content_of("Error")}}}};
-    if (const std::string_view answer = route.answer; answer == api::kExecProtocol ||
-                                                      answer == http::kRoundProtocol ||
-                                                      answer == api::kUiProtocol) {
+    if (const std::string_view answer = route.answer; switches_protocol(route)) {
         out["101"] = {{"description", "the connection switches to " + std::string{answer}}};
     } else {
         out["2XX"] = {{"description", "the request has succeeded or was accepted"},
@@ -81,15 +79,19 @@ json describe_route(const Route& route, const std::string& method) {
 
 }  // namespace
 
+json named_schemas(const RouteTable& table) {
+    json out = job_schemas();
+    for (const auto& shape : table.shapes()) {
+        out[shape.name] = schema_of(shape.members);
+    }
+    return out;
+}
+
 json view_openapi(const RouteTable& table) {
     json paths = json::object();
     for (const auto& route : table.routes()) {
         const auto method = lower(route.method);
         paths[route.path][method] = describe_route(route, method);
-    }
-    json schemas = job_schemas();
-    for (const auto& shape : table.shapes()) {
-        schemas[shape.name] = schema_of(shape.members);
     }
     const json node{{"name", "node"},
                     {"in", "query"},
@@ -98,7 +100,13 @@ json view_openapi(const RouteTable& table) {
     return {{"openapi", "3.0.3"},
             {"info", {{"title", "shoal"}, {"version", build_version()}}},
             {"paths", std::move(paths)},
-            {"components", {{"parameters", {{"node", node}}}, {"schemas", std::move(schemas)}}}};
+            {"components", {{"parameters", {{"node", node}}}, {"schemas", named_schemas(table)}}}};
+}
+
+bool switches_protocol(const Route& route) {
+    const std::string_view answer = route.answer;
+    return answer == api::kExecProtocol || answer == http::kRoundProtocol ||
+           answer == api::kUiProtocol;
 }
 
 }  // namespace shoal::host

@@ -87,17 +87,19 @@ Result<json> body_of(const Request& request) {
     return body;
 }
 
-Response not_found(const std::string& what, const std::string& hint) {
-    return http::json_error(404, "not-found", what, hint);
+Response not_found(const std::string& what, const std::string& hint, Cause cause) {
+    return http::json_error(404, "not-found", what, hint, {cause});
 }
 
 Response nothing_at(const std::string& path) {
-    return not_found("there is nothing at " + path, "docs/reference/api.md lists what there is");
+    return not_found("there is nothing at " + path, "docs/reference/api.md lists what there is",
+                     Cause::NoSuchRoute);
 }
 
 Response bad_method(const Request& request) {
     return http::json_error(405, "bad-method",
-                            request.method + " is not possible on " + request.path);
+                            request.method + " is not possible on " + request.path, "",
+                            {Cause::NoSuchRoute});
 }
 
 Response answer_write(const OperationResult<WriteReceipt>& written, const std::string& label,

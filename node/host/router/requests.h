@@ -29,7 +29,8 @@ namespace shoal::host {
 // Malformed: not a JSON object.
 [[nodiscard]] Result<nlohmann::json> body_of(const http::Request& request);
 
-[[nodiscard]] http::Response not_found(const std::string& what, const std::string& hint = "");
+[[nodiscard]] http::Response not_found(const std::string& what, const std::string& hint = "",
+                                       Cause cause = {});
 [[nodiscard]] http::Response nothing_at(const std::string& path);
 [[nodiscard]] http::Response bad_method(const http::Request& request);
 

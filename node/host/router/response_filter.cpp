@@ -4,13 +4,13 @@
 #include "node/agent/facts.h"
 #include "node/host/core/access.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/public_text.h"
+#include "node/host/router/openapi.h"
 #include "node/host/router/requests.h"
+#include "node/host/router/schema.h"
+#include "node/host/router/status_json.h"
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
-#include <string>
 #include <utility>
 
 namespace shoal::host {
@@ -18,228 +18,185 @@ namespace {
 
 using nlohmann::json;
 
-struct FilterScope {
-    const access::Grant& grant;
-    const access::Inventory& inventory;
-};
+constexpr const char* kHiddenText = "(hidden)";
 
-// An item of a list that is a string counts as the value of any field.
-std::string item_field(const json& item, const char* field) {
-    if (item.is_string()) return item.get<std::string>();
-    const auto found = item.find(field);
-    return found != item.end() && found->is_string() ? found->get<std::string>() : std::string{};
+const json& part_of(const json& object, const char* name) {
+    static const json kMissing;
+    const auto found = object.find(name);
+    return found == object.end() ? kMissing : *found;
 }
 
-bool shows_job(const FilterScope& scope, const json& item) {
-    return scope.grant.covers_job(item_field(item, "job"));
-}
-
-bool shows_named_job(const FilterScope& scope, const json& item) {
-    return scope.grant.covers_job(item_field(item, "name"));
-}
-
-bool shows_service(const FilterScope& scope, const json& item) {
-    return item.value("registered", false) || shows_named_job(scope, item);
-}
-
-bool shows_volume(const FilterScope& scope, const json& item) {
-    return access::covers_volume(scope.grant, scope.inventory, item_field(item, "volume"));
-}
-
-// A warning about a volume begins with "volume NAME.INDEX: ", and one about a route with "a route
-// of JOB: ".
-bool shows_warning(const FilterScope& scope, const json& item) {
-    constexpr std::string_view kAboutVolume = "volume ";
-    auto text = item.is_string() ? item.get<std::string>() : std::string{};
-    if (constexpr std::string_view kAboutRoute = "a route of "; text.starts_with(kAboutRoute)) {
-        return scope.grant.covers_job(text.substr(0, text.find(':')).substr(kAboutRoute.size()));
+// Alternatives share one rule, which has the restrictions of all of them.
+void add_to_rule(const json& schemas, const json& schema, FieldRule& rule) {
+    if (!schema.is_object()) return;
+    if (const auto target = schema.value("$ref", ""); !target.empty()) {
+        add_to_rule(schemas, schemas.at(target.substr(target.rfind('/') + 1)), rule);
     }
-    if (const auto end = text.find(" hides the registered "); end != std::string::npos) {
-        return scope.grant.covers_job(
-            text.substr(0, end).erase(0, std::string_view{"job "}.size()));
-    }
-    if (!text.starts_with(kAboutVolume)) return true;
-    text.erase(0, kAboutVolume.size());
-    return access::covers_volume(scope.grant, scope.inventory,
-                                 text.substr(0, text.rfind('.', text.find(' '))));
-}
-
-bool shows_volume_replica(const FilterScope& scope, const json& item) {
-    const auto slot = item_field(item, "slot");
-    return scope.grant.covers_job(slot.substr(0, slot.rfind('.')));
-}
-
-bool shows_key(const FilterScope& scope, const json& item) {
-    return scope.grant.covers_key(item_field(item, "key"));
-}
-
-bool shows_project(const FilterScope& scope, const json& item) {
-    return scope.grant.covers_project(item_field(item, "project"));
-}
-
-// The subject is a key of the cluster state.
-bool shows_entry(const FilterScope& scope, const json& item) {
-    const auto key = item_field(item, "subject");
-    const auto name = key.substr(key.find('/') + 1);
-    if (key.starts_with(agent::kKvPrefix)) return scope.grant.covers_key(name);
-    if (key.starts_with(agent::kJobPrefix) || key.starts_with(agent::kClaimPrefix)) {
-        return scope.grant.covers_job(name);
-    }
-    return key.starts_with("node/") || key.starts_with(agent::kServicePrefix) ||
-           key.starts_with(agent::kImagePrefix);
-}
-
-bool shows_event(const FilterScope& scope, const json& item) {
-    const auto kind = item_field(item, "kind");
-    if (kind == "conflict") return shows_entry(scope, item);
-    if (kind == "job" || kind == "slot" || kind == "run" || kind == "release") {
-        return scope.grant.covers_job(item_field(item, "subject"));
-    }
-    return kind == "member" || kind == "node" || kind == "notice";
-}
-
-// These fields of a job or a replica can contain a password, or let the reader guess one.
-bool is_confidential_field(std::string_view field) {
-    return field == "environment" || field == "command" || field == "entrypoint" ||
-           field == "test" || field == "check" || field == "check_output" || field == "digest" ||
-           field == "request_headers";
-}
-
-void hide_confidential(json& value, bool is_confidential) {
-    if (is_confidential && value.is_string() && !value.get_ref<const std::string&>().empty()) {
-        value = std::string{kHiddenText};
-    }
-    if (!value.is_structured()) return;
-    for (auto at = value.begin(); at != value.end(); ++at) {
-        hide_confidential(
-            *at, is_confidential || (value.is_object() && is_confidential_field(at.key())));
-    }
-}
-
-// These fields of a replica, a run or a release can quote a command or its output.
-bool is_status_text_field(std::string_view field) {
-    return field == "detail" || field == "summary" || field == "reason" || field == "sentence";
-}
-
-void shorten_status_texts(json& value) {
-    if (!value.is_structured()) return;
-    for (auto at = value.begin(); at != value.end(); ++at) {
-        const auto field = value.is_object() ? std::string_view{at.key()} : std::string_view{};
-        if (is_status_text_field(field) && at->is_string()) {
-            *at = public_text(at->get_ref<const std::string&>());
-        } else if (field != "labels") {
-            shorten_status_texts(*at);
+    for (const char* list : {"allOf", "anyOf"}) {
+        for (const auto& part : part_of(schema, list)) {
+            add_to_rule(schemas, part, rule);
         }
     }
+    add_to_rule(schemas, part_of(schema, "items"), rule);
+    for (const auto& member : part_of(schema, "properties").items()) {
+        add_to_rule(schemas, member.value(), rule.members[member.key()]);
+    }
+    if (const auto& any = part_of(schema, "additionalProperties"); any.is_object()) {
+        add_to_rule(schemas, any, rule.members["*"]);
+    }
+    rule.owner = schema.value("x-owner", rule.owner);
+    rule.is_secret |= part_of(schema, "x-confidential") == "whole";
+    rule.is_status |= part_of(schema, "x-confidential") == "output";
+    rule.is_restricted =
+        !rule.owner.empty() || rule.is_secret || rule.is_status ||
+        std::ranges::any_of(rule.members, [](const auto& one) { return one.second.is_restricted; });
 }
 
-// `name` is that of a job or of one of its replicas.
-bool may_see_variables(const FilterScope& scope, const std::string& name) {
-    const auto job = name.substr(0, name.rfind('.'));
-    return access::check_job_name(scope.grant, scope.inventory.view, job).has_value();
-}
-
-// Redacts a job, or an item of a list that names its job or its replica.
-void redact_job(const FilterScope& scope, json& item) {
-    const char* field = item.contains("job") ? "job" : item.contains("slot") ? "slot" : "name";
-    if (may_see_variables(scope, item_field(item, field))) return;
-    hide_confidential(item, false);
-    shorten_status_texts(item);
-}
-
-// The text of these events is "SUBJECT: STATUS".
-void redact_event(const FilterScope& scope, json& event) {
-    const auto kind = item_field(event, "kind");
-    const auto subject = item_field(event, "subject");
-    if (kind != "slot" && kind != "run" && kind != "release") return;
-    if (may_see_variables(scope, subject)) return;
-    const auto text = item_field(event, "text");
-    const auto start = text.starts_with(subject + ": ") ? subject.size() + 2 : 0;
-    event["text"] = text.substr(0, start) + public_text(text.substr(start));
-}
-
-// The detail of an instance that a job runs can be the bare output of its health check.
-void redact_service(const FilterScope& scope, json& service) {
-    if (service.value("registered", false)) return;
-    if (may_see_variables(scope, item_field(service, "name"))) return;
-    for (auto& instance : service["instances"]) {
-        hide_confidential(instance["detail"], true);
+void hide_texts(json& value) {
+    if (value.is_structured()) {
+        std::for_each(value.begin(), value.end(), hide_texts);
+    } else if (value.is_string() && !value.get_ref<const std::string&>().empty()) {
+        value = kHiddenText;
     }
 }
 
-struct ListFilter {
-    std::string_view route;
-    std::string_view list;  // the fields that lead to the list, each followed by a slash
-    bool (*shows)(const FilterScope& scope, const json& item);
-    void (*redact)(const FilterScope& scope, json& item) = nullptr;
-};
+enum class Visibility : std::uint8_t { None, Redacted, Whole };
 
-constexpr auto kListFilters = std::to_array<ListFilter>({
-    {"/v1/jobs", "", shows_named_job, redact_job},
-    {"/v1/slots", "", shows_job, redact_job},
-    {"/v1/stats", "containers/", shows_job},
-    {"/v1/status", "releases/", shows_job, redact_job},
-    {"/v1/status", "warnings/", shows_warning},
-    {"/v1/status", "network/ports/", shows_job},
-    {"/v1/nodes/{name}", "slots/", shows_job, redact_job},
-    {"/v1/nodes/{name}/drain", "replicas/", shows_job},
-    {"/v1/images", "jobs/", shows_job},
-    {"/v1/services", "services/", shows_service, redact_service},
-    {"/v1/deleted-volumes", "", shows_volume},
-    {"/v1/volumes", "", shows_volume},
-    {"/v1/volumes", "replicas/", shows_volume_replica, redact_job},
-    {"/v1/kv", "", shows_key},
-    {"/v1/secrets", "", shows_project},
-    {"/v1/routes", "", shows_job},
-    {"/v1/routes/logs", "requests/", shows_job},
-    {"/v1/certificates", "", shows_job},
-    {"/v1/watch", "changed/", shows_entry},
-    {"/v1/events", "events/", shows_event, redact_event},
-});
+Visibility visible_if(bool condition) {
+    return condition ? Visibility::Redacted : Visibility::None;
+}
 
-void filter_list(const FilterScope& scope, const ListFilter& filter, std::string_view path,
-                 json& value) {
-    if (value.is_object() && !path.empty()) {
-        const auto slash = path.find('/');
-        const auto inner = value.find(std::string{path.substr(0, slash)});
-        if (inner != value.end()) filter_list(scope, filter, path.substr(slash + 1), *inner);
-    }
-    if (!value.is_array()) return;
-    auto kept = json::array();
-    for (auto& item : value) {
-        if (!path.empty()) {
-            filter_list(scope, filter, path, item);
-        } else if (!filter.shows(scope, item)) {
-            continue;
-        } else if (filter.redact != nullptr) {
-            filter.redact(scope, item);
+class ResponseFilter {
+public:
+    ResponseFilter(const access::Grant& grant, const ClusterView& cluster)
+        : grant_(grant), inventory_(inventory_of(cluster)) {}
+
+    // Returns false if the caller may not see the value at all. `parent` is the enclosing object,
+    // and `inherited` its visibility.
+    bool apply(const FieldRule& rule, json& value, const json& parent, Visibility inherited) const {
+        if (value.is_object()) return apply_to_object(rule, value, inherited);
+        if (!value.is_array()) return true;
+        auto kept = json::array();
+        for (json& item : value) {
+            const bool is_shown = rule.owner.empty()
+                                      ? apply(rule, item, parent, inherited)
+                                      : of_owner(rule.owner, item, parent) != Visibility::None;
+            if (is_shown) kept.push_back(std::move(item));
         }
-        kept.push_back(std::move(item));
+        value = std::move(kept);
+        return true;
     }
-    value = std::move(kept);
-}
+
+private:
+    bool apply_to_object(const FieldRule& rule, json& object, Visibility visibility) const {
+        for (const auto& [name, member] : rule.members) {
+            if (member.owner.empty() || !part_of(object, name.c_str()).is_string()) continue;
+            visibility = of_owner(member.owner, object[name], object);
+            if (visibility == Visibility::None) return false;
+        }
+        // An object without declared members is opaque, and its route has filtered it.
+        if (rule.members.empty()) return true;
+        for (auto field = object.begin(); field != object.end();) {
+            field = apply_to_field(rule, object, field.key(), visibility) ? std::next(field)
+                                                                          : object.erase(field);
+        }
+        return true;
+    }
+
+    bool apply_to_field(const FieldRule& rule, json& object, const std::string& name,
+                        Visibility visibility) const {
+        auto found = rule.members.find(name);
+        if (found == rule.members.end()) found = rule.members.find("*");
+        if (found == rule.members.end()) return visibility == Visibility::Whole;
+        if (visibility != Visibility::Whole) redact(found->second, object, name);
+        return apply(found->second, object[name], object, visibility);
+    }
+
+    static void redact(const FieldRule& rule, json& object, const std::string& name) {
+        if (rule.is_secret) hide_texts(object[name]);
+        if (!rule.is_status) return;
+        const auto status = status_at(object, name);
+        if (status.output().empty()) return;
+        object[name] = status.text.substr(0, status.code.output_at) + kHiddenText;
+    }
+
+    [[nodiscard]] Visibility of_owner(const std::string& type, const json& value,
+                                      const json& parent) const {
+        if (!value.is_string()) return Visibility::None;
+        const auto& name = value.get_ref<const std::string&>();
+        if (type == "service" && part_of(parent, "registered") == true) return Visibility::Whole;
+        if (type == "job" || type == "replica" || type == "service") return of_job(name);
+        if (type == "volume") return visible_if(access::covers_volume(grant_, inventory_, name));
+        if (type == "project") return visible_if(grant_.covers_project(name));
+        if (type == "key") return visible_if(grant_.covers_key(name));
+        if (type == "entry") return visible_if(covers_entry(name));
+        if (type == "subject") return of_event(part_of(parent, "kind"), name);
+        return visible_if(type == "warning" && covers_warning(value, parent));
+    }
+
+    // `name` is that of a job or of one of its replicas.
+    [[nodiscard]] Visibility of_job(const std::string& name) const {
+        const auto job = name.substr(0, name.rfind('.'));
+        if (!grant_.covers_job(job)) return Visibility::None;
+        const bool may_deploy = access::check_job_name(grant_, inventory_.view, job).has_value();
+        return may_deploy ? Visibility::Whole : Visibility::Redacted;
+    }
+
+    [[nodiscard]] Visibility of_event(const json& kind, const std::string& subject) const {
+        if (kind == "conflict") return visible_if(covers_entry(subject));
+        if (kind == "slot" || kind == "run" || kind == "release") return of_job(subject);
+        // The other kinds quote no command.
+        const bool is_shown = kind == "job"
+                                  ? grant_.covers_job(subject)
+                                  : kind == "member" || kind == "node" || kind == "notice";
+        return is_shown ? Visibility::Whole : Visibility::None;
+    }
+
+    [[nodiscard]] bool covers_entry(const std::string& key) const {
+        const auto name = key.substr(key.find('/') + 1);
+        if (key.starts_with(agent::kKvPrefix)) return grant_.covers_key(name);
+        if (key.starts_with(agent::kJobPrefix) || key.starts_with(agent::kClaimPrefix)) {
+            return grant_.covers_job(name);
+        }
+        return key.starts_with("node/") || key.starts_with(agent::kServicePrefix) ||
+               key.starts_with(agent::kImagePrefix);
+    }
+
+    // Members are filtered in alphabetical order, so only the visible details are left. An older
+    // node sends none, and its warnings have no known owner.
+    [[nodiscard]] bool covers_warning(const json& text, const json& status) const {
+        const auto& details = part_of(status, "warning_details");
+        return grant_.projects.empty() ||
+               std::any_of(details.begin(), details.end(),
+                           [&](const json& one) { return part_of(one, "text") == text; });
+    }
+
+    const access::Grant& grant_;
+    access::Inventory inventory_;
+};
 
 }  // namespace
 
-http::Response filter_response(const access::Grant& grant, const ClusterView& cluster,
-                               std::string_view route, http::Response response) {
-    const bool is_job = route.starts_with("/v1/jobs/");
-    const auto applies = [route](const ListFilter& filter) { return filter.route == route; };
-    const bool has_lists = std::any_of(kListFilters.begin(), kListFilters.end(), applies);
-    if (response.status >= 300 || (!is_job && !has_lists)) return response;
-    const auto inventory = inventory_of(cluster);
-    const FilterScope scope{grant, inventory};
-    auto body = json::parse(response.body, nullptr, false);
-    for (const auto& filter : kListFilters) {
-        if (applies(filter)) filter_list(scope, filter, filter.list, body);
+std::map<std::string, FieldRule> response_rules(const RouteTable& table) {
+    const json schemas = named_schemas(table);
+    std::map<std::string, FieldRule> out;
+    for (const Route& route : table.routes()) {
+        if (std::string_view{route.method} != "GET" || switches_protocol(route)) continue;
+        FieldRule rule;
+        add_to_rule(schemas, schema_of(route.answer), rule);
+        if (rule.is_restricted) out.emplace(route.path, std::move(rule));
     }
-    if (is_job) {
-        const auto name = item_field(body, "name");
-        if (!grant.covers_job(name)) {
-            return not_found("there is no job '" + name + "' in the projects of this access token",
-                             "shoal ls");
-        }
-        redact_job(scope, body);
+    return out;
+}
+
+http::Response filter_response(const access::Grant& grant, const ClusterView& cluster,
+                               const FieldRule& rule, http::Response response) {
+    if (response.status >= 300) return response;
+    auto body = json::parse(response.body, nullptr, false);
+    if (!ResponseFilter{grant, cluster}.apply(rule, body, {}, Visibility::Redacted)) {
+        return not_found(
+            "there is no job '" + body.value("name", "") + "' in the projects of this access token",
+            "shoal ls", Cause::NoSuchJob);
     }
     response.body = answer(body).body;
     return response;

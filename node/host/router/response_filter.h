@@ -1,17 +1,30 @@
-// Removes from a response what the caller's role and projects do not cover. The router applies it
-// to every read of a caller other than admin, so the routes themselves know nothing of roles.
+// Limits a response to what an access token may see, by the owners and the confidential fields that
+// its shape declares (schema.h). A field that the shape does not declare is removed.
 #pragma once
 
 #include "node/access/grant.h"
 #include "node/host/http/message.h"
+#include "node/host/router/route_table.h"
 #include "node/host/view/cluster_view.h"
 
-#include <string_view>
+#include <map>
+#include <string>
 
 namespace shoal::host {
 
-// `route` is the pattern of the GET route that has produced the response.
+// The part of a schema that the filter needs. A list has the rule of its items.
+struct FieldRule {
+    std::string owner{};  // the type of a text that names an owner
+    bool is_secret = false;
+    bool is_status = false;
+    bool is_restricted = false;                  // one of the above applies, here or in a member
+    std::map<std::string, FieldRule> members{};  // "*" stands for any name
+};
+
+// Returns the rules for the responses of all GET routes that have a restriction, by their paths.
+[[nodiscard]] std::map<std::string, FieldRule> response_rules(const RouteTable& table);
+
 [[nodiscard]] http::Response filter_response(const access::Grant& grant, const ClusterView& cluster,
-                                             std::string_view route, http::Response response);
+                                             const FieldRule& rule, http::Response response);
 
 }  // namespace shoal::host

@@ -11,7 +11,8 @@ namespace {
 
 constexpr auto kCommonShapes = std::to_array<Shape>({
     {"Error", "error:Trouble"},
-    {"Trouble", "code:text message:text hint?:text"},
+    {"Trouble", "code:text message:text hint?:text cause?:text field?:text"},
+    {"Cause", "cause?:text output?:secret output_at?:number"},
     {"Written", "generation:number acked:number wanted:number missing:[text] submission:text"},
     {"Resources", "cpus:number memory:number"},
 });

@@ -141,15 +141,18 @@ Ask Routes::asking() {
     };
 }
 
-Respond Routes::filtering(const Caller& caller, const Route& route, Respond respond) const {
+Respond Routes::filtering(const Caller& caller, const Route& route, Respond respond) {
     if (caller.grant.is_admin() || std::string_view{route.method} != "GET") return respond;
-    return [weak = std::weak_ptr{alive_}, grant = caller.grant, path = route.path,
+    if (rules_.empty()) rules_ = response_rules(features_.table());
+    const auto found = rules_.find(route.path);
+    if (found == rules_.end()) return respond;
+    return [weak = std::weak_ptr{alive_}, grant = caller.grant, rule = &found->second,
             next = std::move(respond)](Response response) {
         const auto node = weak.lock();
         const Member* member = node ? (*node)->member() : nullptr;
         next(member == nullptr
                  ? error(Errc::Unavailable, "this node is no longer in a cluster")
-                 : filter_response(grant, member->cluster(), path, std::move(response)));
+                 : filter_response(grant, member->cluster(), *rule, std::move(response)));
     };
 }
 
@@ -190,7 +193,8 @@ void Routes::relay(const Caller& caller, Request request, const std::string& nam
         http::forward(
             loop_, std::move(*pipe), request, {}, [name, pass_on, respond](Result<Response> got) {
                 if (got) return pass_on(std::move(*got));
-                respond(error(got.error().code, "node " + name + ": " + got.error().detail));
+                respond(error(got.error().code, "node " + name + ": " + got.error().detail, "",
+                              Cause::RelayBroken));
             });
     });
 }

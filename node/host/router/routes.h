@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/router/call.h"
+#include "node/host/router/response_filter.h"
 #include "node/host/router/route_table.h"
 
 #include <asio/io_context.hpp>
@@ -25,8 +26,7 @@ public:
 private:
     [[nodiscard]] Respond stamping(const Respond& respond) const;
     [[nodiscard]] Ask asking();
-    [[nodiscard]] Respond filtering(const Caller& caller, const Route& route,
-                                    Respond respond) const;
+    [[nodiscard]] Respond filtering(const Caller& caller, const Route& route, Respond respond);
     void relay(const Caller& caller, http::Request request, const std::string& name,
                const Respond& pass_on);
     void answer_here(const Caller& caller, const http::Request& request, const Respond& respond);
@@ -35,6 +35,7 @@ private:
     Node& node_;
     Features& features_;
     std::shared_ptr<AuditLog> audit_;
+    std::map<std::string, FieldRule> rules_;  // made when the first access token needs them
     // Answers hold this weakly: some are given while the node is taken apart.
     std::shared_ptr<Node*> alive_ = std::make_shared<Node*>(&node_);
 };

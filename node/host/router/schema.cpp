@@ -67,6 +67,9 @@ json schema_of_type(std::string_view type) {
     if (type == "number") return {{"type", "number"}};
     if (type == "flag") return {{"type", "boolean"}};
     if (type == "bytes") return {{"type", "string"}, {"format", "binary"}};
+    if (type == "secret") return {{"type", "string"}, {"x-confidential", "whole"}};
+    if (type == "status") return {{"type", "string"}, {"x-confidential", "output"}};
+    if (type.front() >= 'a') return {{"type", "string"}, {"x-owner", type}};
     return reference_to(type);
 }
 

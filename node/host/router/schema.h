@@ -9,6 +9,15 @@
 //     Slot job:text                           the same with one member more
 //     {}                                      an object without members
 //     bytes                                   no JSON at all
+//
+// These types are texts that tell response_filter.h what an access token may see:
+//
+//     job replica volume project key          names the owner of its object, or is an item of a
+//     list service entry subject warning           the same for a service, a key of the cluster
+//     state,
+//                                             the subject of an event, and the text of a warning
+//     secret                                  only for those who may deploy the owning job
+//     status                                  likewise from its first quotation on; needs `Cause`
 #pragma once
 
 #include <nlohmann/json.hpp>

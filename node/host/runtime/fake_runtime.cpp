@@ -133,7 +133,8 @@ void FakeRuntime::start(const placement::StartContainer& request) {
     if (image == "fake/missing") {
         say({.id = request.id,
              .state = ContainerState::StartFailed,
-             .detail = "image fake/missing is nowhere to be found"});
+             .detail = "image fake/missing is nowhere to be found",
+             .code = {Cause::ImageUnavailable}});
         return;
     }
     if (image == "fake/no-program") {

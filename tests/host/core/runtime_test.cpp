@@ -73,7 +73,9 @@ TEST_F(MissingRuntime, IsSaidByAMemberWhichBeginsOnceItIsThere) {
     ASSERT_TRUE(node) << node.error().detail;
     ASSERT_NE((*node)->member(), nullptr);
     const auto warnings = [&] { return (*node)->member()->warnings(); };
-    EXPECT_THAT(warnings(), Contains(HasSubstr("no container can be started here: no nft")));
+    EXPECT_THAT(warnings(), Contains(::testing::FieldsAre(
+                                "container-network",
+                                HasSubstr("no container can be started here: no nft"), "", "")));
     EXPECT_FALSE((*node)->member()->images().pretends());
     why_.clear();
     EXPECT_TRUE(run_until(loop_, [&] { return warnings().empty(); }));
@@ -87,7 +89,9 @@ TEST_F(FullLogOfMember, IsAmongTheWarningsUntilThereIsRoom) {
     ASSERT_TRUE(node) << node.error().detail;
     ASSERT_TRUE((*node)->init());
     const auto warns = [&] {
-        return ::testing::Value((*node)->member()->warnings(), Contains(HasSubstr("nearly full")));
+        return ::testing::Value(
+            (*node)->member()->warnings(),
+            Contains(::testing::FieldsAre("state-full", HasSubstr("nearly full"), "", "")));
     };
     // By the number of facts, and then by their size.
     const store::OwnLog::Limits limits{};

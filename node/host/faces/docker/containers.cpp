@@ -1,4 +1,5 @@
 // The list and the details of containers.
+#include "node/api/released_texts.h"
 #include "node/base/ascii.h"
 #include "node/host/faces/docker/ambiguity.h"
 #include "node/host/faces/docker/exit_code.h"
@@ -207,7 +208,7 @@ const char* restart_name(job::RestartPolicy policy) {
 
 // Only the detail of a claim has the cause; see oci::describe_exit().
 bool is_out_of_memory(const placement::Claim& claim) {
-    return claim.detail.find("out of memory: killed by") != std::string::npos;
+    return api::with_code(status_of(claim)).code.cause == Cause::OutOfMemory;
 }
 
 json state_json(const Scope& scope, const Container& container) {

@@ -132,14 +132,14 @@ constexpr auto kAccessRoutes = std::to_array<Route>({
 AccessFeature::AccessFeature(const AgentOptions& options)
     : Feature(kAccessRoutes, kAccessShapes), options_(options) {}
 
-std::vector<std::string> AccessFeature::warnings(const Member& /*member*/) const {
-    std::vector<std::string> out;
+api::Warnings AccessFeature::warnings(const Member& /*member*/) const {
+    api::Warnings out;
     for (const auto& face : options_.faces) {
         if (face.name != "consul" || face.requires_token || !face.kv_prefixes.empty()) continue;
         std::string text = "anybody who can connect to the Consul API at ";
         text.append(to_string(face.at)).append(face.writes ? " can read and write" : " can read");
         text.append(" all keys of the key-value store; append ',token' or ',kv=PREFIX' to --face");
-        out.push_back(std::move(text));
+        out.push_back({"open-api", std::move(text)});
     }
     return out;
 }

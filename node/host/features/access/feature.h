@@ -13,7 +13,7 @@ public:
     // The options must outlive the feature.
     explicit AccessFeature(const AgentOptions& options);
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
 private:
     const AgentOptions& options_;

@@ -38,15 +38,16 @@ void AlertsFeature::begin(Member& member) {
     });
 }
 
-std::vector<std::string> AlertsFeature::warnings(const Member& member) const {
-    std::vector<std::string> out;
+api::Warnings AlertsFeature::warnings(const Member& member) const {
+    api::Warnings out;
     const auto& view = member.cluster().view();
     for (const auto& [name, webhook] : view.webhooks) {
         const auto* failure = placement::webhook_failure(view, name);
         if (failure == nullptr) continue;
-        out.push_back(fmt::format(
-            "webhook '{0}' has been failing since {1}: {2} (sent from {3}); shoal notify test {0}",
-            name, show_time(failure->since), failure->error, failure->node));
+        out.push_back({"webhook", fmt::format("webhook '{0}' has been failing since {1}: {2} (sent "
+                                              "from {3}); shoal notify test {0}",
+                                              name, show_time(failure->since), failure->error,
+                                              failure->node)});
     }
     return out;
 }

@@ -20,7 +20,7 @@ public:
 
     void end() override { sender_.reset(); }
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
     // Only while the node is in a cluster.
     [[nodiscard]] AlertSender& sender() const { return *sender_; }

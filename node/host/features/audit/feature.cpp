@@ -86,9 +86,9 @@ AuditFeature::AuditFeature(asio::io_context& loop, const Node& node)
     : Feature(kAuditRoutes, kAuditShapes),
       log_(std::make_shared<AuditLog>(loop, node.clock(), node.options().data_dir + "/audit")) {}
 
-std::vector<std::string> AuditFeature::warnings(const Member& /*member*/) const {
+api::Warnings AuditFeature::warnings(const Member& /*member*/) const {
     if (log_->problem().empty()) return {};
-    return {"the audit log is losing entries: " + log_->problem()};
+    return {{"audit-log", "the audit log is losing entries: " + log_->problem()}};
 }
 
 }  // namespace shoal::host

@@ -18,7 +18,7 @@ public:
 
     [[nodiscard]] const std::shared_ptr<AuditLog>& log() const { return log_; }
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
 private:
     std::shared_ptr<AuditLog> log_;  // Requests hold it weakly, because some outlive it.

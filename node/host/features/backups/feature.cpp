@@ -73,30 +73,35 @@ void BackupsFeature::end() {
     tasks_.clear();
 }
 
-std::vector<std::string> BackupsFeature::warnings(const Member& member) const {
+api::Warnings BackupsFeature::warnings(const Member& member) const {
     const auto& view = member.cluster().view();
     const auto now = member.clock().wall();
     const auto plans = backup::plans(view);
     if (!plans.empty() && !backup::find_target(member.cluster())) {
-        return {"jobs ask for backups, but there is no backup target; shoal backup init TARGET"};
+        return {{"no-backup-target",
+                 "jobs ask for backups, but there is no backup target; shoal backup init TARGET"}};
     }
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& plan : plans) {
         const auto due = backup::due_at(view, plan, now, 0, now);
         for (const auto& id : plan.volumes) {
             const auto* record = placement::backup_of(view, id);
             if (record != nullptr && !record->error.empty()) {
                 out.push_back(
-                    fmt::format("volume {0}: its backup failed: {1}; shoal backup now {0}",
-                                job::to_string(id), record->error));
+                    {.kind = "backup-failed",
+                     .text = fmt::format("volume {0}: its backup failed: {1}; shoal backup now {0}",
+                                         job::to_string(id), record->error),
+                     .volume = id.name});
             } else if (now.ms - due.ms > backup::kOverdueMs) {
-                out.push_back(fmt::format("volume {}: its backup on {} has been due since {}",
-                                          job::to_string(id), view.name_of(plan.holder),
-                                          show_time(due)));
+                out.push_back({.kind = "backup-overdue",
+                               .text = fmt::format(
+                                   "volume {}: its backup on {} has been due since {}",
+                                   job::to_string(id), view.name_of(plan.holder), show_time(due)),
+                               .volume = id.name});
             }
         }
     }
-    if (auto warning = backup::export_warning(member)) out.push_back(std::move(*warning));
+    if (auto warning = backup::export_warning(member)) out.push_back({"state-backup", *warning});
     return out;
 }
 

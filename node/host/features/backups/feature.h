@@ -21,7 +21,7 @@ public:
 
     void begin(Member& member) override;
     void end() override;
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
     void start_task(const Call& call);
     void show_task(const Call& call) const;

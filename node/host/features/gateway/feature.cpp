@@ -13,10 +13,10 @@ namespace {
 constexpr auto kGatewayShapes = std::to_array<Shape>({
     {"RouteService", "job:text port:number weight:number"},
     {"RouteReplica", "replica:text node:text address:text canary:flag share:number"},
-    {"Route", "route:text host:text path:text url:text job:text tls:text state:text maintenance:flag services:[RouteService] replicas:[RouteReplica] settings:{} problems:[text] notes:[text]"},
-    {"RouteRequest", "time:text client:text method:text host:text path:text status:number bytes:number duration_ms:number route:text job:text replica:text"},
+    {"Route", "route:text host:text path:text url:text job:job tls:text state:text maintenance:flag services:[RouteService] replicas:[RouteReplica] settings:{} problems:[text] notes:[text]"},
+    {"RouteRequest", "time:text client:text method:text host:text path:text status:number bytes:number duration_ms:number route:text job:job replica:text"},
     {"Block", "range:text expires?:text"},
-    {"Certificate", "host:text job:text source:text problem:text issuer?:text issued?:text expires?:text"},
+    {"Certificate", "host:text job:job source:text problem:text issuer?:text issued?:text expires?:text"},
 });
 
 constexpr auto kGatewayRoutes = std::to_array<Route>({
@@ -52,7 +52,7 @@ void GatewayFeature::end() {
     supervisor_.reset();
 }
 
-std::vector<std::string> GatewayFeature::warnings(const Member& member) const {
+api::Warnings GatewayFeature::warnings(const Member& member) const {
     if (!supervisor_ || supervisor_->report().snapshot->wanted.table.empty()) return {};
     return gateway::GatewayView{member, *supervisor_}.warnings();
 }

@@ -203,16 +203,18 @@ json GatewayView::certificates() const {
     return out;
 }
 
-std::vector<std::string> GatewayView::warnings() const {
+api::Warnings GatewayView::warnings() const {
     constexpr std::size_t kWarningsMax = 20;
-    std::vector<std::string> out;
+    api::Warnings out;
     const auto& error = supervisor_.report().status.error;
-    if (!error.empty()) out.push_back("the gateway of this node: " + error);
+    if (!error.empty()) out.push_back({"gateway", "the gateway of this node: " + error});
     const auto add = [&](const std::string& name, const job::Route& route,
                          const std::string& text) {
         if (out.size() == kWarningsMax) return;
-        out.push_back(fmt::format("a route of {}: {}: {}", name.empty() ? "the API" : name,
-                                  job::route_label(route), text));
+        out.push_back({.kind = "route",
+                       .text = fmt::format("a route of {}: {}: {}", name.empty() ? "the API" : name,
+                                           job::route_label(route), text),
+                       .job = name});
     };
     for (const auto& rejected : snapshot_.wanted.table.rejected) {
         add(rejected.job, rejected.route, "it is not served: " + rejected.reason);

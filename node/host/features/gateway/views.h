@@ -1,6 +1,7 @@
 // The routes and the certificates as the API, the status and the metrics show them.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/features/gateway/supervisor.h"
 
 #include <nlohmann/json.hpp>
@@ -20,7 +21,7 @@ public:
     [[nodiscard]] nlohmann::json routes() const;
     [[nodiscard]] nlohmann::json route(const shoal::gateway::Entry& entry) const;
     [[nodiscard]] nlohmann::json certificates() const;
-    [[nodiscard]] std::vector<std::string> warnings() const;
+    [[nodiscard]] api::Warnings warnings() const;
 
 private:
     [[nodiscard]] bool is_served(const shoal::gateway::Entry& entry) const;

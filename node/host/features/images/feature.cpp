@@ -13,7 +13,7 @@ namespace {
 // clang-format off
 
 constexpr auto kImageShapes = std::to_array<Shape>({
-    {"Image", "name:text digest:text size:number nodes:[text] jobs:[text] platforms:[text] at?:text from_registry?:flag"},
+    {"Image", "name:text digest:text size:number nodes:[text] jobs:[job] platforms:[text] at?:text from_registry?:flag"},
     {"LoadedImage", "name:text digest:text size:number platforms:[text]"},
     {"DiskUse", "node:text bytes:number"},
     {"Login", "user?:text password?:text identity_token?:text"},

@@ -223,7 +223,9 @@ void Pulls::end(const std::string& id, const Result<void>& how) {
 
 void Pulls::tell(const Call& call) const {
     const auto found = all_.find(call.name);
-    if (found == all_.end()) return call.respond(not_found("there is no pull " + call.name));
+    if (found == all_.end()) {
+        return call.respond(not_found("there is no pull " + call.name, "", Cause::NoSuchTransfer));
+    }
     const auto& pull = found->second;
     if (!pull.error.detail.empty()) return call.respond(error(pull.error));
     const char* state = pull.ended ? "done" : pull.named ? "pulling" : "asking";

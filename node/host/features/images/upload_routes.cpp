@@ -131,7 +131,9 @@ void load_upload(const Call& call) {
     Member& member = call.member();
     auto& uploads = uploads_of(call);
     auto* found = uploads.find(id);
-    if (found == nullptr) return call.respond(not_found("there is no upload " + id));
+    if (found == nullptr) {
+        return call.respond(not_found("there is no upload " + id, "", Cause::NoSuchTransfer));
+    }
     if (found->state != State::Receiving) {
         return call.respond(error(Errc::Conflict, "upload " + id + " is being loaded already"));
     }
@@ -154,7 +156,10 @@ void load_upload(const Call& call) {
 
 void show_upload(const Call& call) {
     const auto* upload = uploads_of(call).find(call.name);
-    if (upload == nullptr) return call.respond(not_found("there is no upload " + call.name));
+    if (upload == nullptr) {
+        return call.respond(
+            not_found("there is no upload " + call.name, "", Cause::NoSuchTransfer));
+    }
     if (upload->state == State::Failed) return call.respond(error(upload->error));
     if (upload->state == State::Done) {
         return call.respond(answer({{"state", "done"}, {"images", json::parse(upload->answer)}}));

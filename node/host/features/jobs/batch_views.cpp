@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/batch_views.h"
 
+#include "node/host/router/status_json.h"
 #include "placement/rules/batch.h"
 
 #include <cstdint>
@@ -23,7 +24,7 @@ void add_batch_progress(const placement::View& view, const job::Spec& spec, nloh
         slot["attempt"] = has_node ? slot["restarts"].get<std::uint64_t>() + 1 : 0;
         if (slot["state"] == "pending" && !admitted.contains(slot["index"].get<std::uint32_t>())) {
             slot["state"] = "waiting";
-            slot["detail"] = reason;
+            put_status(slot, "detail", own_words(reason));
         }
     }
 }

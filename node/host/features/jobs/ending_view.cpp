@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/ending_view.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/router/status_json.h"
 #include "node/host/sys/clock.h"
 
 #include <fmt/format.h>
@@ -43,8 +44,8 @@ nlohmann::json view_ending(const ClusterView& cluster) {
                                {"standing", std::string{to_string(standing_of(cluster, node))}},
                                {"reachable", view.is_present(node)},
                                {"state", std::string{to_string(claim.state)}},
-                               {"since", show_time(claim.since)},
-                               {"detail", claim.detail}};
+                               {"since", show_time(claim.since)}};
+            put_status(one, "detail", status_of(claim));
             if (slot.index >= job::kReplicasMax) one["of"] = one["node"];
             out.push_back(std::move(one));
         }
@@ -52,10 +53,10 @@ nlohmann::json view_ending(const ClusterView& cluster) {
     return out;
 }
 
-std::vector<std::string> unknown_job_warnings(const placement::View& view, WallTime now) {
+api::Warnings unknown_job_warnings(const placement::View& view, WallTime now) {
     constexpr std::int64_t kGraceMs = 60'000;
     constexpr std::size_t kWarningsMax = 10;
-    std::vector<std::string> out;
+    api::Warnings out;
     std::string last;  // the job of the last warning
     for (const auto& [slot, claims] : view.claims) {
         if (view.spec(slot.job) != nullptr) continue;
@@ -69,10 +70,14 @@ std::vector<std::string> unknown_job_warnings(const placement::View& view, WallT
                 continue;
             }
             last = slot.job;
-            out.push_back(fmt::format(
-                "{} runs a replica of '{}', but the cluster has no such job; to stop it, create "
-                "the job without replicas: shoal run -d --name JOB --replicas 0 IMAGE",
-                view.name_of(owner.first), slot.job));
+            out.push_back(
+                {.kind = "unknown-job",
+                 .text = fmt::format(
+                     "{} runs a replica of '{}', but the cluster has no such job; to stop it, "
+                     "create "
+                     "the job without replicas: shoal run -d --name JOB --replicas 0 IMAGE",
+                     view.name_of(owner.first), slot.job),
+                 .job = slot.job});
             if (out.size() == kWarningsMax) return out;
         }
     }

@@ -1,6 +1,7 @@
 // Containers that still run or stop although their job was deleted, or wants fewer.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
@@ -14,7 +15,6 @@ namespace shoal::host {
 
 // A warning for each job that runs on a present node and is not in the cluster state. An award
 // carries its job, so such replicas appear in no list. Recent ones may only be ahead of their job.
-[[nodiscard]] std::vector<std::string> unknown_job_warnings(const placement::View& view,
-                                                            WallTime now);
+[[nodiscard]] api::Warnings unknown_job_warnings(const placement::View& view, WallTime now);
 
 }  // namespace shoal::host

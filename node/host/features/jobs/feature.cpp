@@ -19,10 +19,10 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag hooks?:{} expires?:text expired?:flag trigger?:text schedules?:[text] suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
-    {"ReleaseLine", "state:text generation:number summary:text"},
-    {"JobRelease", "ReleaseLine job:text"},
-    {"ReleaseFailure", "reason:text index:number node:text epoch:number hook?:text"},
+    {"JobLine", "name:job image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag hooks?:{} expires?:text expired?:flag trigger?:text schedules?:[text] suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
+    {"ReleaseLine", "state:text generation:number summary:status Cause"},
+    {"JobRelease", "ReleaseLine job:job"},
+    {"ReleaseFailure", "reason:status Cause index:number node:text epoch:number hook?:text"},
     {"Release", "ReleaseLine number:number wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure canary?:Canaries"},
     {"Canaries", "wanted:number ready:number weight:number"},
     {"Before", "generation:number release:number image:text"},
@@ -32,20 +32,20 @@ constexpr auto kJobShapes = std::to_array<Shape>({
     {"JobChange", "name:text action:text changes:[FieldChange]"},
     {"RollbackStep", "JobChange reason:text"},
     {"RollbackWrite", "Written name:text action:text"},
-    {"JobRun", "time:text state:text detail:text twice:flag node:text started?:text first_epoch?:number last_epoch?:number request?:number took_ms?:number exit_code?:number"},
+    {"JobRun", "time:text state:text detail:status Cause twice:flag node:text started?:text first_epoch?:number last_epoch?:number request?:number took_ms?:number exit_code?:number"},
     {"RequestedRun", "request:number time:text"},
     {"Losing", "author:text at:text deleted:flag"},
-    {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number canary?:flag"},
+    {"Replica", "state:text node:text epoch:number restarts:number since:text detail:status Cause ports:[number] port_ranges?:[text] health:text check_failures:number check_output:secret address?:text exit_code?:number canary?:flag"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text attempt?:number"},
-    {"JobSlot", "Slot job:text"},
-    {"EndingSlot", "job:text index:number node:text standing:text reachable:flag state:text since:text detail:text of?:text"},
-    {"Pending", "index:number sentence:text of?:text"},
+    {"JobSlot", "Slot job:job"},
+    {"EndingSlot", "job:job index:number node:text standing:text reachable:flag state:text since:text detail:status Cause of?:text"},
+    {"Pending", "index:number sentence:status Cause of?:text"},
     {"Bid", "node:text bids:flag price:number reasons:[text] age_s:number"},
 });
 
 constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
-    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
+    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:job coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
     {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun runs?:[JobRun] timezone_outdated:flag platforms:[text] platforms_outdated:flag", "returns a job and its replicas", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, "acks:number submission:text if_absent:number release:text user:text message:text", "NewJob", "Written name:text unkept:[text] volumes?:[text] release?:number", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
@@ -73,23 +73,19 @@ constexpr auto kJobRoutes = std::to_array<Route>({
 
 JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
 
-std::vector<std::string> JobsFeature::warnings(const Member& member) const {
+api::Warnings JobsFeature::warnings(const Member& member) const {
     const auto sight = member.sight();
     auto out = upgrade_warnings(sight);
-    for (auto& warning : time_zone_warnings(sight.cluster.view(), member.clock().wall())) {
-        out.push_back(std::move(warning));
-    }
-    for (auto& warning : unknown_job_warnings(sight.cluster.view(), member.clock().wall())) {
-        out.push_back(std::move(warning));
-    }
+    append(out, time_zone_warnings(sight.cluster.view(), member.clock().wall()));
+    append(out, unknown_job_warnings(sight.cluster.view(), member.clock().wall()));
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {
-        out.push_back(display_name(sight.cluster, *level.held_by) +
-                      " runs an older shoal: until it is upgraded, jobs cannot use newer features");
+        out.push_back(
+            {"older-node",
+             display_name(sight.cluster, *level.held_by) +
+                 " runs an older shoal: until it is upgraded, jobs cannot use newer features"});
     }
-    for (auto& warning : volume_warnings(sight.cluster)) {
-        out.push_back(std::move(warning));
-    }
+    append(out, volume_warnings(sight.cluster));
     return out;
 }
 

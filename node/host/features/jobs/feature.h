@@ -12,7 +12,7 @@ class JobsFeature : public Feature {
 public:
     JobsFeature();
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 };
 
 }  // namespace shoal::host

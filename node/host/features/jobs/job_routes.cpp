@@ -32,7 +32,7 @@ http::Response no_job(const Call& call) {
     const auto& grant = call.caller.grant;
     if (!grant.covers_job(call.name) && !grant.covers_project(call.name)) {
         return not_found("there is no job '" + call.name + "' in the projects of this access token",
-                         "shoal ls");
+                         "shoal ls", Cause::NoSuchJob);
     }
     return error(no_such_job(call.member().cluster(), call.name, Guess::Near));
 }

@@ -48,12 +48,13 @@ OperationError no_such_job(const ClusterView& cluster, const std::string& name, 
         return {Errc::NotFound, "there is no job '" + name + "'; it is the name of a project",
                 guess == Guess::Sure  // the guess of a removal
                     ? "shoal ls lists its jobs; to remove all of them: shoal down -p " + name
-                    : "shoal ls lists its jobs; name one of them, as in " + name + "/SERVICE"};
+                    : "shoal ls lists its jobs; name one of them, as in " + name + "/SERVICE",
+                Cause::NoSuchJob};
     }
     const auto meant = meant_job(cluster, name, guess);
     return {Errc::NotFound,
             "there is no job '" + name + "'" + (meant ? "; did you mean '" + *meant + "'?" : ""),
-            "shoal ls"};
+            "shoal ls", Cause::NoSuchJob};
 }
 
 }  // namespace shoal::host

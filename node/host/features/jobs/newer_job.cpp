@@ -33,9 +33,9 @@ std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& 
         "upgrade " + name + " first, or leave it out"};
 }
 
-std::vector<std::string> upgrade_warnings(const Sight& sight) {
+api::Warnings upgrade_warnings(const Sight& sight) {
     const auto& view = sight.cluster.view();
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [node, level] : view.older) {
         if (!view.is_present(node)) continue;
         std::vector<std::string> jobs;
@@ -44,10 +44,12 @@ std::vector<std::string> upgrade_warnings(const Sight& sight) {
         }
         if (jobs.empty()) continue;
         const auto more = jobs.size() > 1 ? fmt::format(" and {} more", jobs.size() - 1) : "";
-        out.push_back(
-            fmt::format("{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
-                        display_name(sight.cluster, node), version_of(view.facts.at(node)),
-                        jobs.front(), more));
+        out.push_back({.kind = "older-node",
+                       .text = fmt::format(
+                           "{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
+                           display_name(sight.cluster, node), version_of(view.facts.at(node)),
+                           jobs.front(), more),
+                       .job = jobs.front()});
     }
     return out;
 }

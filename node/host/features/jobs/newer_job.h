@@ -1,6 +1,7 @@
 // A job that says what not every node of the cluster understands.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/operation.h"
 #include "node/host/core/sight.h"
 #include "node/job/spec.h"
@@ -20,6 +21,6 @@ namespace shoal::host {
 [[nodiscard]] std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& spec);
 
 // One warning for each present node that is too old for some jobs.
-[[nodiscard]] std::vector<std::string> upgrade_warnings(const Sight& sight);
+[[nodiscard]] api::Warnings upgrade_warnings(const Sight& sight);
 
 }  // namespace shoal::host

@@ -2,6 +2,7 @@
 
 #include "node/agent/release_records.h"
 #include "node/host/core/node_names.h"
+#include "node/host/router/status_json.h"
 #include "placement/rules/release_report.h"
 
 #include <chrono>
@@ -15,9 +16,10 @@ namespace {
 constexpr std::size_t kReleasesListedMax = 64;
 
 nlohmann::json release_line(const placement::ReleaseReport& report, const job::Spec& spec) {
-    return {{"state", std::string{to_string(report.state)}},
-            {"generation", report.generation},
-            {"summary", placement::release_summary(report, spec)}};
+    nlohmann::json out{{"state", std::string{to_string(report.state)}},
+                       {"generation", report.generation}};
+    put_status(out, "summary", placement::release_summary(report, spec));
+    return out;
 }
 
 }  // namespace
@@ -49,10 +51,10 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, nloh
             {"wanted", canary->wanted}, {"ready", canary->ready}, {"weight", canary->weight}};
     }
     if (!report.failure) return;
-    release["failure"] = {{"reason", report.reason},
-                          {"index", report.failure->index},
+    release["failure"] = {{"index", report.failure->index},
                           {"node", display_name(cluster, report.failure->node)},
                           {"epoch", report.failure->epoch}};
+    put_status(release["failure"], "reason", report.reason);
     if (!report.failure->hook.empty()) release["failure"]["hook"] = report.failure->hook;
 }
 
@@ -65,11 +67,10 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
         const bool is_concerned =
             is_paused ? slot.contains("outdated") : slot["index"] == report.failure->index;
         if (!is_concerned) continue;
-        auto detail = slot["detail"].get<std::string>();
+        const auto own = status_at(slot, "detail");
         const auto summary = placement::release_summary(report, spec);
-        if (summary.find(detail) != std::string::npos) detail.clear();
-        detail.append(detail.empty() ? "" : "; ").append(summary);
-        slot["detail"] = std::move(detail);
+        const bool is_repeated = summary.text.find(own.text) != std::string::npos;
+        put_status(slot, "detail", is_repeated ? summary : own + own_words("; ") + summary);
     }
 }
 

@@ -5,6 +5,7 @@
 #include "node/host/features/jobs/operations.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/host/router/status_json.h"
 #include "node/host/sys/clock.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/run_rules.h"
@@ -57,12 +58,14 @@ nlohmann::json view_run(const ClusterView& cluster, const job::Spec& spec,
     const NodeId node = node_of_run(cluster.view(), spec, run);
     nlohmann::json out{{"time", placement::format_run_time(run.for_ms, run.utc_offset)},
                        {"state", std::string{to_string(run.state)}},
-                       {"detail", run.why},
+
                        {"twice", run.twice},
                        {"node", node == NodeId{} ? std::string{} : display_name(cluster, node)}};
+    put_status(out, "detail", {run.why, run.why_code});
     if (!was_started(run)) return out;
     if (run.state == placement::RunState::Running) {
-        out["detail"] = placement::why_run_waits(cluster.view(), spec).value_or("");
+        put_status(out, "detail",
+                   own_words(placement::why_run_waits(cluster.view(), spec).value_or("")));
     }
     out["started"] = show_time(WallTime{run.started_ms});
     out["first_epoch"] = run.first_epoch;

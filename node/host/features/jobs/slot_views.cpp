@@ -6,6 +6,7 @@
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/volume_remarks.h"
+#include "node/host/router/status_json.h"
 #include "node/host/sys/clock.h"
 #include "node/job/port_range.h"
 #include "placement/model/claim.h"
@@ -80,12 +81,12 @@ json view_claim(const ClusterView& agent, const job::Spec* spec, const Held& hel
              {"epoch", claim.epoch},
              {"restarts", claim.restarts},
              {"since", show_time(claim.since)},
-             {"detail", claim.detail},
              {"ports", view_ports(claim)},
              {"address", view_address(agent, held)},
              {"health", to_word(claim.health)},
              {"check_failures", claim.check_failures},
              {"check_output", claim.check_output}};
+    put_status(out, "detail", status_of(claim));
     if (!claim.host_port_counts.empty()) out["port_ranges"] = view_port_ranges(claim, spec);
     const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
     if (ended) out["exit_code"] = claim.exit_code;
@@ -104,6 +105,7 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
                     json& slot) {
     slot["outdated"] = true;
     std::string detail = "runs the previous version of the job";
+    StatusText reason;
     const auto& view = agent.view();
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
@@ -113,21 +115,23 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
         detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
         if (next->claim.on_trial && !next->claim.canary)
             detail += " and must stay so for a short time";
-        if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
+        reason = status_of(next->claim);
     } else if (const auto waits = update_obstacle(view, spec, slot["index"]); !waits.empty()) {
         detail += "; its replacement waits for " + waits;
     }
     // A problem of the running replica takes precedence, but an agent restart is not a problem.
-    const auto own = slot["detail"].get<std::string>();
-    if (own.empty() || own.starts_with("adopted")) slot["detail"] = detail;
+    const auto own = status_at(slot, "detail");
+    if (own.empty() || own.code.cause == Cause::Adopted) {
+        put_status(slot, "detail", with_reason(own_words(detail), reason));
+    }
 }
 
 void describe_reload(const placement::Claim& claim, const job::Spec& spec, json& slot) {
-    const std::string& detail = claim.reload.detail;
+    const StatusText detail{claim.reload.detail, claim.reload.code};
     if (placement::is_reloading(claim)) {
-        slot["detail"] = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
+        put_status(slot, "detail", with_reason(own_words("is reloading its files"), detail));
     } else if (placement::has_failed_reload(claim, spec)) {
-        slot["detail"] = detail;
+        put_status(slot, "detail", detail);
     }
 }
 
@@ -169,7 +173,7 @@ void describe_absent(const ClusterView& cluster, const Held& held, const std::st
     if (standing == Standing::AgentDown && is_live(held.claim.state)) {
         was += "; the container may still be running";
     }
-    out["detail"] = waits.empty() ? was : waits;
+    put_status(out, "detail", own_words(waits.empty() ? was : waits));
 }
 
 json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
@@ -189,9 +193,9 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
         const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
         if (reason) {
             out["state"] = "waiting";
-            out["detail"] = *reason;
+            put_status(out, "detail", own_words(*reason));
         } else {
-            out["detail"] = volume_away(agent, job, index);
+            put_status(out, "detail", own_words(volume_away(agent, job, index)));
         }
         return out;
     }
@@ -207,8 +211,9 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {
         out["outdated"] = true;
-        out["detail"] =
-            "will move to another node: " + out["node"].get<std::string>() + " " + wrong;
+        put_status(out, "detail",
+                   own_words("will move to another node: " + out["node"].get<std::string>() + " " +
+                             wrong));
     }
     return out;
 }

@@ -85,7 +85,7 @@ bool has_outdated_time_zone(const job::Spec& spec, WallTime now) {
     });
 }
 
-std::vector<std::string> time_zone_warnings(const placement::View& view, WallTime now) {
+api::Warnings time_zone_warnings(const placement::View& view, WallTime now) {
     std::map<std::string, Result<job::ZoneTable>> local;
     std::map<std::string, OutdatedZone> outdated;
     for (const auto& [name, known] : view.jobs) {
@@ -98,15 +98,19 @@ std::vector<std::string> time_zone_warnings(const placement::View& view, WallTim
             }
         }
     }
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [zone, found] : outdated) {
         const auto more =
             found.schedules > 1 ? fmt::format(" and {} more", found.schedules - 1) : std::string{};
-        out.push_back(fmt::format(
-            "this node's rules for time zone {0} differ from those stored in job {2}{3}, starting "
-            "at {1}: "
-            "run 'shoal up' or 'shoal job apply' again at a node whose tzdata is current",
-            zone, job::format_time(found.from, {}), found.first_job, more));
+        out.push_back(
+            {.kind = "time-zone",
+             .text = fmt::format(
+                 "this node's rules for time zone {0} differ from those stored in job {2}{3}, "
+                 "starting "
+                 "at {1}: "
+                 "run 'shoal up' or 'shoal job apply' again at a node whose tzdata is current",
+                 zone, job::format_time(found.from, {}), found.first_job, more),
+             .job = found.first_job});
     }
     return out;
 }

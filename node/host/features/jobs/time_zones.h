@@ -4,6 +4,7 @@
 // happens on the loop.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/job/spec.h"
@@ -26,7 +27,6 @@ namespace shoal::host {
 [[nodiscard]] bool has_outdated_time_zone(const job::Spec& spec, WallTime now);
 
 // Returns one warning for each zone of which some job has such a table.
-[[nodiscard]] std::vector<std::string> time_zone_warnings(const placement::View& view,
-                                                          WallTime now);
+[[nodiscard]] api::Warnings time_zone_warnings(const placement::View& view, WallTime now);
 
 }  // namespace shoal::host

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/release_status.h"
+#include "node/api/released_texts.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -13,6 +14,7 @@
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
+#include "node/host/router/status_json.h"
 #include "node/host/sys/clock.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
@@ -160,6 +162,10 @@ NodeId coordinator_of(const placement::View& view, const std::string& job) {
 
 namespace {
 
+Cause cause_of(const placement::Reason& reason) {
+    return api::with_code({reason.detail, {reason.cause}}).code.cause;
+}
+
 // A verdict is as old as the last round of bids, and the constraints may have changed since.
 placement::Verdict with_current_constraints(placement::Verdict verdict, const placement::View& view,
                                             const job::Spec& spec) {
@@ -167,11 +173,8 @@ placement::Verdict with_current_constraints(placement::Verdict verdict, const pl
     const auto facts = view.facts.find(verdict.node);
     if (facts == view.facts.end()) return verdict;
     auto& reasons = verdict.reasons;
-    const auto dropped = std::erase_if(reasons, [](const auto& reason) {
-        // Older nodes write "lacks".
-        return reason.filter == kConstraint && (reason.detail.starts_with("does not match node.") ||
-                                                reason.detail.starts_with("lacks node."));
-    });
+    const auto dropped = std::erase_if(
+        reasons, [](const auto& reason) { return cause_of(reason) == Cause::ConstraintUnmet; });
     for (const auto& constraint : spec.constraints) {
         if (placement::holds(constraint, facts->second)) continue;
         reasons.push_back({kConstraint, 0, 0, "does not match " + job::to_string(constraint)});
@@ -193,7 +196,8 @@ json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
         // An update in place binds a slot to its node as a volume does, with the same filter.
         if (reason.filter == placement::Filter::Volume && !has_volumes) text = "update";
         // Cordons, drains and shutdowns share the filter of a node that leaves the cluster.
-        if (reason.filter == placement::Filter::Draining && reason.detail != "is draining") {
+        if (reason.filter == placement::Filter::Draining &&
+            cause_of(reason) != Cause::NodeLeaving) {
             text = "maintenance";
         }
         out.push_back(text.append(": ").append(reason.detail));
@@ -215,8 +219,12 @@ std::optional<json> view_explain(const ClusterView& agent, Instant now, const st
         // Why the slot has no replica says more than where the last one was.
         const bool says_why =
             slot["state"] == "waiting" || !volume_away(agent, name, slot["index"]).empty();
-        json waits{{"index", slot["index"]},
-                   {"sentence", says_why || sentence.empty() ? slot["detail"] : json(sentence)}};
+        auto why = says_why || sentence.empty() ? status_at(slot, "detail") : own_words(sentence);
+        if (slot["state"] != "waiting" && lacks_volumes(view, *spec, slot["index"])) {
+            why.code.cause = Cause::VolumeUnavailable;
+        }
+        json waits{{"index", slot["index"]}};
+        put_status(waits, "sentence", why);
         if (slot.contains("of")) waits["of"] = slot["of"];
         pending.push_back(std::move(waits));
     }

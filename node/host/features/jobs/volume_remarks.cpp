@@ -45,8 +45,7 @@ bool is_external_in(const job::Spec& spec, const job::VolumeId& id) {
 }
 
 // Says what to do about a volume that no node holds and that no node may create by itself. The
-// names of host directories are those of cli::folder_volume(), and `up` recognizes the first
-// clause.
+// names of host directories are those of cli::folder_volume().
 std::string missing_volume(const placement::View& view, const job::Spec& spec,
                            const job::VolumeId& id) {
     if (view.holder(id)) return placement::departed_holder_reason(view, spec, id);
@@ -74,34 +73,41 @@ bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
 
 // Adds a sentence for each stale copy of the volume that is on a present node. A machine that
 // has joined under a new ID reports its directory again, so a "stale" copy can be the only one.
-void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
-                      std::vector<std::string>& out) {
+void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id, api::Warnings& out) {
     const auto& view = cluster.view();
     const auto holder = view.holder(id);
     if (!holder) return;
     for (const auto& copy : view.volumes.at(id)) {
         if (copy.first == *holder || !view.is_present(copy.first)) continue;
         if (!view.is_present(*holder)) {
-            out.push_back(fmt::format(
-                "volume {0} is held by {1}, which is absent; do not remove the copy on {2}, which "
-                "is the only one if both are the same machine. If {1} will not return, 'shoal node "
-                "forget {1}' releases the volume",
-                to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
+            out.push_back({.kind = "stale-copy",
+                           .text = fmt::format("volume {0} is held by {1}, which is absent; do not "
+                                               "remove the copy on {2}, which "
+                                               "is the only one if both are the same machine. If "
+                                               "{1} will not return, 'shoal node "
+                                               "forget {1}' releases the volume",
+                                               to_string(id), display_name(cluster, *holder),
+                                               display_name(cluster, copy.first)),
+                           .volume = id.name});
             continue;
         }
         // After a move or a takeover, the node sets its directory aside by itself.
         if (copy.second.used && view.volumes.at(id).at(*holder).promoted) continue;
-        out.push_back(fmt::format(
-            "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
-            "need from the stale copy, then run 'shoal volume rm {0} --node {2}'; to continue with "
-            "it instead: shoal volume use {0} --node {2} --stale --force",
-            to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
+        out.push_back(
+            {.kind = "stale-copy",
+             .text = fmt::format("volume {0} has a current copy on {1} and a stale copy on {2}; "
+                                 "save any data that you "
+                                 "need from the stale copy, then run 'shoal volume rm {0} --node "
+                                 "{2}'; to continue with "
+                                 "it instead: shoal volume use {0} --node {2} --stale --force",
+                                 to_string(id), display_name(cluster, *holder),
+                                 display_name(cluster, copy.first)),
+             .volume = id.name});
     }
 }
 
 // A standby that cannot take over has a warning of its own, with the same command.
-void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id,
-                       std::vector<std::string>& out) {
+void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id, api::Warnings& out) {
     const auto& view = cluster.view();
     if (view.is_present(*view.holder(id))) return;
     const auto has_warning = [](const auto& copy) { return !copy->takeover_obstacle.empty(); };
@@ -110,13 +116,14 @@ void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id,
         // The reason is about the replica's first volume, and stands for all of them.
         if (spec->global || job::volumes_of(spec->container.mounts, index).front() != id) continue;
         const auto reason = volume_away(cluster, spec->name, index);
-        if (!reason.empty())
-            return out.push_back(fmt::format("volume {}: {}", to_string(id), reason));
+        if (reason.empty()) continue;
+        return out.push_back({.kind = "volume-absent",
+                              .text = fmt::format("volume {}: {}", to_string(id), reason),
+                              .volume = id.name});
     }
 }
 
-void add_missing_volumes(const placement::View& view, const job::Spec& spec,
-                         std::vector<std::string>& out) {
+void add_missing_volumes(const placement::View& view, const job::Spec& spec, api::Warnings& out) {
     if (spec.container.mounts.empty()) return;
     std::set<job::VolumeId> ids;
     for (const auto& slot : placement::wanted_slots(view, spec)) {
@@ -125,7 +132,10 @@ void add_missing_volumes(const placement::View& view, const job::Spec& spec,
     }
     for (const auto& id : ids) {
         const auto missing = missing_volume(view, spec, id);
-        if (!missing.empty()) out.push_back(spec.name + " waits for " + missing);
+        if (missing.empty()) continue;
+        out.push_back({.kind = "volume-missing",
+                       .text = spec.name + " waits for " + missing,
+                       .job = spec.name});
     }
 }
 
@@ -177,19 +187,19 @@ std::string with_stale_copies(const ClusterView& cluster, const job::Spec& spec,
         const auto of_replica = job::volumes_of(spec.container.mounts, wanted.index);
         ids.insert(of_replica.begin(), of_replica.end());
     }
-    std::vector<std::string> copies;
+    api::Warnings copies;
     for (const auto& id : ids) {
         add_stale_copies(cluster, id, copies);
     }
-    for (const auto& sentence : copies) {
-        remark.append(remark.empty() ? "" : "; ").append(sentence);
+    for (const auto& warning : copies) {
+        remark.append(remark.empty() ? "" : "; ").append(warning.text);
     }
     return remark;
 }
 
-std::vector<std::string> volume_warnings(const ClusterView& cluster) {
+api::Warnings volume_warnings(const ClusterView& cluster) {
     const auto& view = cluster.view();
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [id, copies] : view.volumes) {
         if (copies.size() > 1 && view.users.contains(id.name)) add_stale_copies(cluster, id, out);
         add_absent_holder(cluster, id, out);
@@ -198,6 +208,15 @@ std::vector<std::string> volume_warnings(const ClusterView& cluster) {
         if (known.spec) add_missing_volumes(view, *known.spec, out);
     }
     return out;
+}
+
+bool lacks_volumes(const placement::View& view, const job::Spec& spec, std::uint32_t index) {
+    const auto is_missing = [&](const job::VolumeId& id) {
+        return !view.holder(id) && !missing_volume(view, spec, id).empty();
+    };
+    const placement::CoordinatorConfig config{};
+    return std::ranges::any_of(job::volumes_of(spec.container.mounts, index), is_missing) ||
+           placement::Pins{view, config}.of(Instant{}, spec, index).is_split;
 }
 
 }  // namespace shoal::host

@@ -1,6 +1,7 @@
 // What `ps`, `explain` and `status` say about volumes that are unavailable or exist twice.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/view/cluster_view.h"
 #include "node/job/spec.h"
 
@@ -23,6 +24,10 @@ namespace shoal::host {
                                             std::string remark);
 
 // One sentence for each stale copy of a volume that a job mounts, and for each missing volume.
-[[nodiscard]] std::vector<std::string> volume_warnings(const ClusterView& cluster);
+[[nodiscard]] api::Warnings volume_warnings(const ClusterView& cluster);
+
+// True if no node can start the replica until a person provides or gathers its volumes.
+[[nodiscard]] bool lacks_volumes(const placement::View& view, const job::Spec& spec,
+                                 std::uint32_t index);
 
 }  // namespace shoal::host

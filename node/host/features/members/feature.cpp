@@ -91,7 +91,7 @@ std::string exclusion_warning(const Member& member) {
 }
 
 // A join can fail after the admission. Such a node is a member, but no table shows it.
-void warn_of_unseen_members(const Member& member, std::vector<std::string>& out) {
+void warn_of_unseen_members(const Member& member, api::Warnings& out) {
     constexpr std::int64_t kJoinDurationMs = 5000;
     constexpr std::size_t kUnseenMembersMax = 8;
     const ClusterView& cluster = member.cluster();
@@ -102,10 +102,10 @@ void warn_of_unseen_members(const Member& member, std::vector<std::string>& out)
     for (const NodeId& node : list.members()) {
         if (node == cluster.self() || cluster.membership().find(node)) continue;
         if (list.history_of(node)->first_seen.ms > admitted_before) continue;
-        out.push_back(fmt::format(
-            "node {} was admitted, but has not completed its join; repeat 'shoal join' on it, or "
-            "run 'shoal node revoke {}'",
-            to_short(node), to_hex(node)));
+        out.push_back({"unfinished-join", fmt::format("node {} was admitted, but has not completed "
+                                                      "its join; repeat 'shoal join' on it, or "
+                                                      "run 'shoal node revoke {}'",
+                                                      to_short(node), to_hex(node))});
         if (out.size() == limit) return;
     }
 }
@@ -156,12 +156,12 @@ OperationResult<void> require_listed(const Member& member) {
 MembersFeature::MembersFeature(asio::io_context& loop, Node& node)
     : Feature(kMemberRoutes, kMemberShapes), joiner_(loop, node) {}
 
-std::vector<std::string> MembersFeature::warnings(const Member& member) const {
-    std::vector<std::string> out;
+api::Warnings MembersFeature::warnings(const Member& member) const {
+    api::Warnings out;
     if (const auto text = exclusion_warning(member); !text.empty()) {
-        out.push_back(text + "; to make it a member, " + kJoinAgainHint);
+        out.push_back({"excluded", text + "; to make it a member, " + kJoinAgainHint});
         if (member.peers().trust().has_lost_list()) {
-            out.back() += "; if the cluster has no other node, run 'shoal cluster recover'";
+            out.back().text += "; if the cluster has no other node, run 'shoal cluster recover'";
         }
     }
     warn_of_unseen_members(member, out);
@@ -170,10 +170,11 @@ std::vector<std::string> MembersFeature::warnings(const Member& member) const {
         names.push_back(display_name(member.cluster(), node));
     }
     if (names.empty()) return out;
-    out.push_back("DISPUTE: the member list of this node differs from that of " +
-                  shoal::join(names, ", ") +
-                  "; compare 'shoal node ls' on both sides, and run 'shoal join --again ADDR' on "
-                  "each node whose list is wrong");
+    out.push_back(
+        {"dispute",
+         "DISPUTE: the member list of this node differs from that of " + shoal::join(names, ", ") +
+             "; compare 'shoal node ls' on both sides, and run 'shoal join --again ADDR' on "
+             "each node whose list is wrong"});
     return out;
 }
 

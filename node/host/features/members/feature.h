@@ -18,7 +18,7 @@ public:
 
     [[nodiscard]] Joiner& joiner() { return joiner_; }
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
 private:
     Joiner joiner_;

@@ -16,27 +16,28 @@ namespace {
 // clang-format off
 
 constexpr auto kNodeShapes = std::to_array<Shape>({
-    {"Event", "sequence:number at:text kind:text subject:text text:text"},
+    {"Event", "sequence:number at:text kind:text subject:subject text:status Cause"},
+    {"Warning", "kind:text text:text job?:job volume?:volume"},
     {"Seed", "address:text error:text rejected:flag"},
     {"Absent", "name:text standing:text standing_s:number"},
     {"LoneImage", "image:text node:text"},
-    {"SharedPort", "port:text job:text reach:text detail:text"},
+    {"SharedPort", "port:text job:job reach:text detail:text"},
     {"Network", "subnet:text tunnel:text tunnel_port:number ports:[SharedPort]"},
     {"Link", "standing:text standing_s:number answer:text heard_s:number|null rtt_ms:number|null udp_blocked:text tcp_blocked:text local_health:number announced:flag way?:text way_detail?:text"},
     {"LinkTo", "Link id:text calls_from:text"},
     {"Vote", "witness:text found:text"},
     {"Verdict", "accuser:text votes:[Vote]"},
     {"Maintenance", "mode:text drain_deadline:text|null applied:flag shutdown:text"},
-    {"RemainingReplica", "job:text index:number epoch:number state:text detail:text canary:flag"},
+    {"RemainingReplica", "job:job index:number epoch:number state:text detail:text canary:flag"},
     {"Move", "job:text index:number epoch:number from:text to:text"},
     {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text platform:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] share_servers:[text] detail:text verdict:Verdict|null exclusion?:text"},
-    {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text canary:flag"},
+    {"NodeSlot", "job:job index:number state:text epoch:number restarts:number detail:status Cause canary:flag"},
 });
 
 constexpr auto kNodeRoutes = std::to_array<Route>({
     {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
     {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
-    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[text] network?:Network|null trust?:text|null disputes?:[text] settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number releases?:[JobRelease] capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
+    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[warning] warning_details?:[Warning] network?:Network|null trust?:text|null disputes?:[text] settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number releases?:[JobRelease] capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
     {"GET", "/v1/ready", Who::Everybody, "", "", "ready:flag", "tells a load balancer whether to send requests to this node", show_ready},
     {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
     {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "moves or stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
@@ -61,14 +62,13 @@ constexpr auto kNodeRoutes = std::to_array<Route>({
 
 NodesFeature::NodesFeature() : Feature(kNodeRoutes, kNodeShapes) {}
 
-std::vector<std::string> NodesFeature::warnings(const Member& member) const {
-    auto out = name_clashes(member.cluster());
-    for (auto& warning : network_warnings(member.sight())) {
-        out.push_back(std::move(warning));
+api::Warnings NodesFeature::warnings(const Member& member) const {
+    api::Warnings out;
+    for (const auto& text : name_clashes(member.cluster())) {
+        out.push_back({"node-name", text});
     }
-    for (auto& warning : maintenance_warnings(member.cluster())) {
-        out.push_back(std::move(warning));
-    }
+    append(out, network_warnings(member.sight()));
+    append(out, maintenance_warnings(member.cluster()));
     return out;
 }
 

@@ -154,7 +154,10 @@ OperationResult<NodeId> source_of_move(const ClusterView& cluster,
                                        const placement::ReplicaMove& move) {
     const auto& view = cluster.view();
     const job::Spec* spec = view.spec(move.slot.job);
-    if (spec == nullptr) return reject(Errc::NotFound, "there is no job '" + move.slot.job + "'");
+    if (spec == nullptr) {
+        return reject(
+            Error{Errc::NotFound, "there is no job '" + move.slot.job + "'", Cause::NoSuchJob});
+    }
     if (const auto why = placement::rebalance_obstacle(view, *spec); !why.empty()) {
         return reject(Errc::Conflict, "job " + spec->name + " " + why + ", so it is not moved");
     }
@@ -243,7 +246,8 @@ void show_rebalance_plan(const Call& call) {
     for (const auto& name : jobs) {
         const job::Spec* spec = cluster.view().spec(name);
         if (spec == nullptr) {
-            return call.respond(not_found(fmt::format("there is no job '{}'", name), "shoal ls"));
+            return call.respond(
+                not_found(fmt::format("there is no job '{}'", name), "shoal ls", Cause::NoSuchJob));
         }
         const auto why = placement::rebalance_obstacle(cluster.view(), *spec);
         if (!why.empty()) skipped.push_back(fmt::format("{} stays: it {}", name, why));

@@ -97,23 +97,25 @@ http::Response answer_ready(const Node& node) {
     return why.empty() ? answer({{"ready", true}}) : error(Errc::Unavailable, "this node " + why);
 }
 
-std::vector<std::string> maintenance_warnings(const ClusterView& cluster) {
+api::Warnings maintenance_warnings(const ClusterView& cluster) {
     std::map<NodeMode, std::vector<std::string>> names;
     for (const NodeId& node : all_nodes(cluster)) {
         const NodeMode mode = agent::read_settings(cluster.store(), node).mode.value;
         if (mode == NodeMode::Open || standing_of(cluster, node) == Standing::Left) continue;
         names[mode].push_back(display_name(cluster, node));
     }
-    std::vector<std::string> out;
+    api::Warnings out;
     for (auto& [mode, nodes] : names) {
         std::sort(nodes.begin(), nodes.end());
         const bool one = nodes.size() == 1;
-        out.push_back(fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
-                                  join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
-                                  one ? nodes.front() : std::string{"NODE"}));
+        out.push_back(
+            {"maintenance",
+             fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
+                         join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
+                         one ? nodes.front() : std::string{"NODE"})});
     }
     if (auto remark = older_node_remark(cluster); !out.empty() && !remark.empty()) {
-        out.push_back(std::move(remark));
+        out.push_back({"older-node", std::move(remark)});
     }
     return out;
 }

@@ -1,6 +1,7 @@
 // Cordons, drains and readiness, as the JSON of docs/reference/api.md.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/node.h"
 #include "node/host/http/message.h"
 #include "node/host/view/cluster_view.h"
@@ -20,6 +21,6 @@ namespace shoal::host {
 [[nodiscard]] http::Response answer_ready(const Node& node);
 
 // Reminds the operator of nodes that are cordoned or drained.
-[[nodiscard]] std::vector<std::string> maintenance_warnings(const ClusterView& cluster);
+[[nodiscard]] api::Warnings maintenance_warnings(const ClusterView& cluster);
 
 }  // namespace shoal::host

@@ -6,6 +6,7 @@
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/maintenance_views.h"
+#include "node/host/router/status_json.h"
 #include "node/job/platform.h"
 #include "placement/model/level.h"
 
@@ -69,8 +70,8 @@ json outline(const Sight& sight, const membership::Member& member) {
                              {"state", std::string{to_string(claim.state)}},
                              {"epoch", claim.epoch},
                              {"restarts", claim.restarts},
-                             {"detail", claim.detail},
                              {"canary", claim.canary}});
+            put_status(slots.back(), "detail", status_of(claim));
         }
     }
     out["committed"] = to_json(committed);

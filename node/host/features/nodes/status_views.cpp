@@ -7,6 +7,7 @@
 #include "node/host/features/jobs/views.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
+#include "node/host/router/status_json.h"
 #include "node/host/sys/clock.h"
 
 #include <utility>
@@ -52,12 +53,20 @@ json view_status(const Node& node, const Features& features) {
     out["nodes"] = view_standings(cluster);
     out["absent"] = view_absent(member->sight());
     out["network"] = view_network(member->sight());
-    out["warnings"] = features.warnings(*member);
+    auto warnings = features.warnings(*member);
     for (const auto& backup : node.format_backups()) {
-        out["warnings"].push_back(backup +
-                                  " holds unencrypted keys and secrets from before the upgrade; "
-                                  "once no downgrade is planned, run 'shoal cluster secure', "
-                                  "which deletes it");
+        warnings.push_back(
+            {"unencrypted-backup",
+             backup + " holds unencrypted keys and secrets from before the upgrade; once no "
+                      "downgrade is planned, run 'shoal cluster secure', which deletes it"});
+    }
+    out["warning_details"] = json::array();
+    for (const auto& one : warnings) {
+        out["warnings"].push_back(one.text);
+        json details{{"kind", one.kind}, {"text", one.text}};
+        if (!one.job.empty()) details["job"] = one.job;
+        if (!one.volume.empty()) details["volume"] = one.volume;
+        out["warning_details"].push_back(std::move(details));
     }
     out["lone_images"] = view_lone_images(cluster);
     add_totals(cluster, out);
@@ -80,8 +89,8 @@ json view_events(const EventLog& log, std::uint64_t since) {
         all.push_back({{"sequence", event.sequence},
                        {"at", show_time(event.at)},
                        {"kind", event.kind},
-                       {"subject", event.subject},
-                       {"text", event.text}});
+                       {"subject", event.subject}});
+        put_status(all.back(), "text", {event.text, event.code});
     }
     return {{"next", next}, {"events", std::move(all)}};
 }

@@ -12,7 +12,7 @@ namespace {
 // clang-format off
 
 constexpr auto kReplicaShapes = std::to_array<Shape>({
-    {"Usage", "job:text index:number epoch:number cpu_ns:number memory_bytes:number memory_limit_bytes:number processes:number received_bytes:number sent_bytes:number read_bytes:number written_bytes:number node?:text at_ns?:number"},
+    {"Usage", "job:job index:number epoch:number cpu_ns:number memory_bytes:number memory_limit_bytes:number processes:number received_bytes:number sent_bytes:number read_bytes:number written_bytes:number node?:text at_ns?:number"},
     {"Stream", "slot:number epoch:number stream:text job?:text node?:text"},
     {"LogLine", "Stream at:text text:text text_base64?:text partial?:flag"},
     {"LogGap", "Stream bytes:number"},

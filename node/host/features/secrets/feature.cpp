@@ -280,7 +280,7 @@ void delete_secret(const Call& call) {
 // clang-format off
 
 constexpr auto kSecretShapes = std::to_array<Shape>({
-    {"Secret", "name:text project:text constraints:[text] nodes:[text] used_by:[text] updated:text"},
+    {"Secret", "name:text project:project constraints:[text] nodes:[text] used_by:[text] updated:text"},
 });
 
 constexpr auto kSecretRoutes = std::to_array<Route>({

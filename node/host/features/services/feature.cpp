@@ -13,8 +13,8 @@ namespace {
 constexpr auto kServiceShapes = std::to_array<Shape>({
     {"Door", "port:number protocol:text at:number published:flag"},
     {"Check", "kind:text target?:text every_ms?:number|text timeout_ms?:number|text drop_after_ms?:number|text headers?:[text] insecure?:flag"},
-    {"Instance", "replica:text node:text zone:text address:text ports:[Door] answers:flag state:text since:text tags:[text] labels:{text} weight:number detail:text"},
-    {"Service", "name:text plain_name:text registered:flag labels:{text} instances:[Instance]"},
+    {"Instance", "replica:text node:text zone:text address:text ports:[Door] answers:flag state:text since:text tags:[text] labels:{text} weight:number detail:secret"},
+    {"Service", "name:service plain_name:text registered:flag labels:{text} instances:[Instance]"},
 });
 
 constexpr auto kServiceRoutes = std::to_array<Route>({
@@ -23,7 +23,7 @@ constexpr auto kServiceRoutes = std::to_array<Route>({
     {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check more_checks?:[Check]", "id:text checks?:number", "registers an external service with this node", register_service},
     {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "deregisters a service from this node", deregister_service},
     {"DELETE", "/v1/absent-services/{id}", Who::Member, "holder:text", "", "id:text", "deregisters a service of an absent node", deregister_absent_service},
-    {"GET", "/v1/watch", Who::Member, "prefix:text prefixes:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},
+    {"GET", "/v1/watch", Who::Member, "prefix:text prefixes:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[entry] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},
 });
 
 // clang-format on
@@ -56,7 +56,7 @@ void ServicesFeature::end() {
     registered_.clear();
 }
 
-std::vector<std::string> ServicesFeature::warnings(const Member& member) const {
+api::Warnings ServicesFeature::warnings(const Member& member) const {
     const auto change = node_.changes().last({std::string{agent::kServicePrefix}});
     // Many registrations are read on a thread, so that a later call shows the result.
     if (!is_reading_ && std::exchange(read_at_, change) != change) {
@@ -67,12 +67,14 @@ std::vector<std::string> ServicesFeature::warnings(const Member& member) const {
             if (names && read_at_) registered_ = std::move(*names);
         });
     }
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [name, own_job] : registered_) {
         const auto jobs = jobs_named(member.cluster().view(), name);
         if (jobs.empty() || jobs.contains(own_job)) continue;
-        out.push_back("job " + *jobs.begin() + " hides the registered service '" + name +
-                      "' from clients; rename the job, or deregister the service");
+        out.push_back({.kind = "hidden-service",
+                       .text = "job " + *jobs.begin() + " hides the registered service '" + name +
+                               "' from clients; rename the job, or deregister the service",
+                       .job = *jobs.begin()});
     }
     return out;
 }

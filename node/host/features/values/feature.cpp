@@ -10,7 +10,7 @@ namespace {
 // clang-format off
 
 constexpr auto kValueShapes = std::to_array<Shape>({
-    {"ValueFacts", "key:text generation:number author:text at:text conflict:flag"},
+    {"ValueFacts", "key:key generation:number author:text at:text conflict:flag"},
     {"PastValue", "generation:number author:text at:text deleted:flag current:flag value?:text value_base64?:text"},
     {"ValueLine", "ValueFacts size:number"},
 });
@@ -29,12 +29,13 @@ constexpr auto kValueRoutes = std::to_array<Route>({
 
 ValuesFeature::ValuesFeature() : Feature(kValueRoutes, kValueShapes) {}
 
-std::vector<std::string> ValuesFeature::warnings(const Member& member) const {
+api::Warnings ValuesFeature::warnings(const Member& member) const {
     const auto store = member.cluster().store();
     if (store.bytes() <= store.bytes_max() / 8 * 7) return {};
-    return {"the cluster state is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
-            std::to_string(store.bytes_max() >> 20U) +
-            " MiB; new values will soon be refused; delete some with 'shoal kv rm'"};
+    return {{"state-full",
+             "the cluster state is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
+                 std::to_string(store.bytes_max() >> 20U) +
+                 " MiB; new values will soon be refused; delete some with 'shoal kv rm'"}};
 }
 
 }  // namespace shoal::host

@@ -66,7 +66,7 @@ void remove(Member& member, const Caller& caller, const std::string& key,
 }
 
 OperationError no_such_value(const std::string& key) {
-    return {Errc::NotFound, "there is no value '" + key + "'", "shoal kv ls"};
+    return {Errc::NotFound, "there is no value '" + key + "'", "shoal kv ls", Cause::NoSuchValue};
 }
 
 }  // namespace shoal::host::values

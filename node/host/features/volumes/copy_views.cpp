@@ -2,6 +2,7 @@
 
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
+#include "node/host/router/status_json.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
 
@@ -105,7 +106,7 @@ json view_group_replica(const placement::View& view, const NodeId& holder,
         if (is_of(claim, *replica.spec) && is_over(claim, *replica.spec)) return nullptr;
         if (owner.first != holder) continue;
         out["state"] = std::string{to_string(claim.state)};
-        out["detail"] = claim.detail;
+        put_status(out, "detail", status_of(claim));
         out["restarts"] = claim.restarts;
         out["since"] = show_time(claim.since);
     }
@@ -132,6 +133,7 @@ json view_group_move(const ClusterView& cluster, const GroupRecord& group) {
                 {"to_standing", std::string{to_string(standing_of(cluster, move.to))}},
                 {"active", move.active},
                 {"error", move.error}};
+    if (move.cause != Cause::Unknown) out["cause"] = to_string(move.cause);
     if (move.sealed != WallTime{}) out["sealed"] = show_time(move.sealed);
     return out;
 }

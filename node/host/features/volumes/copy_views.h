@@ -1,6 +1,7 @@
 // What the API and the status say about the copies, the move and the backup of a volume.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/core/member.h"
 #include "placement/model/copy_records.h"
 
@@ -17,6 +18,6 @@ namespace shoal::host {
 [[nodiscard]] std::string kept_copy_origin(const placement::CopyRecord& copy);
 
 // Each begins with "volume NAME.INDEX: ", by which router/response_filter.cpp finds its project.
-[[nodiscard]] std::vector<std::string> volume_copy_warnings(const Member& member);
+[[nodiscard]] api::Warnings volume_copy_warnings(const Member& member);
 
 }  // namespace shoal::host

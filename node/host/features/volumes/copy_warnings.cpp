@@ -13,31 +13,43 @@ using placement::GroupPhase;
 constexpr std::int64_t kTransferPatienceMs = 60'000;
 
 void warn_of_group(const Member& member, const NodeId& holder, const placement::GroupRecord& group,
-                   std::vector<std::string>& out) {
+                   api::Warnings& out) {
     const auto& cluster = member.cluster();
-    const auto name = to_string(group.volumes.front().id);
+    const auto& id = group.volumes.front().id;
+    const auto name = to_string(id);
     const auto now = member.clock().wall();
     const bool is_overdue = group.move.sealed.ms < now.ms - kTransferPatienceMs;
     if (group.phase == GroupPhase::Transferred &&
         (is_overdue || !cluster.view().is_present(group.move.to))) {
-        out.push_back(fmt::format(
-            "volume {0}: it was transferred to {1}, which has not opened it; if {1} is lost: shoal "
-            "volume use {0} --node {2}",
-            name, display_name(cluster, group.move.to), display_name(cluster, holder)));
+        out.push_back({.kind = "volume-move",
+                       .text = fmt::format("volume {0}: it was transferred to {1}, which has not "
+                                           "opened it; if {1} is lost: shoal "
+                                           "volume use {0} --node {2}",
+                                           name, display_name(cluster, group.move.to),
+                                           display_name(cluster, holder)),
+                       .volume = id.name});
     }
     if (group.options.copies == 0) return;
     if (!group.shortage.empty()) {
-        out.push_back(fmt::format("volume {}: a standby is missing: {}", name, group.shortage));
+        out.push_back(
+            {.kind = "standby-missing",
+             .text = fmt::format("volume {}: a standby is missing: {}", name, group.shortage),
+             .volume = id.name});
     }
     for (const auto& node : group.standbys) {
         const auto* copy = placement::copy_index(cluster.view()).standby_at(node, group);
         if (copy != nullptr && standby_health(group, copy, now) == placement::StandbyHealth::Late) {
-            out.push_back(fmt::format("volume {}: the standby on {} is late; its copy is from {}",
-                                      name, display_name(cluster, node), show_time(copy->as_of)));
+            out.push_back(
+                {.kind = "standby-late",
+                 .text = fmt::format("volume {}: the standby on {} is late; its copy is from {}",
+                                     name, display_name(cluster, node), show_time(copy->as_of)),
+                 .volume = id.name});
         } else if (!cluster.view().is_present(node)) {
-            out.push_back(fmt::format("volume {}: the standby {} is {}", name,
-                                      display_name(cluster, node),
-                                      to_string(standing_of(cluster, node))));
+            out.push_back({.kind = "standby-absent",
+                           .text = fmt::format("volume {}: the standby {} is {}", name,
+                                               display_name(cluster, node),
+                                               to_string(standing_of(cluster, node))),
+                           .volume = id.name});
         }
     }
 }
@@ -50,38 +62,49 @@ std::string describe_kept_copy(const placement::CopyRecord& copy) {
 }
 
 void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
-                  const placement::CopyRecord& copy, std::vector<std::string>& out) {
+                  const placement::CopyRecord& copy, api::Warnings& out) {
     const auto node = display_name(cluster, owner);
-    const auto name = to_string(copy.volumes.front().id);
+    const auto& id = copy.volumes.front().id;
+    const auto name = to_string(id);
     if (copy.state == CopyState::Kept) {
-        out.push_back(fmt::format(
-            "volume {0}: {1} keeps a copy {3}, and may hold writes that exist nowhere else; see "
-            "'shoal volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept "
-            "--copy {2}'",
-            name, node, placement::show_copy_id(copy.id), describe_kept_copy(copy)));
+        out.push_back({.kind = "kept-copy",
+                       .text = fmt::format("volume {0}: {1} keeps a copy {3}, and may hold writes "
+                                           "that exist nowhere else; see "
+                                           "'shoal volume inspect {0}', and remove it with 'shoal "
+                                           "volume rm {0} --node {1} --kept "
+                                           "--copy {2}'",
+                                           name, node, placement::show_copy_id(copy.id),
+                                           describe_kept_copy(copy)),
+                       .volume = id.name});
     }
     if (!copy.error.empty()) {
-        out.push_back(fmt::format(
-            "volume {}: {} on {} has failed: {}", name,
-            copy.state == CopyState::Standby ? "the standby" : "work on a copy", node, copy.error));
+        out.push_back({.kind = "copy-failed",
+                       .text = fmt::format(
+                           "volume {}: {} on {} has failed: {}", name,
+                           copy.state == CopyState::Standby ? "the standby" : "work on a copy",
+                           node, copy.error),
+                       .volume = id.name});
     }
     if (!copy.takeover_obstacle.empty()) {
         const bool may_run = cluster.view().is_present(copy.holder) ||
                              standing_of(cluster, copy.holder) == Standing::AgentDown;
-        out.push_back(fmt::format(
-            "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
-            "volume use {0} --node {1}{3} --copy {4}",
-            name, node, copy.takeover_obstacle, may_run ? " --force" : "",
-            placement::show_copy_id(copy.id)));
+        out.push_back(
+            {.kind = "takeover-waits",
+             .text = fmt::format(
+                 "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
+                 "volume use {0} --node {1}{3} --copy {4}",
+                 name, node, copy.takeover_obstacle, may_run ? " --force" : "",
+                 placement::show_copy_id(copy.id)),
+             .volume = id.name});
     }
 }
 
 }  // namespace
 
-std::vector<std::string> volume_copy_warnings(const Member& member) {
+api::Warnings volume_copy_warnings(const Member& member) {
     const auto& view = member.cluster().view();
     const auto& index = placement::copy_index(view);
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [key, group] : index.groups()) {
         const bool is_held = view.holder(group.volumes.front().id) == key.second;
         if (is_held && group.phase < GroupPhase::Replaced) {

@@ -9,7 +9,7 @@ class VolumesFeature : public Feature {
 public:
     VolumesFeature();
 
-    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 };
 
 }  // namespace shoal::host

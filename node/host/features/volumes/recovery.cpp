@@ -171,27 +171,32 @@ void list_deleted_volumes(const Call& call) {
     call.respond(answer(rows));
 }
 
-std::vector<std::string> volume_recovery_warnings(const Member& member) {
+api::Warnings volume_recovery_warnings(const Member& member) {
     const auto& view = member.cluster().view();
-    std::vector<std::string> out;
+    api::Warnings out;
     for (const auto& [id, records] : view.volumes) {
         const NodeId holder = *view.holder(id);
         if (view.has_left(holder)) continue;
         const auto& record = records.at(holder);
         if (const auto decision = volume_decision(view, holder, id, record); !decision.empty()) {
-            out.push_back(fmt::format("volume {}: {}", to_string(id), decision));
+            out.push_back({.kind = "volume-decision",
+                           .text = fmt::format("volume {}: {}", to_string(id), decision),
+                           .volume = id.name});
         } else if (is_left_behind(view, holder, id, record)) {
-            out.push_back(
-                fmt::format("volume {0}: its job no longer mounts this data; run 'shoal volume "
-                            "restore {0} --as VOLUME' or 'shoal volume rm {0}'",
-                            to_string(id)));
+            out.push_back({.kind = "volume-left-behind",
+                           .text = fmt::format(
+                               "volume {0}: its job no longer mounts this data; run 'shoal volume "
+                               "restore {0} --as VOLUME' or 'shoal volume rm {0}'",
+                               to_string(id)),
+                           .volume = id.name});
         }
     }
     for (const auto& root : member.volume_monitor().other_clusters()) {
         out.push_back(
-            fmt::format("this node has the volumes of an earlier cluster in {}; copy what you "
-                        "need, and delete that directory",
-                        root));
+            {"earlier-cluster",
+             fmt::format("this node has the volumes of an earlier cluster in {}; copy what you "
+                         "need, and delete that directory",
+                         root)});
     }
     return out;
 }

@@ -1,6 +1,7 @@
 // The routes and warnings for volumes that are lost, replaced, left behind or deleted.
 #pragma once
 
+#include "node/api/warning.h"
 #include "node/host/features/volumes/volume_routes.h"
 
 #include <string>
@@ -12,6 +13,6 @@ void accept_volume(const Call& call);
 void restore_volume(const Call& call);
 void list_deleted_volumes(const Call& call);
 
-[[nodiscard]] std::vector<std::string> volume_recovery_warnings(const Member& member);
+[[nodiscard]] api::Warnings volume_recovery_warnings(const Member& member);
 
 }  // namespace shoal::host

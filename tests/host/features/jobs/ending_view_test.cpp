@@ -17,8 +17,10 @@ TEST(UnknownJobs, GetAWarningUnlessTheirReplicasAreNewOrAboutToStop) {
         view.claims[placement::SlotId{"hidden", index}].set({view.self, 1}, claim);
     }
     EXPECT_THAT(unknown_job_warnings(view, kStarted), testing::IsEmpty());
-    EXPECT_THAT(unknown_job_warnings(view, kLater),
-                testing::ElementsAre(testing::HasSubstr("n1 runs a replica of 'hidden'")));
+    EXPECT_THAT(
+        unknown_job_warnings(view, kLater),
+        testing::ElementsAre(testing::FieldsAre(
+            "unknown-job", testing::HasSubstr("n1 runs a replica of 'hidden'"), "hidden", "")));
     view.jobs["hidden"].gen = 4;
     EXPECT_THAT(unknown_job_warnings(view, kLater), testing::SizeIs(1));
     view.jobs["hidden"].gen = 5;

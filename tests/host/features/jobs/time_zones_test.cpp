@@ -43,9 +43,10 @@ TEST(NodeTimeZones, AreComparedWithTheTablesOfJobs) {
     view.see(placement::JobChanged{spec.name, 2, spec});
     const auto warnings = time_zone_warnings(view, kStartOf2020);
     ASSERT_EQ(warnings.size(), 1U);
-    EXPECT_THAT(warnings[0], HasSubstr("Europe/Berlin"));
-    EXPECT_THAT(warnings[0], HasSubstr("job report"));
-    EXPECT_THAT(warnings[0], HasSubstr("2020-03-29T01:00:00Z"));
+    EXPECT_EQ(warnings[0].job, "report");
+    EXPECT_THAT(warnings[0].text, HasSubstr("Europe/Berlin"));
+    EXPECT_THAT(warnings[0].text, HasSubstr("job report"));
+    EXPECT_THAT(warnings[0].text, HasSubstr("2020-03-29T01:00:00Z"));
 }
 
 }  // namespace

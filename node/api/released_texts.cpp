@@ -1,11 +1,12 @@
-#include "node/host/router/public_text.h"
+#include "node/api/released_texts.h"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <span>
+#include <utility>
 
-namespace shoal::host {
+namespace shoal::api {
 namespace {
 
 // A clause ends with the text, at "; " or at ": ". In the patterns, '@' stands for a name, a number
@@ -59,7 +60,58 @@ constexpr auto kFinalClauses = std::to_array<std::string_view>({
     "no node could start it in time", "the same applies to all runs since @", "a replica was started on two nodes",
 });
 
+// The first phrase that a text contains counts. A leading '^' ties a phrase to the start.
+template <class Meaning>
+using Phrase = std::pair<std::string_view, Meaning>;
+
+constexpr auto kStatusPhrases = std::to_array<Phrase<Cause>>({
+    {"^adopted", Cause::Adopted},
+    {"^exited with status 0", Cause::Completed},
+    {": pre_stop hook ", Cause::PreStopFailed},
+    {"could not reload its files: ", Cause::ReloadFailed},
+    {"out of memory: killed by", Cause::OutOfMemory},
+    {"is in use on this host", Cause::PortInUse},
+    {"is external and which no node holds", Cause::VolumeUnavailable},
+    {"to start empty instead", Cause::VolumeUnavailable},
+    {"one node with all its volumes", Cause::VolumeUnavailable},
+    {"would be interrupted", Cause::RunInProgress},
+    {"^does not match node.", Cause::ConstraintUnmet},
+    {"^lacks node.", Cause::ConstraintUnmet},
+    {"^is draining", Cause::NodeLeaving},
+});
+
+constexpr auto kErrorPhrases = std::to_array<Phrase<Cause>>({
+    {"^there is nothing at ", Cause::NoSuchRoute},
+    {"^POST is not possible on ", Cause::NoSuchRoute},
+    {"more_checks", Cause::NoSuchRoute},
+    {"^there is no job '", Cause::NoSuchJob},
+    {"^there is no value ", Cause::NoSuchValue},
+    {"^there is no upload ", Cause::NoSuchTransfer},
+    {"^there is no pull ", Cause::NoSuchTransfer},
+    {"^the access token ", Cause::TokenRefused},
+    {"^the bearer token ", Cause::TokenRefused},
+    {"already exists", Cause::AlreadyExists},
+    {"not a member", Cause::NodeExcluded},
+});
+
+constexpr auto kWarningPhrases = std::to_array<Phrase<std::string_view>>({
+    {"no container can be started here", "container-network"},
+    {"database", "database"}, {"journal", "database"},
+    {"UDP", "connection"}, {"TCP", "connection"},
+});
+
 // clang-format on
+
+template <class Meaning, std::size_t N>
+Meaning meaning_of(std::string_view text, const std::array<Phrase<Meaning>, N>& phrases,
+                   Meaning otherwise) {
+    for (const auto& [phrase, meaning] : phrases) {
+        const bool matches = phrase.starts_with('^') ? text.starts_with(phrase.substr(1))
+                                                     : text.find(phrase) != std::string_view::npos;
+        if (matches) return meaning;
+    }
+    return otherwise;
+}
 
 std::size_t length_of_word(std::string_view text) {
     constexpr std::string_view kWordCharacters =
@@ -91,9 +143,7 @@ std::size_t length_of_any_clause(std::string_view text,
     return 0;
 }
 
-}  // namespace
-
-std::string public_text(std::string_view text) {
+std::size_t length_of_own_words(std::string_view text) {
     std::size_t shown = 0;
     while (shown < text.size()) {
         const auto rest = text.substr(shown);
@@ -104,9 +154,26 @@ std::string public_text(std::string_view text) {
         shown += std::min(length + 2, rest.size());
         if (leading == 0 && rest.substr(length).starts_with(':')) break;
     }
-    std::string out{text.substr(0, shown)};
-    if (shown < text.size()) out += kHiddenText;
-    return out;
+    return shown;
 }
 
-}  // namespace shoal::host
+}  // namespace
+
+StatusText with_code(StatusText status) {
+    if (status.code.cause != Cause::Unknown) return status;
+    const std::string& text = status.text;
+    const auto own = length_of_own_words(text);
+    const Cause cause = meaning_of(text, kStatusPhrases, Cause::Other);
+    return own_words(text.substr(0, own), cause) + quotation(text.substr(own), cause);
+}
+
+Cause released_error_cause(std::string_view message) {
+    if (length_of_clause(message, "node @") != 0) return Cause::RelayBroken;
+    return meaning_of(message, kErrorPhrases, Cause::Other);
+}
+
+std::string_view released_warning_kind(std::string_view text) {
+    return meaning_of<std::string_view>(text, kWarningPhrases, "other");
+}
+
+}  // namespace shoal::api

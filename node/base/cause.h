@@ -1,0 +1,53 @@
+// Why a request has failed or a replica is in its state. Programs read this code, and people read
+// the sentence beside it. The numbers travel between nodes, so a new cause is added last.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace shoal {
+
+enum class Cause : std::uint8_t {
+    Unknown = 0,  // the text is empty, or comes from a release without codes
+    Other = 1,
+    Adopted = 2,    // the container has outlived an agent
+    Completed = 3,  // the program has exited with status 0
+    Exited = 4,
+    OutOfMemory = 5,  // the program itself was killed
+    StartFailed = 6,
+    ImageUnavailable = 7,
+    PortInUse = 8,
+    CheckFailed = 9,
+    ProbeFailed = 10,
+    PostStartFailed = 11,
+    PreStopFailed = 12,
+    ReloadFailed = 13,
+    VolumeUnavailable = 14,  // no node can start the replica until a person provides its volumes
+    RunInProgress = 15,      // a batch or a hook uses the volume
+    ConstraintUnmet = 16,
+    NodeLeaving = 17,
+    NoSuchRoute = 18,  // the API has no such method or path
+    NoSuchJob = 19,
+    NoSuchValue = 20,
+    NoSuchTransfer = 21,  // an upload or a pull
+    AlreadyExists = 22,
+    TokenRefused = 23,
+    RelayBroken = 24,   // the request was passed on, and its outcome is unknown
+    NodeExcluded = 25,  // the node is not in its cluster's member list
+};
+
+[[nodiscard]] constexpr bool valid(Cause cause) {
+    return cause <= Cause::NodeExcluded;
+}
+
+[[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {
+    return Cause::Other;
+}
+
+// The spelling of the API, such as "port-in-use". That of Unknown is empty.
+[[nodiscard]] std::string_view to_string(Cause cause);
+
+// Returns Other for a word of a newer release.
+[[nodiscard]] Cause parse_cause(std::string_view word);
+
+}  // namespace shoal
