@@ -9,7 +9,7 @@ from route_list import RouteList
 from team_case import MARKER, TeamTest, leaks_in
 
 DECLARATIONS = pathlib.Path(__file__).with_name("visible_texts.toml")
-WORDS = ["echo", MARKER]
+WORDS = ["true", MARKER]
 VARIABLES = {"PASSWORD": MARKER}
 PROGRAM = {"entrypoint": WORDS, "command": WORDS, "environment": VARIABLES}
 HOOKS = [{"command": WORDS, "environment": VARIABLES}]
