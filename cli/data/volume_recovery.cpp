@@ -20,26 +20,6 @@ namespace {
 // The node reads the restored directory once before it answers.
 constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
 
-// A container that was running when the directory was replaced still writes to the earlier one.
-Outcome<void> restart_running_jobs(Context& context, const Json& volume) {
-    std::set<std::string> jobs;
-    for (const auto& replica : items_at(volume, "replicas")) {
-        const auto state = text_at(replica, "state");
-        const auto slot = text_at(replica, "slot");
-        if (state == "starting" || state == "healthy" || state == "unhealthy")
-            jobs.insert(slot.substr(0, slot.rfind('.')));
-    }
-    for (const auto& job : jobs) {
-        Request request{.wanted = fmt::format("restart job '{}'", job),
-                        .method = "POST",
-                        .path = fmt::format("/v1/jobs/{}/restart", url_escaped(job))};
-        request.body.emplace(Json::object());
-        if (const auto sent = send(context, request); !sent) return failed(sent.error());
-        warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
-    }
-    return {};
-}
-
 Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     const auto wanted = "accept the directory of volume " + argument;
     const auto volume = find_one_volume(context, wanted, argument);
@@ -56,9 +36,9 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     if (!sure) return failed(sure.error());
     const auto done = ask_volume_holder(context, wanted, *volume, "accept");
     if (!done) return failed(done.error());
-    const auto restarted =
-        is_set(*done, "replaced") ? restart_running_jobs(context, *volume) : Outcome<void>{};
-    if (!restarted) return failed(restarted.error());
+    for (const auto& job : texts_at(*done, "restarted")) {
+        warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
+    }
     const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
         return !now.contains("condition") || text_at(now, "condition") == "sound";
     });

@@ -27,23 +27,6 @@ bool is_orphaned(const View& view, const CopyRecord& copy) {
            });
 }
 
-// How long the jobs wait for a lost holder; nothing if they wait for a user. Those that would
-// otherwise start with empty volumes use the copy instead.
-std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
-    const auto volumes = ids_of(group.volumes);
-    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
-    const auto jobs = jobs_mounting(view, volumes);
-    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
-        return spec->on_volume_loss == OnVolumeLoss::Recreate;
-    });
-    if (recreates || wants_takeover(view, volumes))
-        return std::chrono::milliseconds{group.options.after_ms};
-    const bool is_anonymous =
-        std::all_of(group.volumes.begin(), group.volumes.end(),
-                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
-    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
-}
-
 // Why this node may have missed another takeover; empty if it reaches most nodes.
 std::string doubt_about_view(const View& view, Instant now) {
     return is_in_sync_with_majority(view, now) || SHOAL_MUTANT(TakeOverInMinority)
@@ -120,6 +103,21 @@ TakeoverVerdict judge_lost_directory(const CopyStep& step, const Published<Group
 }
 
 }  // namespace
+
+std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
+    const auto volumes = ids_of(group.volumes);
+    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
+    const auto jobs = jobs_mounting(view, volumes);
+    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
+        return spec->on_volume_loss == OnVolumeLoss::Recreate;
+    });
+    if (recreates || wants_takeover(view, volumes))
+        return std::chrono::milliseconds{group.options.after_ms};
+    const bool is_anonymous =
+        std::all_of(group.volumes.begin(), group.volumes.end(),
+                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
+    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
+}
 
 TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
                                std::optional<Instant> fresh_at) {

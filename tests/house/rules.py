@@ -29,7 +29,7 @@ DETERMINISM = {
 # (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
     features/imports/docker_check.cpp features/imports/docker_daemon.cpp
-    copies/file_edits.cpp copies/originals.cpp
+    copies/file_edits.cpp copies/originals.cpp features/replicas/disk_usage.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
     containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp

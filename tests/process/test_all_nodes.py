@@ -1,5 +1,6 @@
 """What one request returns for all nodes: logs, resource usage, and changes below several prefixes."""
 import glob
+import shutil
 
 from harness import ProcessTest, main, until
 
@@ -71,6 +72,20 @@ class AllNodes(ProcessTest):
         self.assertEqual(self.get(a, "/v1/stats?nodes=all"), {"containers": [], "missing": {}})
         b.kill()
         until(lambda: list(self.get(a, "/v1/stats?nodes=all")["missing"]) == ["b"], "b is missing", a)
+
+    def test_resource_usage_has_the_disks_on_request(self):
+        a, _ = self.cluster("a", "b")
+        disks = {}
+
+        def have_both_reported():
+            disks.update({one["node"]: one for one in self.get(a, "/v1/stats?nodes=all&disks=true").get("disks", [])})
+            return disks.keys() == {"a", "b"}
+
+        until(have_both_reported, "both nodes report their disks", a)
+        found = disks["b"]
+        self.assertEqual(found["use"], "volumes")
+        self.assertTrue(0 < found["free_bytes"] <= shutil.disk_usage(self.root).total - found["used_bytes"], found)
+        self.assertEqual(a.api("GET", "/v1/stats?disks=some")[0], 400)
 
     def test_one_watch_has_several_prefixes(self):
         a, = self.cluster("a")

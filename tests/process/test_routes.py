@@ -172,6 +172,7 @@ class Routes(DataRouteExamples, RouteTest):
         told = self.routes.told(one for one in self.routes.operations if self.routes.who(one) != WITH_CONTAINERS)
         unseen = {one for one in told - self.routes.seen if "." not in one[0] and one[0] not in ELSEWHERE}
         unseen.remove(("Volume", "target"))  # It needs an image with a VOLUME: see test_volume_recovery.py.
+        unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
         self.assertEqual(unseen, set(), "no answer has had these members")
 
     def jobs(self, a):
@@ -195,6 +196,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/logs", query="?project=shop")
         self.ask(a, "GET /v1/logs/{name}", "shop/web", "?nodes=all")
         self.ask(a, "GET /v1/stats", query="?nodes=all")
+        self.settles(a, "GET /v1/stats", lambda usage: usage["disks"], query="?disks=true")
         self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})
         for verb in ("restart", "stop", "start"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "shop/web", body={})

@@ -68,7 +68,7 @@ class VolumeIdentity(VolumeTest):
         shutil.copytree(place.rename(Path(holder.dir, "original")), place)
         self.shoal(holder, "volume", "mv", "data", code=1)
         self.has_condition(holder, "changed")
-        self.shoal(holder, "volume", "accept", "data", "-y")
+        self.assertEqual(self.shoal(holder, "volume", "accept", "data", "-y").err.count("job 'db' restarts"), 1)
         until(lambda: len((place / "starts").read_text().splitlines()) == 2, "the replica has restarted", holder)
 
     def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_prunes_nothing(self):
@@ -86,9 +86,21 @@ class VolumeIdentity(VolumeTest):
 
     def test_a_standby_takes_over_from_a_lost_disk_in_a_cluster_of_two(self):
         holder, standby = self.with_standby("a", "b", on_volume_node_loss="standby")
+        self.assertEqual(volume(holder)["group"]["takeover_after_ms"], 5000)
         self.boot_without_disk(holder)
         until(lambda: self.healthy_on(standby, "db") == [standby.name], "the standby takes over", *self.nodes)
         self.assertEqual((self.path(standby, "data") / "file").read_text(), "rows")
+
+    def test_a_node_that_has_left_is_listed_only_while_it_is_the_holder(self):
+        holder, standby = self.with_standby("a", "b")
+
+        def rows():
+            return [(one["node"], one["standing"]) for one in standby.api("GET", "/v1/volumes")[1]]
+
+        self.shoal(holder, "leave", "--now", "-y")
+        until(lambda: rows() == [(holder.name, "left")], "the holder has left", standby)
+        self.shoal(standby, "volume", "use", "data", "--node", standby.name, "-y")
+        self.assertEqual(rows(), [(standby.name, "alive")])
 
     def test_the_record_outlives_the_database(self):
         a, = self.cluster("a")

@@ -2,6 +2,7 @@
 
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
+#include "placement/copies/takeover.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
 
@@ -90,6 +91,7 @@ void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord*
         std::erase_if(others, [&](const auto& other) { return other.record == copy; });
     }
     for (const auto& copy : others) {
+        if (member.cluster().view().has_left(copy.node)) continue;
         const char* list = copy->state == CopyState::Kept ? "kept" : "tasks";
         if (copy->state == CopyState::Standby) list = "standbys";
         out[list].push_back(view_copy(member, id, copy.node, *copy.record));
@@ -178,6 +180,8 @@ json view_volume_copies(const Member& member, const VolumeId& id) {
                         {"phase", kGroupPhaseNames.at(static_cast<std::size_t>(group->phase))},
                         {"round", group->round},
                         {"shortage", group->shortage}};
+        if (const auto after = placement::holder_patience(view, *group))
+            out["group"]["takeover_after_ms"] = *after / std::chrono::milliseconds{1};
     }
     if (const auto* moved = holder ? last_moved_group(view, *holder, id) : nullptr) {
         out["move"] = view_group_move(member.cluster(), *moved);

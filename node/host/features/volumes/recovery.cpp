@@ -5,6 +5,7 @@
 #include "node/host/core/volume_guard.h"
 #include "node/host/core/volume_monitor.h"
 #include "node/host/core/volume_trash.h"
+#include "node/host/features/volumes/job_restart.h"
 #include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
@@ -21,16 +22,21 @@ namespace {
 using job::VolumeId;
 using Respond = decltype(Call::respond);
 
-void finish_acceptance(Member& member, const VolumeId& id, WallTime since, const Respond& respond) {
-    member.volume_monitor().accept(id, [&member, id, since, respond] {
+void finish_acceptance(Member& member, const VolumeId& id, WallTime since,
+                       const JobRestart& restart, const Respond& respond) {
+    member.volume_monitor().accept(id, [&member, id, since, restart, respond] {
         const auto& cluster = member.cluster();
         const auto* record = cluster.volumes().find(id);
         if (record == nullptr ||
             !volume_decision(cluster.view(), cluster.self(), id, *record).empty())
             return respond(error(Errc::Conflict, "the volume was moved or removed meanwhile"));
-        respond(answer({{"name", to_string(id)},
-                        {"replaced", record->since != since},
-                        {"empty", !record->directory.has_content}}));
+        const auto due = record->since != since ? restart : JobRestart{};
+        restart_jobs(due,
+                     answer({{"name", to_string(id)},
+                             {"replaced", record->since != since},
+                             {"empty", !record->directory.has_content},
+                             {"restarted", due.jobs}}),
+                     respond);
     });
 }
 
@@ -112,9 +118,10 @@ void accept_volume(const Call& call) {
     if (is_volume_moving(cluster.view(), cluster.self(), *id))
         return call.respond(error(Errc::Conflict, "volume " + call.name + " is being moved"));
     const auto finish = [&member, id = *id, since = record->since,
+                         restart = plan_job_restart(call, *id),
                          respond = call.respond](const Result<void>& ready) {
         if (!ready) return respond(error(ready.error()));
-        finish_acceptance(member, id, since, respond);
+        finish_acceptance(member, id, since, restart, respond);
     };
     if (record->path.empty()) return finish({});
     // No runtime creates a host directory.

@@ -140,6 +140,8 @@ json view_volumes(const Member& member, const volumes::Sizes& sizes) {
     json out = json::array();
     for (const auto& [id, nodes] : cluster.view().volumes) {
         for (const auto& [node, record] : nodes) {
+            // A node that has left cannot withdraw its record. Only a holder's still matters.
+            if (cluster.view().has_left(node) && cluster.view().holder(id) != node) continue;
             out.push_back(view_volume(cluster, id, node, record));
             if (cluster.view().holder(id) == node)
                 out.back().update(view_volume_copies(member, id));
