@@ -41,6 +41,7 @@ screenshots() {
     need test
     rm -rf "$directory" && mkdir -p "$directory"
     (play 3 -- node "$root/ui/tests/screenshots.mjs" "$directory")
+    (play 3 -- node "$root/ui/tests/outage.mjs" "$directory")
     cp "$directory/broken-overview-light.png" "$root/docs/web-page.png"
     bench_page "$directory"
     say "the screenshots are in $directory"

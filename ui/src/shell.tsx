@@ -9,6 +9,7 @@ import type { ClusterNode, Session, Status } from "./core/types";
 import { ActionDialog } from "./parts/action";
 import { Empty, Heading } from "./parts/basics";
 import { Dock } from "./parts/dock";
+import { Progress } from "./parts/progress";
 import { Search } from "./parts/search";
 import { SCREENS } from "./screens/screens";
 import { Service } from "./screens/service";
@@ -49,6 +50,7 @@ function Bands({ node }: { node: string }) {
           {names} {silent.length === 1 ? "is silent; its" : "are silent; their"} replicas may be out of date.
         </p>
       )}
+      {can("admin") && <Progress />}
     </div>
   );
 }

@@ -26,6 +26,7 @@ export const SCREENS = [
   "cron",
   "routes",
   "volumes",
+  "volumes/shop_data.0",
   "images",
   "kv",
   "kv/shop/banner",

@@ -214,7 +214,7 @@ describe("the web page", () => {
     await squares("n3").first().waitFor();
     await run("power-off", "n3");
     await page.getByText("n3 is silent").waitFor();
-    await page.waitForFunction(() => document.querySelectorAll('.mark.good[id^="replica-shop/web"]').length === 6);
+    await page.waitForFunction(() => document.querySelectorAll('.good[id^="replica-shop/web"]').length === 6);
     assert.equal(await squares("n3").count(), 0);
     await run("kill-node", "n2");
     await run("kill-node", "n1");

@@ -13,7 +13,7 @@ export const lostSince = new Store<Date | undefined>(undefined);
 
 const WAIT_MS = 5000;
 const REFRESH_INTERVAL_MS = 250;
-const PREFIXES = "job/,alloc/,node/,kv/,service/,gateway/";
+const PREFIXES = "job/,alloc/,node/,kv/,service/,gateway/,volume/,backup/";
 
 class Resource extends Store<Loaded<unknown>> {
   private text = "";

@@ -3,15 +3,19 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiError, can, type Request, request } from "../core/api";
 import { contextName } from "../core/format";
-import { refresh } from "../core/live";
+import { type Loaded, refresh } from "../core/live";
+import { type Goal, startOperation } from "../core/operations";
 import { Store, useStore } from "../core/store";
 import type { Role } from "../core/types";
 import { Problem } from "./basics";
+import { type Field, FieldInput } from "./fields";
 
-export interface Field {
-  label: string;
-  value: string;
-  kind?: "number" | "lines" | "optional";
+/** With a goal, the page follows the change to its outcome. */
+type Plan = Request & { command: string; goal?: Goal };
+
+interface Preview {
+  effect: ComponentChildren;
+  plan: Plan;
 }
 
 export interface Action {
@@ -21,10 +25,14 @@ export interface Action {
   effect: ComponentChildren;
   fields?: Field[];
   isDangerous?: boolean;
+  /** A risk that the user must tick. */
+  consent?: string;
   /** It runs before the request, and fails if the dialog is out of date. */
   check?: () => Promise<void>;
   /** It gets the values of the fields. */
-  plan: (...values: string[]) => Request & { command: string };
+  plan: (...values: string[]) => Plan;
+  /** A dry run, without which the action cannot be confirmed. Its result replaces the effect and the plan. */
+  preview?: (...values: string[]) => Promise<Preview>;
 }
 
 const pending = new Store<Action | undefined>(undefined);
@@ -39,27 +47,19 @@ export function ActionButton({ action }: { action: Action }) {
   ) : null;
 }
 
-function FieldInput({ field, value, onInput }: { field: Field; value: string; onInput: (value: string) => void }) {
-  const id = `field-${field.label.replaceAll(" ", "-")}`;
-  return (
-    <div class="field">
-      <label for={id}>{field.label}</label>
-      {field.kind === "lines" ? (
-        <textarea id={id} class="mono" rows={8} value={value} onInput={(event) => onInput(event.currentTarget.value)} />
-      ) : (
-        <input
-          id={id}
-          type="text"
-          inputMode={field.kind === "number" ? "numeric" : "text"}
-          pattern={field.kind === "number" ? "[0-9]+" : undefined}
-          onFocus={(event) => event.currentTarget.select()}
-          required={field.kind !== "optional"}
-          value={value}
-          onInput={(event) => onInput(event.currentTarget.value)}
-        />
-      )}
-    </div>
-  );
+function usePreview({ preview }: Action, values: string[]): Loaded<Preview> {
+  const [loaded, setLoaded] = useState<Loaded<Preview> & { values?: string[] }>({});
+  useEffect(() => {
+    let isCurrent = true;
+    preview?.(...values).then(
+      (data) => isCurrent && setLoaded({ data, values }),
+      (error) => isCurrent && setLoaded({ error, values }),
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [preview, values]);
+  return loaded.values === values ? loaded : {};
 }
 
 function Confirmation({ action }: { action: Action }) {
@@ -67,12 +67,19 @@ function Confirmation({ action }: { action: Action }) {
   const [values, setValues] = useState(action.fields?.map((field) => field.value) ?? []);
   const [progress, setProgress] = useState<"sending" | "copied" | ApiError>();
   useEffect(() => dialog.current?.showModal(), []);
-  const plan = action.plan(...values);
+  const preview = usePreview(action, values);
+  const { effect, plan } = preview.data ?? { effect: action.effect, plan: action.plan(...values) };
   const submit = async (event: Event) => {
     event.preventDefault();
     setProgress("sending");
     try {
       await action.check?.();
+      // The user may have cancelled during the check.
+      if (!dialog.current?.open) return;
+      if (plan.goal) {
+        void startOperation(`${action.label} ${action.subject}`, plan, plan.goal);
+        return dialog.current.close();
+      }
       const { warnings = [], missing = [] } = await request<{ warnings?: string[]; missing?: string[] }>({
         method: "POST",
         ...plan,
@@ -97,7 +104,9 @@ function Confirmation({ action }: { action: Action }) {
           {action.label} <span class="mono">{action.subject}</span>
           {contextName() && ` in ${contextName()}`}
         </h2>
-        <div class="effect">{action.effect}</div>
+        <div class="effect" aria-live="polite">
+          {preview.error ? <Problem error={preview.error} /> : effect}
+        </div>
         {action.fields?.map((field, index) => (
           <FieldInput
             key={field.label}
@@ -106,6 +115,12 @@ function Confirmation({ action }: { action: Action }) {
             onInput={(value) => setValues(values.with(index, value))}
           />
         ))}
+        {action.consent && (
+          <label class="consent">
+            <input type="checkbox" required />
+            {action.consent}
+          </label>
+        )}
         <div class="command">
           <code>{plan.command}</code>
           <button type="button" onClick={copy}>
@@ -120,7 +135,7 @@ function Confirmation({ action }: { action: Action }) {
           <button
             type="submit"
             class={action.isDangerous ? "primary danger" : "primary"}
-            disabled={progress === "sending"}
+            disabled={progress === "sending" || (action.preview && !preview.data)}
           >
             {action.label}
           </button>

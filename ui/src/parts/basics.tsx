@@ -1,14 +1,14 @@
 import type { ComponentChildren } from "preact";
 import type { ApiError } from "../core/api";
 import { relativeTime } from "../core/format";
-import { toneOf } from "../core/health";
+import { type Tone, toneOf } from "../core/health";
 import type { Loaded } from "../core/live";
 import { href, useFilter, usePlace } from "../core/location";
 
-export function State({ is }: { is: string }) {
+export function State({ is, tone = toneOf(is) }: { is: string; tone?: Tone }) {
   return (
-    <span class={`state ${toneOf(is)}`}>
-      <i class={`mark ${toneOf(is)}`} />
+    <span class={`state ${tone}`}>
+      <i class={`mark ${tone}`} />
       {is}
     </span>
   );

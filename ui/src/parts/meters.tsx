@@ -1,5 +1,6 @@
 import { size } from "../core/format";
 import type { ClusterNode, Resources } from "../core/types";
+import type { Disk } from "../core/usage";
 
 export const amount = (kind: keyof Resources, value: number): string =>
   kind === "cpus" ? `${+value.toFixed(2)}` : size(value);
@@ -10,9 +11,38 @@ export function Meter({ node, kind, used }: { node: ClusterNode; kind: keyof Res
   const name = kind === "cpus" ? "CPU" : "Memory";
   const text = `${name}: ${used ? `${amount(kind, used[kind])} used, ` : ""}${amount(kind, node.committed[kind])} reserved, of ${amount(kind, node.capacity[kind])}`;
   return (
-    <span class="meter" role="img" aria-label={text} title={text}>
-      <i class="reserved" style={width(node.committed[kind])} />
-      <i class="used" style={width(used?.[kind] ?? 0)} />
+    <span class="measure" role="img" aria-label={text} title={text}>
+      <span>
+        {used ? amount(kind, used[kind]) : "–"} <span class="faint">of {amount(kind, node.capacity[kind])}</span>
+      </span>
+      <span class="meter">
+        <i class="reserved" style={width(node.committed[kind])} />
+        <i class="used" style={width(used?.[kind] ?? 0)} />
+      </span>
+      <span class="faint">{amount(kind, node.committed[kind])} reserved</span>
+    </span>
+  );
+}
+
+const capacityOf = (disk: Disk): number => disk.used_bytes + disk.free_bytes;
+
+export const freeSpace = (disk?: Disk): string => (disk ? `${size(disk.free_bytes)} of ${size(capacityOf(disk))}` : "");
+
+export const fullest = (disks: Disk[] = []): Disk | undefined =>
+  disks.toSorted((a, b) => a.free_bytes - b.free_bytes)[0];
+
+export function DiskMeter({ disk }: { disk?: Disk }) {
+  if (!disk) return <span class="faint">–</span>;
+  const text = `Disk: ${freeSpace(disk)} free`;
+  return (
+    <span class="measure" role="img" aria-label={text} title={text}>
+      <span>
+        {size(disk.used_bytes)} <span class="faint">of {size(capacityOf(disk))}</span>
+      </span>
+      <span class="meter">
+        <i class="used" style={{ width: `${(100 * disk.used_bytes) / (capacityOf(disk) || 1)}%` }} />
+      </span>
+      <span class="faint">{size(disk.free_bytes)} free</span>
     </span>
   );
 }

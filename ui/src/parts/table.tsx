@@ -6,7 +6,7 @@ export interface Column<Row> {
   title: string;
   cell: (row: Row) => ComponentChildren;
   /** "wide" columns are dropped on a phone. "text" may wrap, and takes the remaining width. */
-  kind?: "number" | "wide" | "wide number" | "text" | "wide text" | "actions";
+  kind?: "number" | "wide" | "wide number" | "text" | "wide text" | "actions" | "wide actions";
 }
 
 interface TableProps<Row> {

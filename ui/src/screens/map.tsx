@@ -1,14 +1,15 @@
-// The cluster: a row for each node, and a square for each replica.
+// The cluster: a row for each node, with its resources and its replicas.
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { byName, counted, groupBy, replicaName } from "../core/format";
 import { slotState, toneOf } from "../core/health";
 import { href } from "../core/location";
-import type { ClusterNode, Resources, Slot } from "../core/types";
-import { useUsage } from "../core/usage";
+import type { ClusterNode, Slot } from "../core/types";
+import { type UsageSample, useUsage } from "../core/usage";
 import { Name, Panel, State } from "../parts/basics";
-import { Meter } from "../parts/meters";
+import { DiskMeter, fullest, Meter } from "../parts/meters";
 
 const ROWS_MAX = 50;
+const NAMED_REPLICAS_MAX = 500;
 const SLIDE_MS = 300;
 
 const placeOf = (slot: Slot): string => slot.node || slot.last_node || "";
@@ -37,37 +38,54 @@ function useSlides(slots: Slot[]): void {
 }
 
 // The keyboard reaches the replicas through their node, and not square by square.
-function Squares({ slots, isSilent }: { slots: Slot[]; isSilent: boolean }) {
+function Squares({ slots, isSilent, hasNames }: { slots: Slot[]; isSilent: boolean; hasNames: boolean }) {
   return (
     <span class="squares">
       {slots.map((slot) => {
         const name = replicaName(slot);
         const label = `${name}: ${isSilent ? "its node is silent" : slotState(slot)}`;
+        const tone = isSilent ? "silent" : toneOf(slotState(slot));
         return (
-          // biome-ignore lint/a11y/useAnchorContent: The label is its content.
           <a
             key={name}
             id={`replica-${name}`}
-            class={`mark ${isSilent ? "silent" : toneOf(slotState(slot))}`}
+            class={`${hasNames ? "replica mono" : "mark"} ${tone}`}
             href={href("services", slot.job)}
             title={label}
             aria-label={label}
             tabIndex={-1}
-          />
+          >
+            {hasNames && <i class={`mark ${tone}`} />}
+            {hasNames && name}
+          </a>
         );
       })}
     </span>
   );
 }
 
-function NodeRow({ node, slots, used }: { node: ClusterNode; slots: Slot[]; used?: Resources }) {
+function NodeRow({
+  node,
+  slots,
+  usage,
+  hasNames,
+}: {
+  node: ClusterNode;
+  slots: Slot[];
+  usage: UsageSample;
+  hasNames: boolean;
+}) {
+  const disk = fullest(usage.disks?.get(node.name));
+  // A node that reports a disk and no container is idle.
+  const used = usage.byNode.get(node.name) ?? (disk && { cpus: 0, memory: 0 });
   return (
     <li class={`node ${toneOf(node.standing)}`} data-node={node.name}>
       <Name screen="nodes" name={node.name} />
       <State is={node.standing === "alive" && node.mode !== "open" ? node.mode : node.standing} />
       <Meter node={node} kind="cpus" used={used} />
       <Meter node={node} kind="memory" used={used} />
-      <Squares slots={slots} isSilent={node.standing !== "alive"} />
+      <DiskMeter disk={disk} />
+      <Squares hasNames={hasNames} slots={slots} isSilent={node.standing !== "alive"} />
     </li>
   );
 }
@@ -105,9 +123,10 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
   const running = slots.filter((slot) => slot.state !== "complete");
   const slotsOn = groupBy(running, placeOf);
   const unplaced = slotsOn.get("") ?? [];
-  const { byNode } = useUsage();
+  const usage = useUsage();
   useSlides(running);
   const hasTiles = members.length > ROWS_MAX;
+  const hasNames = !hasTiles && running.length <= NAMED_REPLICAS_MAX;
   return (
     <Panel title={`${counted(members.length, "node")}, ${counted(running.length, "replica")}`} tools={<Legend />}>
       {!hasTiles && (
@@ -116,6 +135,7 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
           <span>Status</span>
           <span>CPU</span>
           <span>Memory</span>
+          <span>Disk</span>
           <span class="wide">Replicas</span>
         </div>
       )}
@@ -124,7 +144,13 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
           {zone && <h3 class="zone">Zone {zone}</h3>}
           <ul class={hasTiles ? "map tiles" : "map"}>
             {group.map((node) => (
-              <NodeRow key={node.id} node={node} slots={slotsOn.get(node.name) ?? []} used={byNode.get(node.name)} />
+              <NodeRow
+                key={node.id}
+                node={node}
+                slots={slotsOn.get(node.name) ?? []}
+                usage={usage}
+                hasNames={hasNames}
+              />
             ))}
           </ul>
         </div>
@@ -132,7 +158,7 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
       {unplaced.length > 0 && (
         <div class="node unplaced">
           <span class="faint">Not placed</span>
-          <Squares slots={unplaced} isSilent={false} />
+          <Squares slots={unplaced} isSilent={false} hasNames={hasNames} />
         </div>
       )}
     </Panel>

@@ -7,7 +7,7 @@ import { useUsage } from "../core/usage";
 import { ActionButton } from "../parts/action";
 import { nodeActions } from "../parts/actions";
 import { Await, Empty, Facts, Filter, Heading, Name, Panel, State, Tabs } from "../parts/basics";
-import { amount, Trend } from "../parts/meters";
+import { amount, freeSpace, fullest, Trend } from "../parts/meters";
 import { Table } from "../parts/table";
 import { ReplicaTable, withSuccessors } from "./replicas";
 
@@ -29,6 +29,7 @@ function Standing({ node }: { node: ClusterNode }) {
 
 export function Nodes() {
   const [filter] = useFilter("q");
+  const { disks } = useUsage();
   return (
     <>
       <Heading title="Nodes">
@@ -49,6 +50,7 @@ export function Nodes() {
                 { title: "Replicas", kind: "number", cell: (node) => node.replicas },
                 { title: "CPUs reserved", kind: "wide number", cell: (node) => reserved(node, "cpus") },
                 { title: "Memory reserved", kind: "wide number", cell: (node) => reserved(node, "memory") },
+                { title: "Disk free", kind: "wide number", cell: (node) => freeSpace(fullest(disks?.get(node.name))) },
                 { title: "Zone", kind: "wide", cell: (node) => node.zone },
                 { title: "Address", kind: "wide", cell: (node) => <span class="mono">{node.address}</span> },
                 {
@@ -121,6 +123,7 @@ function Details({ node }: { node: ClusterNode }) {
     (slot) => (slot.node || slot.last_node) === node.name,
   );
   const { verdict } = node;
+  const freeFor = (use: string) => freeSpace(usage.disks?.get(node.name)?.find((disk) => disk.use === use));
   return (
     <>
       <Heading
@@ -151,6 +154,8 @@ function Details({ node }: { node: ClusterNode }) {
           Version: node.version,
           "CPUs reserved": reserved(node, "cpus"),
           "Memory reserved": reserved(node, "memory"),
+          "Free for volumes": freeFor("volumes"),
+          "Free for images": freeFor("images"),
           "CPUs used": usage.history.length > 0 && <Trend history={usage.history} kind="cpus" />,
           "Memory used": usage.history.length > 0 && <Trend history={usage.history} kind="memory" />,
         }}

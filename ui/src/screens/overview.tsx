@@ -1,9 +1,11 @@
 import { useState } from "preact/hooks";
-import { counted } from "../core/format";
-import { type Concern, concerns } from "../core/health";
+import { counted, groupBy } from "../core/format";
+import { type Concern, concerns, slotState } from "../core/health";
 import { useApi } from "../core/live";
 import type { ClusterNode, Job, Route, Slot, Status } from "../core/types";
+import { useVolumes } from "../core/volumes";
 import { Await, Empty, Heading, Panel } from "../parts/basics";
+import { type Decision, Decisions, decisionsOf } from "../parts/decisions";
 import { EventTable } from "./activity";
 import { ClusterMap } from "./map";
 
@@ -37,23 +39,39 @@ function Attention({ all, jobs }: { all: Concern[]; jobs: Job[] }) {
   );
 }
 
+/** Leaves out the jobs whose only trouble is a decision, which explains it better. */
+function unexplained(jobs: Job[], slots: Slot[], decisions: Decision[]): Job[] {
+  const waiting = new Set(decisions.flatMap((decision) => decision.waiting));
+  const troubled = groupBy(
+    slots.filter((slot) => slotState(slot) !== "healthy"),
+    (slot) => slot.job,
+  );
+  return jobs.filter((job) => !troubled.get(job.name)?.every((slot) => waiting.has(`${slot.job}.${slot.index}`)));
+}
+
 export function Overview() {
   const parts = [
     useApi<Status>("/v1/status"),
     useApi<ClusterNode[]>("/v1/nodes"),
     useApi<Job[]>("/v1/jobs"),
     useApi<Slot[]>("/v1/slots"),
+    useVolumes({ withSizes: false }),
   ] as const;
-  const [{ data: status }, { data: nodes }, { data: jobs }, { data: slots }] = parts;
+  const [{ data: status }, { data: nodes }, { data: jobs }, { data: slots }, { data: volumes }] = parts;
   const routes = useApi<Route[]>("/v1/routes").data ?? [];
-  const data = status && nodes && jobs && slots && { status, nodes, jobs, slots };
+  const data = status && nodes && jobs && slots && volumes && { status, nodes, jobs, slots };
+  const decisions = decisionsOf(volumes ?? []);
+  const others = data
+    ? concerns(data.status, data.nodes, unexplained(data.jobs, data.slots, decisions), data.slots, routes)
+    : [];
   return (
     <>
       <Heading title="Overview" />
       <Await value={{ data, error: parts.find((part) => part.error)?.error }}>
         {(all) => (
           <>
-            <Attention all={concerns(all.status, all.nodes, all.jobs, all.slots, routes)} jobs={all.jobs} />
+            <Decisions decisions={decisions} />
+            {(others.length > 0 || decisions.length === 0) && <Attention all={others} jobs={all.jobs} />}
             <ClusterMap nodes={all.nodes} slots={all.slots} />
             <Panel title={`Recent events at ${all.status.node}`} tools={<a href="#/events">All events</a>}>
               <EventTable limit={8} />

@@ -13,12 +13,34 @@ import { RouteLinks } from "./routes";
 
 const projectLogs = (project: string): string => path`/v1/logs?project=${project}`;
 
-function useJobStates(): (job: Job) => string {
-  const slotsOf = groupBy(useApi<Slot[]>("/v1/slots").data ?? [], (slot) => slot.job);
-  return (job) => jobState(job, slotsOf.get(job.name) ?? []);
+const ITEMS_SHOWN = 3;
+
+function useSlots(): (job: Job) => Slot[] {
+  const slots = groupBy(useApi<Slot[]>("/v1/slots").data ?? [], (slot) => slot.job);
+  return (job) => slots.get(job.name) ?? [];
 }
 
-function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => string }) {
+function ShortList({ items, screen }: { items: string[]; screen?: string }) {
+  const all = [...new Set(items)].filter(Boolean).sort(byName);
+  return (
+    <span class="list mono" title={all.join(", ")}>
+      {all
+        .slice(0, ITEMS_SHOWN)
+        .map((item) => (screen ? <Name key={item} screen={screen} name={item} /> : <span key={item}>{item}</span>))}
+      {all.length > ITEMS_SHOWN && <span class="faint">+{all.length - ITEMS_SHOWN}</span>}
+    </span>
+  );
+}
+
+/** A port that names no host port gets those that the nodes have chosen. */
+function portsOf({ ports = [] }: Job & { ports?: string[] }, slots: (Slot & { port_ranges?: string[] })[]): string[] {
+  return ports.flatMap((port, index) => {
+    const chosen = slots.flatMap((slot) => (!slot.outdated && (slot.port_ranges ?? slot.ports)[index]) || []);
+    return port.includes(":") || chosen.length === 0 ? port : chosen.map((host) => `${host}:${port}`);
+  });
+}
+
+function ServiceTable({ jobs, slotsOf }: { jobs: Job[]; slotsOf: (job: Job) => Slot[] }) {
   const routes = useApi<Route[]>("/v1/routes").data ?? [];
   return (
     <div class="services">
@@ -39,7 +61,7 @@ function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => s
             title: "State",
             cell: (job) => (
               <>
-                <State is={stateOf(job)} />{" "}
+                <State is={jobState(job, slotsOf(job))} />{" "}
                 {job.expires && (
                   <span class="faint">
                     expires <Time at={job.expires} />
@@ -49,6 +71,19 @@ function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => s
             ),
           },
           { title: "Healthy", kind: "number", cell: (job) => !job.trigger && `${job.healthy} of ${job.replicas}` },
+          {
+            title: "Nodes",
+            kind: "wide",
+            cell: (job) => (
+              <ShortList
+                screen="nodes"
+                items={slotsOf(job)
+                  .filter((slot) => slot.state !== "complete")
+                  .map((slot) => slot.node)}
+              />
+            ),
+          },
+          { title: "Ports", kind: "wide", cell: (job) => <ShortList items={portsOf(job, slotsOf(job))} /> },
           {
             title: "Image",
             kind: "wide",
@@ -72,7 +107,7 @@ function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => s
 
 export function Projects() {
   const [filter] = useFilter("q");
-  const stateOf = useJobStates();
+  const slotsOf = useSlots();
   return (
     <>
       <Heading title="Projects">
@@ -81,13 +116,13 @@ export function Projects() {
       <Await value={useApi<Job[]>("/v1/jobs")}>
         {(all) => {
           const projects = groupBy(
-            all.filter((job) => matches(filter, job.name, job.image, stateOf(job))),
+            all.filter((job) => matches(filter, job.name, job.image, jobState(job, slotsOf(job)))),
             (job) => projectOf(job.name),
           );
           if (projects.size === 0)
             return (
               <Panel>
-                <ServiceTable jobs={[]} stateOf={stateOf} />
+                <ServiceTable jobs={[]} slotsOf={slotsOf} />
               </Panel>
             );
           return [...projects]
@@ -105,7 +140,7 @@ export function Projects() {
                   )
                 }
               >
-                <ServiceTable jobs={jobs} stateOf={stateOf} />
+                <ServiceTable jobs={jobs} slotsOf={slotsOf} />
               </Panel>
             ));
         }}
@@ -116,7 +151,7 @@ export function Projects() {
 
 export function Project({ name }: { name: string }) {
   const jobs = useApi<Job[]>("/v1/jobs");
-  const stateOf = useJobStates();
+  const slotsOf = useSlots();
   return (
     <>
       <Heading
@@ -131,7 +166,7 @@ export function Project({ name }: { name: string }) {
           Services: () => (
             <Panel>
               <Await value={jobs}>
-                {(all) => <ServiceTable jobs={all.filter((job) => projectOf(job.name) === name)} stateOf={stateOf} />}
+                {(all) => <ServiceTable jobs={all.filter((job) => projectOf(job.name) === name)} slotsOf={slotsOf} />}
               </Await>
             </Panel>
           ),

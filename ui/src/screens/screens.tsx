@@ -4,12 +4,13 @@ import type { Role } from "../core/types";
 import { Audit, Events } from "./activity";
 import { Apis } from "./apis";
 import { Cron } from "./cron";
+import { Images } from "./images";
 import { NodeScreen, Nodes } from "./nodes";
 import { Overview } from "./overview";
 import { Project, Projects } from "./projects";
 import { Routes } from "./routes";
-import { Images, Volumes } from "./storage";
 import { ValueScreen, Values } from "./values";
+import { VolumeScreen, Volumes } from "./volumes";
 
 export interface Screen {
   path: string;
@@ -47,6 +48,7 @@ export const SCREENS: Screen[] = [
     path: "volumes",
     title: "Volumes",
     list: Volumes,
+    item: VolumeScreen,
     icon: "M3 4c0-2.6 10-2.6 10 0s-10 2.6-10 0v8c0 2.6 10 2.6 10 0V4",
   },
   { path: "images", title: "Images", list: Images, icon: "M8 2l5.5 3v6L8 14l-5.5-3V5zM2.5 5L8 8l5.5-3M8 8v6" },

@@ -1,0 +1,133 @@
+// The volumes of the cluster, with one entry for each however many nodes have its data.
+import { useEffect, useState } from "preact/hooks";
+import { path, request } from "./api";
+import { groupBy } from "./format";
+import { type Loaded, pause, useApi, whileHidden } from "./live";
+
+interface Placed {
+  node: string;
+  node_id: string;
+  standing: string;
+  state: string;
+  size?: number;
+}
+
+/** A stale copy has an empty ID. */
+export interface Copy extends Placed {
+  id: string;
+  usable: boolean;
+  volumes: string[];
+  age_s?: number;
+  origin?: string;
+  host_directories?: string[];
+  error?: string;
+  takeover_obstacle?: string;
+}
+
+/** What one node has of a volume. */
+interface VolumeRow extends Placed {
+  name: string;
+  volume: string;
+  holder: boolean;
+  used: boolean;
+  /** The job of an anonymous volume. */
+  job: string;
+  since: string;
+  condition: string;
+  size_is_whole?: boolean;
+  path?: string;
+  expires?: string;
+  slots: string[];
+  standbys: Copy[];
+  kept: Copy[];
+  tasks: Copy[];
+  replicas: { slot: string; state: string; detail: string; restarts: number }[];
+  group?: {
+    id: string;
+    volumes: string[];
+    excluded: string[];
+    phase: string;
+    shortage: string;
+    takeover_after_ms?: number;
+  };
+  move?: { to: string; to_standing: string };
+  backup?: { age_s?: number; error: string };
+}
+
+export interface Volume extends VolumeRow {
+  copies: Copy[];
+}
+
+const VOLUMES = "/v1/volumes?sizes=false";
+const REPORT_INTERVAL_MS = 5000;
+
+export const isPresent = ({ standing }: { standing: string }): boolean => ["alive", "suspect"].includes(standing);
+
+/** A replica that waits for its volume has one of these states. */
+export const isHeldBack = ({ state }: { state: string }): boolean => ["awarded", "pulling"].includes(state);
+
+export const groupOf = (volume: VolumeRow): string[] => volume.group?.volumes ?? [volume.name];
+
+export const canUse = (copy: Copy): boolean => copy.usable && isPresent(copy);
+
+const isExcluded = (volume: VolumeRow): boolean => !!volume.group?.excluded.includes(volume.volume);
+
+/** The standby that would lose the fewest writes. */
+export function bestStandby(volume: Volume): Copy | undefined {
+  if (isExcluded(volume)) return undefined;
+  return volume.standbys.filter(canUse).sort((a, b) => (a.age_s ?? 0) - (b.age_s ?? 0))[0];
+}
+
+function mergeRows(rows: VolumeRow[]): Volume[] {
+  return [...groupBy(rows, (row) => row.name).values()].flatMap((same) => {
+    const main = same.find((row) => row.holder || row.state === "copies-only");
+    if (!main) return [];
+    const stale = same
+      .filter((row) => row !== main)
+      .map((row) => ({ ...row, id: "", usable: row.state === "stale" && row.used, volumes: groupOf(main) }));
+    const standbys = isExcluded(main) ? [] : main.standbys;
+    return { ...main, copies: [...standbys, ...main.tasks, ...main.kept, ...stale] };
+  });
+}
+
+export async function readVolume(name: string): Promise<Volume | undefined> {
+  return mergeRows(await request<VolumeRow[]>({ path: VOLUMES })).find((one) => one.name === name);
+}
+
+/** Each node's own rows. The nodes are asked in turn, because a browser has few connections. */
+function useOwnRows(nodes: string[], withSizes: boolean): Record<string, VolumeRow[]> {
+  const [rows, setRows] = useState<Record<string, VolumeRow[]>>({});
+  const list = [...new Set(nodes)].sort().join();
+  useEffect(() => {
+    const stop = new AbortController();
+    void (async () => {
+      while (list && !stop.signal.aborted) {
+        await whileHidden();
+        for (const node of list.split(",")) {
+          const where = path`/v1/volumes?node=${node}&sizes=${String(withSizes)}`;
+          const all = await request<VolumeRow[]>({ path: where, signal: stop.signal, timeoutMs: 5000 }).catch(() => {});
+          if (all) setRows((known) => ({ ...known, [node]: all.filter((row) => row.node_id === node) }));
+        }
+        await pause(REPORT_INTERVAL_MS);
+      }
+    })();
+    return () => stop.abort();
+  }, [list, withSizes]);
+  return rows;
+}
+
+/** Only a volume's own node knows its size, and whether it is isolated, which holds its replicas back. */
+export function useVolumes({ withSizes }: { withSizes: boolean }): Loaded<Volume[]> {
+  const { data, error } = useApi<VolumeRow[]>(VOLUMES);
+  const mayBeIsolated = (row: VolumeRow) => row.replicas.some(isHeldBack);
+  const nodes = (data ?? [])
+    .filter((row) => isPresent(row) && (withSizes || mayBeIsolated(row)))
+    .map((row) => row.node_id);
+  const ownRows = useOwnRows(nodes, withSizes);
+  const completed = (row: VolumeRow): VolumeRow => {
+    const own = ownRows[row.node_id]?.find((one) => one.name === row.name && one.since === row.since);
+    const condition = own?.condition === "isolated" && mayBeIsolated(row) ? own.condition : row.condition;
+    return { ...row, condition, size: own?.size, size_is_whole: own?.size_is_whole };
+  };
+  return { data: data && mergeRows(data.map(completed)), error };
+}
