@@ -45,6 +45,7 @@ void add_commands(Program& program) {
     add_events_command(program);
     add_audit_command(program);
     add_context_commands(program);
+    add_isolation_commands(program);
     add_notify_commands(program);
     add_route_commands(program);
     add_gateway_commands(program);

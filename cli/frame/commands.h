@@ -46,6 +46,7 @@ void add_route_commands(Program& program);
 void add_gateway_commands(Program& program);  // gateway, cert, block, unblock
 void add_ui_command(Program& program);
 void add_access_commands(Program& program);
+void add_isolation_commands(Program& program);
 void add_doctor_command(Program& program);
 void add_version_command(Program& program);
 void add_completion_commands(Program& program);

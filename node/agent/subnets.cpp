@@ -122,7 +122,7 @@ std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& sel
     const auto& said = store.own_log().records();
     for (auto at = said.lower_bound(std::string{kNetworkPrefix});
          at != said.end() && at->first.starts_with(kNetworkPrefix); ++at) {
-        if (at->second.record.tombstone) continue;
+        if (at->second.record.tombstone || at->first == kIsolatingFact) continue;
         const auto same = wanted.find(at->first);
         if (same == wanted.end()) {
             out.push_back({at->first, std::nullopt});

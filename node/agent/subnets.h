@@ -20,6 +20,9 @@
 
 namespace shoal::agent {
 
+// The node guards fallback ports, and has recorded which jobs are older than that.
+inline constexpr const char* kIsolatingFact = "net/isolating";
+
 struct SubnetClaim {
     std::uint32_t base = 0;  // an IPv4 address as a number
     std::uint32_t prefix = 0;

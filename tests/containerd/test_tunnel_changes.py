@@ -8,7 +8,7 @@ import subprocess
 import lab
 import releases
 from cluster import Cluster
-from harness import SHOAL, main
+from harness import DEADLINE, SHOAL, main
 from wired import ECHO, EXPOSED, IMAGE, OUTSIDE, REFUSED, Wired, call, compose, network_of, on_host, server
 
 SUBNET = "10.200.7.0/24"
@@ -95,7 +95,7 @@ class Changes(Wired):
         self.by_tunnel(web, far)
         self.assertEqual(network_of(self.first)["subnet"], SUBNET)
 
-    def test_a_node_that_leaves_gives_up_shared_ports_and_the_tunnel(self):
+    def test_a_node_that_leaves_removes_its_rules_and_interfaces(self):
         self.begin(site=server(self.first, ports=[f"8080:{EXPOSED}"]))
         self.all_go_by("tunnel")
         self.hears(OUTSIDE, self.second.host.address, 8080, "shop-site-0")
@@ -103,6 +103,8 @@ class Changes(Wired):
         self.until(lambda: not any(link.endswith("-wg") for member in self.members for link in member.host.links()),
                    "both tunnels end")
         self.hears(OUTSIDE, self.second.host.address, 8080, REFUSED)
+        self.second.agent.process.wait(DEADLINE)
+        self.assertNotIn("shoal", on_host(self.second, "nft", "list", "ruleset") + str(self.second.host.links()))
 
     def test_join_tells_of_a_nat(self):
         seen = "10.99.0.201"

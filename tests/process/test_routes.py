@@ -21,7 +21,8 @@ except ImportError:
 
 MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/reference/api.md")
 # Shapes that take a partition, a truncated log, a compatible API, or real containers and images.
-ELSEWHERE = {"AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort"}
+ELSEWHERE = {"AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort",
+             "LegacyAccess"}
 # The manual's terms for values of `x-who`.
 CALLERS = {"everybody": "any caller", "not from another node": "local callers only",
            "on the UNIX socket alone": "UNIX socket only"}
@@ -152,6 +153,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.history(a)
         self.values(a)
         self.webhooks(a)
+        self.isolation(a)
         self.access_tokens(a)
         self.web_page(a)
         self.secrets(a)
@@ -302,6 +304,15 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/history/{key}", "a/b")
         self.ask(a, "GET /v1/kv")
         self.ask(a, "DELETE /v1/kv/{key}", "a/b")
+
+    def isolation(self, a):
+        for kind, name in (("projects", "shop"), ("jobs", "shop/web")):
+            self.ask(a, f"PUT /v1/isolation/{kind}/{{name}}", name, body={})
+            self.assertEqual(self.ask(a, "GET /v1/isolation")[kind], [name])
+            self.ask(a, f"DELETE /v1/isolation/{kind}/{{name}}", name)
+            self.assertEqual(a.api("DELETE", f"/v1/isolation/{kind}/{name}")[0], 404)
+            self.assertEqual(a.api("PUT", f"/v1/isolation/{kind}/Shop", {})[0], 400)
+        self.ask(a, "POST /v1/isolation/enforce", body={})
 
     def webhooks(self, a):
         self.ask(a, "PUT /v1/notify/{name}", "ops", body={"url": Receiver(self, status=500).url})

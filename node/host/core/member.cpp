@@ -5,6 +5,7 @@
 #include "node/host/copies/copies.h"
 #include "node/host/copies/dependencies.h"
 #include "node/host/core/containers.h"
+#include "node/host/core/isolation_policy.h"
 #include "node/host/core/journal.h"
 #include "node/host/core/machine.h"
 #include "node/host/core/member_images.h"
@@ -307,6 +308,7 @@ void Member::carry(const agent::EntryChanged& effect) {
     if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
     if (effect.key.starts_with(placement::kSecretPrefix)) containers_->files_changed();
     if (job::is_key(effect.key)) containers_->services_changed();
+    if (effect.key.starts_with(isolation::kPrefix)) containers_->services_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
 }

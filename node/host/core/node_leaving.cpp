@@ -32,9 +32,11 @@ void begin_leaving(Member& member, const std::string& how, std::uint32_t drain_m
 
 }  // namespace
 
-// Removes the shared ports and the tunnel, which no agent will maintain any more.
+// Removes the shared ports and the tunnel, which no agent will maintain any more. Unless
+// containers remain, all other rules and interfaces end with the runtime.
 void Node::leave_network() {
-    if (member_ && member_->runtime() != nullptr) member_->runtime()->serve({});
+    if (!member_ || member_->runtime() == nullptr) return;
+    member_->runtime()->serve({.has_left = promised().empty()});
 }
 
 Result<std::vector<std::string>> Node::reset() {

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/catalog/answers.h"
+#include "node/host/core/isolation_policy.h"
 
 #include <chrono>
 #include <utility>
@@ -35,6 +36,9 @@ ServiceSources service_sources(const ClusterView& cluster) {
     out.subnets = agent::subnet_claims(cluster.store(), cluster.self());
     out.address_of = [&cluster](const NodeId& node, const placement::ContainerId& id) {
         return agent::container_address(cluster.store(), cluster.self(), node, id);
+    };
+    out.exemption_of = [policy = isolation::Policy{cluster}](const std::string& job) {
+        return policy.exemption_of(job);
     };
     return out;
 }
@@ -72,6 +76,7 @@ void ServiceWatch::changed(const std::string& key) {
         const auto of = placement::parse_claim_key(key.substr(agent::kNetworkPrefix.size()));
         if (of) readdressed_.insert(of->slot.job);
     }
+    if (key.starts_with(isolation::kPrefix)) exemptions_changed_ = true;
     if (!begun_ || std::exchange(waiting_, true)) return;
     alarm_.set_in(kLookSoon, [this] {
         waiting_ = false;
@@ -81,6 +86,11 @@ void ServiceWatch::changed(const std::string& key) {
 
 void ServiceWatch::look() {
     if (!begun_) return;
+    if (std::exchange(exemptions_changed_, false)) {
+        for (const auto& [job, known] : cluster_.view().jobs) {
+            readdressed_.insert(job);
+        }
+    }
     if (index_.update(service_sources(cluster_), std::exchange(readdressed_, {}))) told_ = false;
     if (told_) return;
     tell_(index_.table());

@@ -32,7 +32,7 @@ public:
     // it.
     void begin();
     // Looks once, a moment later: changes of claims, jobs and members often come together.
-    // `key` is that of the fact that has changed, if one has.
+    // `key` is that of the fact or entry that has changed, if one has.
     void changed(const std::string& key);
     // Before a container starts, which will ask for names at once.
     void look();
@@ -51,6 +51,7 @@ private:
     Alarm alarm_;
     bool begun_ = false;
     bool waiting_ = false;
+    bool exemptions_changed_ = false;
     bool told_ = false;  // The runtime has the table as it is in the index.
     ServiceIndex index_;
     std::set<std::string> readdressed_;  // jobs whose containers got or lost addresses since then

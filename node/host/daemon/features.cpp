@@ -16,6 +16,7 @@
 #include "node/host/features/gateway/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/imports/feature.h"
+#include "node/host/features/isolation/feature.h"
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
@@ -44,6 +45,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<AlertsFeature>(loop, node));
     all.push_back(std::make_unique<AccessFeature>(node.options()));
+    all.push_back(std::make_unique<IsolationFeature>(loop, node));
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));

@@ -164,8 +164,8 @@ Result<Attachment> Network::attach(const std::string& container,
     const auto record = reserve(container, ports);
     if (!record) return fail(record.error());
     records_[container] = *record;
-    auto up = set_up(*record);
-    if (up) up = translate();
+    auto up = translate();  // It guards the fallback ports before they open.
+    if (up) up = set_up(*record);
     if (!up) {
         (void)tear_down(*record);  // The first error says more than one of the undoing.
         return fail(up.error());
@@ -227,6 +227,7 @@ Result<void> Network::move_port(const std::string& container, std::size_t index,
     }
     ports_.release(container, old);
     found->second = record;
+    (void)translate();                               // It guards the new port.
     auto installed = firewall_.install(mappings());  // If it fails, the watch tries again.
     (void)forget_datagrams_to(old);
     (void)forget_datagrams_to(fresh);
@@ -312,7 +313,9 @@ Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> mem
 
 // `leaving`: a container that is as good as gone.
 Result<void> Network::translate(const std::string& leaving) {
-    Ways ways{.tunnelled = tunnel_.reached(), .tunnel_only = tunnel_.is_exclusive()};
+    Ways ways{.tunnelled = tunnel_.reached(),
+              .tunnel_only = tunnel_.is_exclusive(),
+              .mappings = mappings()};
     for (const auto& [container, record] : records_) {
         if (container != leaving) ways.here[container] = record.address;
     }
@@ -334,6 +337,11 @@ std::optional<Ipv4> Network::service_address(const std::string& project,
     const auto found = all.find({project, service});
     if (found == all.end()) return std::nullopt;
     return found->second;
+}
+
+std::map<Ipv4, Answerer> Network::legacy_use() const {
+    const std::lock_guard lock{mutex_};
+    return translator_.legacy_use();
 }
 
 TunnelState Network::tunnel() const {

@@ -113,6 +113,10 @@ public:
     // changed.
     bool look();
 
+    // For each legacy container that has recently used a foreign fallback port, one such port.
+    // Costs a walk of the kernel over its flows if there is a legacy container.
+    [[nodiscard]] std::map<Ipv4, Answerer> legacy_use() const;
+
     // Restores what others removed or reset. While nothing changes, it runs no program and lists
     // neither links nor routes.
     [[nodiscard]] WatchReport watch();

@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/host/network/netlink/conntrack.h"
 #include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/links.h"
 #include "node/host/network/netlink/sockets.h"
 
 #include <algorithm>
@@ -41,6 +42,57 @@ std::vector<Subnet> lost_subnets(const std::vector<Peer>& before, const std::vec
     return out;
 }
 
+bool is_on_host(Ipv4 address) {
+    const auto all = Netlink::routing().and_then([](Netlink kernel) { return addresses(kernel); });
+    return all && std::ranges::count(*all, address, &Address::address) > 0;
+}
+
+// Who has an address of this node is known here better than facts can say.
+void add_remote_addresses(const std::vector<Ipv4>& addresses, const Subnet& own,
+                          std::set<Ipv4>& out) {
+    std::ranges::copy_if(addresses, std::inserter(out, out.end()),
+                         [&](Ipv4 address) { return !own.contains(address); });
+}
+
+// Containers without a project reach one another on their node.
+Siblings without_project(const Ways& ways, const Isolation& isolation) {
+    Siblings out;
+    for (const auto& [container, address] : ways.here) {
+        if (!are_siblings(isolation, address, address)) out.containers.insert(address);
+    }
+    return out;
+}
+
+void add_local_fallback_ports(const Mapping& mapping, Isolation& isolation) {
+    const Publication& port = mapping.port;
+    if (!port.members_only) return;
+    HostPortSet ports;
+    for (int number = port.host_port; number <= port.last_host_port(); ++number) {
+        ports.insert({port.protocol, {Ipv4{}, static_cast<std::uint16_t>(number)}});
+    }
+    for (Siblings& group : isolation.siblings) {
+        if (group.containers.contains(mapping.container)) {
+            group.ports.insert(ports.begin(), ports.end());
+        }
+    }
+    isolation.fallback.merge(ports);
+}
+
+// Ends the sockets of the containers that began these flows, which the kernel has forgotten.
+void tell_callers(const Result<std::vector<Flow>>& ended, const Ways& ways,
+                  const RunDirectory& run) {
+    std::map<Ipv4, std::vector<Flow>> waiting;  // by who began them
+    for (const Flow& flow : ended.value_or(std::vector<Flow>{})) {
+        // One that was never answered is begun again by the caller's kernel.
+        if (flow.answered) waiting[flow.from.address].push_back(flow);
+    }
+    for (const auto& [container, address] : ways.here) {
+        const auto flows = waiting.find(address);
+        if (flows == waiting.end()) continue;
+        (void)end_connections(run.namespace_path(container), flows->second);
+    }
+}
+
 }  // namespace
 
 Translator::Translator(Names names, BridgePlan plan, RunDirectory run)
@@ -64,6 +116,7 @@ Result<std::vector<ServiceMemory::Name>> Translator::take(std::vector<Project> p
     }
     projects_ = std::move(projects);
     around_ = around;
+    if (advertised_ != around.self) advertised_ = is_on_host(around.self) ? around.self : Ipv4{};
     return without;
 }
 
@@ -99,6 +152,8 @@ Result<void> Translator::translate(Firewall& firewall, const Ways& ways,
         (void)forget_datagrams_to({.protocol = port.first, .host_port = port.second});
     }
     end_flows({translations_, routing.translations}, lost_subnets(peers_, peers), ways);
+    end_foreign_flows(routing.isolation, ways);
+    isolation_ = std::move(routing.isolation);
     translations_ = std::move(routing.translations);
     peers_ = peers;
     return {};
@@ -108,7 +163,12 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
     Routing out{.subnet = plan_.subnet,
                 .services = plan_.services,
                 .internal = addresses_of(around_->internal, ways),
-                .guarded = around_->guarded,
+                .isolation = {.guarded = around_->guarded,
+                              .unlisted = around_->unlisted,
+                              .allowed = addresses_of(around_->allowed, ways),
+                              .legacy = addresses_of(around_->legacy, ways),
+                              .members = {memory_.members.begin(), memory_.members.end()},
+                              .advertised = advertised_},
                 .tunnelled = ways.tunnelled,
                 .self = around_->self};
     for (const Peer& peer : peers) {
@@ -118,15 +178,23 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
     for (const Project& project : projects_) {
         add_project(project, ways, out);
     }
+    if (ways.here.empty()) return out;  // The rules need not follow the replicas of other nodes.
+    out.isolation.fallback = around_->fallback;
+    out.isolation.siblings.push_back(without_project(ways, out.isolation));
+    add_remote_addresses(around_->allowed_elsewhere, plan_.subnet, out.isolation.allowed);
+    for (const Mapping& mapping : ways.mappings) {
+        add_local_fallback_ports(mapping, out.isolation);
+    }
     return out;
 }
 
 void Translator::add_project(const Project& project, const Ways& ways, Routing& routing) const {
     auto containers = addresses_of(project.containers, ways);
     if (containers.empty()) return;
-    // Who has an address of this node is known here better than facts can say.
-    std::ranges::copy_if(project.addresses, std::inserter(containers, containers.end()),
-                         [&](Ipv4 address) { return !plan_.subnet.contains(address); });
+    add_remote_addresses(project.addresses, plan_.subnet, containers);
+    const auto ports = around_->fallback_by_project.find(project.name);
+    routing.isolation.siblings.push_back(
+        {containers, ports == around_->fallback_by_project.end() ? HostPortSet{} : ports->second});
     for (const Service& service : project.services) {
         const auto address = memory_.addresses.find({project.name, service.name});
         if (address == memory_.addresses.end()) continue;
@@ -141,23 +209,44 @@ void Translator::add_project(const Project& project, const Ways& ways, Routing& 
 // If this fails, at least new flows go there.
 void Translator::end_flows(const Change& change, const std::vector<Subnet>& lost,
                            const Ways& ways) const {
-    std::map<Ipv4, std::vector<Flow>> waiting;  // by who began them
-    const auto note = [&](const Result<std::vector<Flow>>& ended) {
-        for (const Flow& flow : ended.value_or(std::vector<Flow>{})) {
-            // One that was never answered is begun again by the caller's kernel.
-            if (flow.answered) waiting[flow.from.address].push_back(flow);
-        }
-    };
     if (change.ends_any()) {
-        note(forget_flows_within(plan_.services,
-                                 [&](const Flow& flow) { return change.ends(flow); }));
+        const auto ends = [&](const Flow& flow) { return change.ends(flow); };
+        tell_callers(forget_flows_within(plan_.services, ends), ways, run_);
     }
-    if (!lost.empty()) note(forget_flows_of(lost));
-    for (const auto& [container, address] : ways.here) {
-        const auto flows = waiting.find(address);
-        if (flows != waiting.end())
-            (void)end_connections(run_.namespace_path(container), flows->second);
+    if (!lost.empty()) tell_callers(forget_flows_of(lost), ways, run_);
+}
+
+// Rules judge only the first packet, so a container that loses its access would keep its flows.
+void Translator::end_foreign_flows(const Isolation& after, const Ways& ways) const {
+    const auto restricted = newly_restricted(isolation_, after);
+    const auto is_restricted = [&](const auto& one) { return restricted.contains(one.second); };
+    if (std::ranges::none_of(ways.here, is_restricted)) return;
+    const auto is_forbidden = [&](const Flow& flow) {
+        const Ipv4 caller = flow.from.address;
+        const Ipv4 to = flow.to.address;
+        if (!plan_.subnet.contains(caller) || !restricted.contains(caller)) return false;
+        if (is_within(ways.tunnelled, to) ||
+            (plan_.subnet.contains(to) && to != plan_.subnet.gateway())) {
+            return !are_siblings(after, caller, to);
+        }
+        const auto port = host_port_of(flow, plan_.subnet, plan_.services);
+        return is_foreign_port(after, caller, port) &&
+               (!after.legacy.contains(caller) || after.guarded.contains(port));
+    };
+    tell_callers(forget_flows(is_forbidden), ways, run_);
+}
+
+// A counter in the rules would miss the connections that have been open since before the upgrade.
+std::map<Ipv4, Answerer> Translator::legacy_use() const {
+    std::map<Ipv4, Answerer> out;
+    if (isolation_.legacy.empty() || isolation_.fallback.empty()) return out;
+    for (const Flow& flow : masqueraded_flows().value_or(std::vector<Flow>{})) {
+        const Ipv4 caller = flow.from.address;
+        if (!isolation_.legacy.contains(caller)) continue;
+        const auto port = host_port_of(flow, plan_.subnet, plan_.services);
+        if (is_foreign_port(isolation_, caller, port)) out.emplace(caller, port);
     }
+    return out;
 }
 
 bool Translator::look() {

@@ -10,6 +10,7 @@
 #include "node/host/network/rules/service_rules.h"
 #include "node/host/network/run_directory.h"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,14 @@ struct Surroundings {
     std::vector<Peer> peers{};
     std::vector<Entrance> entrances{};
     std::vector<std::string> internal{};  // containers that reach their projects and nothing else
-    std::set<Answerer> guarded{};  // ports of hosts that are closed to containers; any: this one
+    // See Isolation for the following ones.
+    HostPortSet guarded{};
+    HostPortSet fallback{};  // of other nodes
+    std::map<std::string, HostPortSet> fallback_by_project{};
+    HostPortSet unlisted{};
+    std::vector<std::string> legacy{};
+    std::vector<std::string> allowed{};
+    std::vector<Ipv4> allowed_elsewhere{};
 };
 
 class Translator {
@@ -43,6 +51,9 @@ public:
     // Looks for replicas that let connections wait. True: translate() has something to do.
     [[nodiscard]] bool look();
 
+    // For each legacy container that has recently used a foreign fallback port, one such port.
+    [[nodiscard]] std::map<Ipv4, Answerer> legacy_use() const;
+
     [[nodiscard]] bool is_in_project(const std::string& container) const;
 
     [[nodiscard]] const ServiceMemory& memory() const { return memory_; }
@@ -50,6 +61,7 @@ public:
 private:
     [[nodiscard]] Routing routing_of(const Ways& ways, const std::vector<Peer>& peers) const;
     void add_project(const Project& project, const Ways& ways, Routing& routing) const;
+    void end_foreign_flows(const Isolation& after, const Ways& ways) const;
     void end_flows(const Change& change, const std::vector<Subnet>& lost, const Ways& ways) const;
 
     Names names_;
@@ -59,11 +71,13 @@ private:
     std::vector<Project> projects_;
     std::optional<Surroundings> around_;
     Silence silence_;
+    Ipv4 advertised_{};  // of this node, once it was found on this host; behind NAT it never is
     bool has_choice_ = false;  // some connection could go to another replica
     // As the kernel has them:
     std::string text_;
     std::vector<Translation> translations_;  // the entrances last
     std::vector<Peer> peers_;
+    Isolation isolation_;
 };
 
 }  // namespace shoal::network

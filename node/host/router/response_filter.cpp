@@ -54,7 +54,9 @@ bool shows_warning(const FilterScope& scope, const json& item) {
     if (constexpr std::string_view kAboutRoute = "a route of "; text.starts_with(kAboutRoute)) {
         return scope.grant.covers_job(text.substr(0, text.find(':')).substr(kAboutRoute.size()));
     }
-    if (const auto end = text.find(" hides the registered "); end != std::string::npos) {
+    if (const auto end =
+            std::min(text.find(" hides the registered "), text.find(" has used its legacy "));
+        end != std::string::npos) {
         return scope.grant.covers_job(
             text.substr(0, end).erase(0, std::string_view{"job "}.size()));
     }

@@ -1,5 +1,7 @@
 #include "node/host/runtime/job_services.h"
 
+#include "placement/rules/publishing.h"
+
 #include <algorithm>
 #include <string_view>
 #include <utility>
@@ -26,6 +28,41 @@ void add_held_ports(const placement::Promise& promise, JobRoles& roles) {
     for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
         const auto first = promise.host_ports[i];
         if (first != 0) roles.held.push_back(span_at(first, wishes[i]));
+    }
+}
+
+// A claim does not say the protocols of its published ports, but its job does.
+bool is_published_port(const placement::ServedPort& served, const placement::Claim& claim,
+                       const job::Spec* spec) {
+    if (!publishes(claim, served.host_port)) return false;
+    if (spec == nullptr || !is_of(claim, *spec)) return true;
+    const auto port = job::span_of(served.port.protocol, served.port.number, 1);
+    return std::ranges::any_of(spec->container.ports, [&](const job::PortWish& wish) {
+        return wish.reach == job::PortReach::Published && !wish.shared &&
+               span_at(wish.container_port, wish).overlaps(port);
+    });
+}
+
+void add_fallback_ports(const NodeId& node, const placement::Claim& claim, const job::Spec* spec,
+                        std::vector<FallbackPort>& out) {
+    if (!is_live(claim.state) && claim.state != placement::ClaimState::Draining) return;
+    if (spec != nullptr && spec->container.process.host_network && is_of(claim, *spec)) return;
+    for (const auto& served : single_served_ports(claim)) {
+        if (is_published_port(served, claim, spec)) continue;
+        out.push_back({node, {served.host_port, served.port.protocol}});
+    }
+}
+
+void add_unlisted_ports(const placement::Promise& promise, std::vector<job::PlainPort>& out) {
+    const auto& wishes = promise.spec.container.ports;
+    const auto listed = served_ports(promise);
+    for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
+        const auto first = promise.host_ports[i];
+        if (first == 0 || wishes[i].reach == job::PortReach::Published) continue;
+        if (std::ranges::count(listed, first, &placement::ServedPort::host_port) > 0) continue;
+        for (std::uint32_t port = first; port <= span_at(first, wishes[i]).last; ++port) {
+            out.push_back({static_cast<std::uint16_t>(port), wishes[i].protocol});
+        }
     }
 }
 
@@ -117,6 +154,7 @@ NamedProject JobServices::part_of(const std::string& project,
     out.services.push_back(std::move(service));
     replicas_.add_slots(*spec_, out.slots);
     replicas_.add_addresses(job_, out.addresses);
+    out.fallback_ports = fallback_ports();
     return out;
 }
 
@@ -134,6 +172,33 @@ std::vector<ServedReplica> JobServices::guarded() const {
     for (const auto& one : replicas_.candidates(job_)) {
         std::erase_if(out.emplace_back(replicas_.replica_of(one)).ports,
                       [&](const auto& port) { return publishes(*one.claim, port.host_port); });
+    }
+    return out;
+}
+
+// A port counts from the award on, so it is usually closed everywhere before its replica starts.
+std::vector<FallbackPort> JobServices::fallback_ports() const {
+    std::vector<FallbackPort> out;
+    for (const auto& [slot, claims] : from_.view.claims_of_job(job_)) {
+        for (const auto& [owner, claim] : claims) {
+            if (owner.first != from_.view.self) add_fallback_ports(owner.first, claim, spec_, out);
+        }
+    }
+    return out;
+}
+
+IsolationTable JobServices::isolation() const {
+    IsolationTable out;
+    if (from_.view.jobs.contains(job_)) out.ports = fallback_ports();
+    const auto exemption = from_.exemption_of ? from_.exemption_of(job_) : Exemption::None;
+    for (const auto* promise : promises_) {
+        add_unlisted_ports(*promise, out.unlisted);
+        if (exemption == Exemption::None) continue;
+        auto& containers = exemption == Exemption::Legacy ? out.legacy : out.allowed;
+        containers.push_back({promise->slot, promise->epoch});
+    }
+    if (exemption == Exemption::Allowed && spec_ != nullptr) {
+        replicas_.add_addresses(job_, out.allowed_addresses);
     }
     return out;
 }

@@ -36,8 +36,10 @@ public:
     [[nodiscard]] std::vector<placement::ContainerId> internal() const;
     [[nodiscard]] std::vector<ServedReplica> guarded() const;
     [[nodiscard]] std::vector<ChosenPort> chosen() const;
+    [[nodiscard]] IsolationTable isolation() const;
 
 private:
+    [[nodiscard]] std::vector<FallbackPort> fallback_ports() const;
     [[nodiscard]] const job::Naming& naming_of(const placement::Promise& promise) const;
     [[nodiscard]] std::set<std::string> projects_of(const placement::Promise& promise) const;
 

@@ -81,8 +81,10 @@ void ServiceIndex::update_nodes(Pass& pass) {
     nodes_ = std::move(nodes);
     std::set<std::string> members;
     std::vector<NetworkPeer> peers;
+    std::map<NodeId, std::string> bridged;
     for (const auto& [node, address] : from.addresses) {
         members.insert(address);
+        if (from.subnets.contains(node)) bridged.emplace(node, address);
         if (!pass.replicas.owners().contains(node)) continue;
         peers.push_back({node, address, from.subnets.at(node),
                          catalog::trust_in(from.view, node) == catalog::Trust::None});
@@ -97,12 +99,14 @@ void ServiceIndex::update_nodes(Pass& pass) {
     pass.changed |= assign_if_other(table_.members, {members.begin(), members.end()});
     pass.changed |= assign_if_other(table_.peers, std::move(peers));
     pass.changed |= assign_if_other(table_.to_avoid, std::move(to_avoid));
+    pass.changed |= assign_if_other(table_.isolation.nodes, std::move(bridged));
     // Any replica in the table may be reached in another way now.
     const auto is_open = [this](const std::string& name) { return projects_.contains(name); };
     for (const auto& [job, roles] : roles_) {
         pass.ports.insert(roles.ports.begin(), roles.ports.end());
         if (std::any_of(roles.serves.begin(), roles.serves.end(), is_open) ||
-            by_.divides.contains(std::string{job::project_of(job)})) {
+            by_.divides.contains(std::string{job::project_of(job)}) ||
+            (from.exemption_of && from.exemption_of(job) == Exemption::Allowed)) {
             pass.jobs.insert(job);
         }
     }
@@ -127,6 +131,7 @@ void ServiceIndex::update_job(const std::string& job, Pass& pass) {
     }
     pass.changed |= internal_.replace(table_.internal, job, services.internal());
     pass.changed |= chosen_.replace(table_.chosen, job, services.chosen());
+    pass.changed |= replace_isolation(job, services.isolation());
     // Where one job of a project is kept apart, so are the others from it.
     const bool is_guarded = by_.divides.contains(std::string{job::project_of(job)});
     pass.changed |= guarded_.replace(
@@ -186,10 +191,23 @@ bool ServiceIndex::replace_part(const std::string& project, const std::string& j
     changed |= runs.slots.replace(whole.slots, job, std::move(part.slots));
     changed |= runs.addresses.replace(whole.addresses, job, std::move(part.addresses));
     changed |= runs.parts.replace(whole.parts, job, std::move(part.parts));
+    changed |=
+        runs.fallback_ports.replace(whole.fallback_ports, job, std::move(part.fallback_ports));
     decltype(whole.links) before;
     before.insert(whole.links.extract(job));
     changed |= before != part.links;
     whole.links.merge(part.links);
+    return changed;
+}
+
+bool ServiceIndex::replace_isolation(const std::string& job, IsolationTable part) {
+    IsolationTable& whole = table_.isolation;
+    bool changed = isolation_.ports.replace(whole.ports, job, std::move(part.ports));
+    changed |= isolation_.unlisted.replace(whole.unlisted, job, std::move(part.unlisted));
+    changed |= isolation_.legacy.replace(whole.legacy, job, std::move(part.legacy));
+    changed |= isolation_.allowed.replace(whole.allowed, job, std::move(part.allowed));
+    changed |= isolation_.allowed_addresses.replace(whole.allowed_addresses, job,
+                                                    std::move(part.allowed_addresses));
     return changed;
 }
 

@@ -16,8 +16,8 @@ namespace shoal::host {
 class ServiceIndex {
 public:
     // Returns whether the table has changed. Every call passes the same view and the same ledger,
-    // which tell what changed in them. `jobs` names those whose containers have other addresses.
-    // Only a change of the nodes makes it look at all jobs.
+    // which tell what changed in them. `jobs` names those whose containers have other addresses
+    // or exemptions. Only a change of the nodes makes it look at all jobs.
     bool update(const ServiceSources& from, std::set<std::string> jobs = {});
 
     [[nodiscard]] const ServiceTable& table() const { return table_; }
@@ -37,7 +37,12 @@ private:
 
     // Which job each item in the lists of a NamedProject comes from.
     struct ProjectRuns {
-        Runs<std::string> containers{}, services{}, slots{}, addresses{}, parts{};
+        Runs<std::string> containers{}, services{}, slots{}, addresses{}, parts{}, fallback_ports{};
+    };
+
+    // The same for the IsolationTable.
+    struct IsolationRuns {
+        Runs<std::string> ports{}, unlisted{}, legacy{}, allowed{}, allowed_addresses{};
     };
 
     // The jobs by each member of their JobRoles.
@@ -63,6 +68,7 @@ private:
     void add_jobs_of(const std::string& project, Pass& pass) const;
     void open_or_close(const std::string& project, Pass& pass);
     bool replace_part(const std::string& project, const std::string& job, NamedProject part);
+    bool replace_isolation(const std::string& job, IsolationTable part);
     void update_ports(Pass& pass);
 
     ServiceTable table_;
@@ -75,6 +81,7 @@ private:
     Runs<std::string> internal_;
     Runs<std::string> guarded_;
     Runs<std::string> chosen_;
+    IsolationRuns isolation_;
     Runs<job::PlainPort> shared_;
     // These ports changed in the last update. Their holder may be another job since, and the order
     // of the jobs at a port depends on that.

@@ -58,6 +58,32 @@ struct ServicePart {
     friend bool operator==(const ServicePart&, const ServicePart&) = default;
 };
 
+// A port of a node that leads to a replica, and is not published.
+struct FallbackPort {
+    NodeId node{};
+    job::PlainPort port{};
+    friend bool operator==(const FallbackPort&, const FallbackPort&) = default;
+};
+
+// What a job's containers reach beyond their project and networks.
+enum class Exemption : std::uint8_t {
+    None,
+    Legacy,   // the fallback ports of other projects, as up to release 0.3.0
+    Allowed,  // all replicas, by an administrator's setting
+};
+
+// What the network needs to keep projects apart.
+struct IsolationTable {
+    std::vector<FallbackPort> ports{};               // of all replicas on other nodes
+    std::vector<job::PlainPort> unlisted{};          // fallback ports here that no claim lists
+    std::vector<placement::ContainerId> legacy{};    // here
+    std::vector<placement::ContainerId> allowed{};   // here
+    std::vector<std::uint32_t> allowed_addresses{};  // on all nodes
+    // The addresses of the other nodes whose containers have networks of their own.
+    std::map<NodeId, std::string> nodes{};
+    friend bool operator==(const IsolationTable&, const IsolationTable&) = default;
+};
+
 // The services that find one another: of a project, or of all projects that name one network.
 struct NamedProject {
     std::string name{};                                // of a network: "~" before it
@@ -69,6 +95,7 @@ struct NamedProject {
     std::vector<NamedService> slots{};
     std::vector<std::uint32_t> addresses{};  // of its containers, as their nodes tell
     std::vector<ServicePart> parts{};
+    std::vector<FallbackPort> fallback_ports{};  // of its replicas on other nodes
     friend bool operator==(const NamedProject&, const NamedProject&) = default;
 };
 
@@ -112,12 +139,14 @@ struct ServiceTable {
     std::vector<placement::ContainerId> internal{};  // here, and without a way out
     std::vector<SharedPort> shared{};
     std::vector<NetworkPeer> peers{};  // none unless this node owns its subnet
-    // Replicas of jobs that networks keep apart, with the ports of hosts that no container may use
-    // to get around that.
+    // Replicas of jobs that networks keep apart, with the ports of hosts that are closed to
+    // containers with legacy access too.
     std::vector<ServedReplica> guarded{};
     // All claims, if this node has lost its subnet: the next one lies outside of them.
     std::vector<agent::SubnetClaim> to_avoid{};
     std::vector<ChosenPort> chosen{};
+    IsolationTable isolation{};
+    bool has_left = false;  // The node has left its cluster, and runs no container any more.
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
 };
 
@@ -129,6 +158,7 @@ struct ServiceSources {
     agent::SubnetClaims subnets{};
     // What a node says of the address of its container; 0: nothing.
     std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
+    std::function<Exemption(const std::string& job)> exemption_of{};  // empty: no job has one
 };
 
 }  // namespace shoal::host

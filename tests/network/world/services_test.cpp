@@ -190,7 +190,7 @@ TEST_F(Services, AConnectionThatASilentReplicaLetsWaitIsLedToAnother) {
         EXPECT_THAT(fetch(web.namespace_path, api(), 80), StartsWith("near for"));
 }
 
-TEST_F(Services, APortForMembersAnswersNodesAndTheirContainersAlone) {
+TEST_F(Services, APortForMembersAnswersNodesAndSiblingsAlone) {
     serve({"api-0"}, {here("api-0")});
     PortRequest wish = tcp("0.0.0.0", 0, 80);
     wish.members_only = true;
@@ -202,7 +202,8 @@ TEST_F(Services, APortForMembersAnswersNodesAndTheirContainersAlone) {
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "api for 192.0.2.2");
     EXPECT_EQ(fetch(kHost, kHostAddress, port), "api for 192.0.2.1");
     const auto stranger = attached(*network_, "stranger", {});
-    EXPECT_THAT(fetch(stranger.namespace_path, kHostAddress, port), StartsWith("api for"));
+    EXPECT_FALSE(reaches(stranger.namespace_path, kHostAddress, port));
+    EXPECT_THAT(fetch(replica.namespace_path, kHostAddress, port), StartsWith("api for"));
     EXPECT_THAT(network_->watch().restored, IsEmpty());
     serve({"api-0"}, {here("api-0")}, {ip("192.0.2.99")});
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "refused");

@@ -2,6 +2,7 @@
 
 #include "node/host/containerd/common/labels.h"
 #include "node/host/containerd/names/ipv6_doors.h"
+#include "node/host/containerd/names/isolation.h"
 #include "node/host/containerd/names/name_files.h"
 #include "node/host/containerd/names/service_names.h"
 #include "node/host/network/netlink/files.h"
@@ -30,6 +31,18 @@ constexpr std::chrono::milliseconds kWatchEvery = 8 * kLookEvery;
 // Looks for silent replicas take at most one in so many parts of a core: on a host with many flows
 // they come more rarely.
 constexpr int kLookShare = 50;
+// The same for the search for jobs that use legacy access.
+constexpr int kLegacySearchShare = 200;
+
+struct NewsListener {
+    std::function<void(NetworkNews)> tell{};
+    NetworkNews told{};
+};
+
+struct LegacySearch {
+    std::map<std::string, LegacyUse> found{};
+    std::chrono::steady_clock::time_point next{};
+};
 
 Result<std::vector<network::PortRequest>> requests_of(const placement::StartContainer& request) {
     std::vector<network::PortRequest> out;
@@ -145,6 +158,7 @@ public:
         pool_.join();
         contain("container networking", [this] { take_services(); });
         contain("container name resolution", [this] { files_.hand_over_to_host(); });
+        if (services_ && services_->has_left) contain("removing the network", [this] { remove(); });
     }
 
     void attach(placement::StartContainer request, ContainerNetwork::Attached answer) {
@@ -165,7 +179,7 @@ public:
     }
 
     void on_news(std::function<void(NetworkNews)> tell) {
-        work([this, tell = std::move(tell)] { on_news_ = tell; });
+        work([this, tell = std::move(tell)] { listener_.tell = tell; });
     }
 
     // Only the newest table counts. The worker has it before whatever it is asked next.
@@ -243,8 +257,10 @@ private:
     void apply_services() {
         move_chosen_ports();
         const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
-        const auto served = network_->serve(projects_of(*services_, name), members_of(*services_),
-                                            surroundings_of(*services_, name));
+        auto around = surroundings_of(*services_, name);
+        add_isolation(*services_, name, around);
+        const auto served =
+            network_->serve(projects_of(*services_, name), members_of(*services_), around);
         // The network tries again at every watch.
         if (!served) tell_("some services cannot be reached by name: " + served.error().detail);
         refresh_names();
@@ -281,7 +297,7 @@ private:
 
     // Tells the daemon and the doors for IPv6 how the network is now.
     void report() {
-        if (!services_ || !on_news_) return;
+        if (!services_ || !listener_.tell) return;
         contain("reporting network changes", [this] {
             doors_.open(ipv6_ports(*network_, *services_), network_->bridge().subnet.gateway());
             auto news = news_of(*network_, settings_.tunnel, *services_);
@@ -289,10 +305,11 @@ private:
                 if (const auto has = network_->find(name_of(id)))
                     news.addresses[id] = has->address.value;
             }
-            if (news == told_) return;
-            if (news.detours != told_.detours) refresh_names();  // Headless names depend on them.
-            told_ = news;
-            asio::post(loop_, [tell = on_news_, news = std::move(news)] { tell(news); });
+            news.legacy_use = legacy_.found;
+            if (news == listener_.told) return;
+            if (news.detours != listener_.told.detours) refresh_names();  // Headless names depend on them.
+            listener_.told = news;
+            asio::post(loop_, [tell = listener_.tell, news = std::move(news)] { tell(news); });
         });
     }
 
@@ -314,7 +331,23 @@ private:
         return files_.make(request, *attachment, known(services_ ? *services_ : none));
     }
 
+    void remove() {
+        network_.reset();
+        const auto cleared = network::Network::clear(settings_.node, settings_.run_dir);
+        if (!cleared) tell_("rules or interfaces of this node remain: " + cleared.error().detail);
+    }
+
+    void search_legacy_use() {
+        const auto now = std::chrono::steady_clock::now();
+        if (!services_ || now < legacy_.next) return;
+        const auto begun = worked();
+        const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
+        find_legacy_use(*network_, services_->isolation, name, legacy_.found);
+        legacy_.next = now + (worked() - begun) * kLegacySearchShare;
+    }
+
     void watch() {
+        search_legacy_use();
         if (services_ && leave_lost_subnet()) apply_services();
         const auto found = network_->watch();
         for (const auto& line : found.restored) {
@@ -359,8 +392,8 @@ private:
     Tell tell_;
     std::optional<ServiceTable> services_;
     std::set<placement::ContainerId> here_;
-    std::function<void(NetworkNews)> on_news_;
-    NetworkNews told_;
+    NewsListener listener_;
+    LegacySearch legacy_;
     std::unique_ptr<network::Network> network_;
     asio::thread_pool pool_{1};
     asio::steady_timer timer_;

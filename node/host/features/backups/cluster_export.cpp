@@ -4,6 +4,7 @@
 #include "node/api/content.h"
 #include "node/api/image_name.h"
 #include "node/api/stopped.h"
+#include "node/host/core/isolation_policy.h"
 #include "node/host/core/member_images.h"
 #include "node/host/features/backups/history.h"
 #include "node/host/features/backups/state_schedule.h"
@@ -88,6 +89,16 @@ void collect_volumes(const placement::View& view, ClusterExport& out) {
     });
 }
 
+void collect_isolation(const isolation::Policy& policy, ClusterExport& out) {
+    for (const auto& spec : out.jobs) {
+        if (!policy.record_of(spec.name)) out.isolated.push_back(spec.name);
+        if (policy.exemption_of(spec.name) != Exemption::Allowed) continue;
+        out.notes.push_back(fmt::format(
+            "job {} could reach other projects; in a new cluster, repeat shoal isolation allow",
+            spec.name));
+    }
+}
+
 Result<ClusterExport> collect(const Member& member) {
     const auto& cluster = member.cluster();
     ClusterExport out;
@@ -95,6 +106,7 @@ Result<ClusterExport> collect(const Member& member) {
         if (known.spec) collect_job(member, *known.spec, out);
     }
     collect_volumes(cluster.view(), out);
+    collect_isolation(isolation::Policy{cluster}, out);
     for (const auto& [key, held] : cluster.store().map().all()) {
         const auto* version = is_exported_key(key) ? cluster.store().find(key) : nullptr;
         if (version != nullptr && !version->tombstone) out.entries[key] = version->body;
@@ -150,6 +162,7 @@ std::string encode_export(const ClusterExport& state) {
     json out{{"format", kExportFormat},
              {"images", state.images},
              {"origins", state.origins},
+             {"isolated", state.isolated},
              {"notes", state.notes}};
     for (const auto& spec : state.jobs) {
         out["jobs"].push_back(api::to_base64(to_text(job::encode(spec))));
@@ -217,7 +230,8 @@ Result<ClusterExport> parse_export(const std::string& text) {
     const auto images = in.texts("images");
     ClusterExport out{.images = {images.begin(), images.end()},
                       .origins = in.texts("origins"),
-                      .notes = in.texts("notes")};
+                      .notes = in.texts("notes"),
+                      .isolated = in.texts("isolated")};
     for (const auto& coded : in.texts("jobs")) {
         auto spec = job::decode(to_bytes(api::from_base64(coded).value_or("")));
         if (!spec) return fail(unreadable);

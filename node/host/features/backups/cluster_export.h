@@ -17,6 +17,7 @@ struct ClusterExport {
     std::set<std::string> images{};         // pinned; those that no registry has
     Words origins{};                        // see Target
     Words notes{};                          // what a restore leaves out
+    Words isolated{};  // the jobs without legacy access; exports of 0.3.0 list none
 };
 
 // `known` are the snapshots of the repository, and `saved` have just been backed up. An image is

@@ -2,6 +2,7 @@
 // whose data is there. It overwrites nothing, so it can be repeated after a failure.
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
+#include "node/host/core/isolation_policy.h"
 #include "node/host/features/backups/selection.h"
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
@@ -78,6 +79,7 @@ public:
             done = restore_job(spec);
             if (done) report_.restored.push_back("job " + spec.name);
             note(fmt::format("job {} was not restored", spec.name), done);
+            if (done) note("the legacy access of " + spec.name, restore_legacy_access(spec.name));
         }
         return report_.to_json();
     }
@@ -325,6 +327,17 @@ private:
                               reply(done ? Result<void>{} : fail(Errc::Io, done.error().detail));
                           });
         });
+    }
+
+    // After `shoal isolation enforce`, the record is void and is deleted again.
+    [[nodiscard]] Result<void> restore_legacy_access(const std::string& name) const {
+        if (task_.dry_run || std::ranges::count(state_.isolated, name) != 0) return {};
+        const auto record = task_.worker->on_loop<Blob>([&](Member& member) {
+            const auto* stored = member.cluster().store().find(job::key_of(name));
+            return isolation::encode_record({stored == nullptr ? 0 : stored->gen});
+        });
+        if (!record) return fail(record.error());
+        return task_.worker->write(isolation::kLegacyPrefix + name, *record);
     }
 
     Task task_;

@@ -59,13 +59,12 @@ bool has_entered(const Attributes& flow) {
     return (flow.u32_network(CTA_MARK).value_or(0) & kEnteredMark) != 0;
 }
 
-// Nothing: it is neither TCP nor UDP, or over.
-std::optional<Flow> read_flow(const Attributes& flow) {
+// Nothing: it is neither TCP nor UDP.
+std::optional<Flow> read_any_flow(const Attributes& flow) {
     const auto original = flow.nested(CTA_TUPLE_ORIG);
     const auto number = original.nested(CTA_TUPLE_PROTO).u8(CTA_PROTO_NUM).value_or(0);
     const auto protocol = static_cast<Protocol>(number);
     if (protocol != Protocol::Tcp && protocol != Protocol::Udp) return std::nullopt;
-    if (is_over(flow)) return std::nullopt;
     return Flow{.id = flow.u32_network(CTA_ID).value_or(0),
                 .from = end_of(original, CTA_IP_V4_SRC, CTA_PROTO_SRC_PORT),
                 .to = end_of(original, CTA_IP_V4_DST, CTA_PROTO_DST_PORT),
@@ -73,6 +72,11 @@ std::optional<Flow> read_flow(const Attributes& flow) {
                                               CTA_PROTO_SRC_PORT)},
                 .answered = has_status(flow, IPS_SEEN_REPLY),
                 .entered = has_entered(flow)};
+}
+
+// Nothing, too, if it is over.
+std::optional<Flow> read_flow(const Attributes& flow) {
+    return is_over(flow) ? std::nullopt : read_any_flow(flow);
 }
 
 // Nothing, too, if it goes neither to a service nor to a shared port.
@@ -237,16 +241,38 @@ Result<std::size_t> forget_datagrams_to(const Publication& port) {
 }
 
 Result<std::vector<Flow>> forget_flows_of(const std::vector<Subnet>& subnets) {
+    return forget_flows([&](const Flow& flow) {
+        return is_within(subnets, flow.answerer.at.address) ||
+               is_within(subnets, flow.from.address);
+    });
+}
+
+Result<std::vector<Flow>> forget_flows(const std::function<bool(const Flow&)>& chosen) {
     std::vector<Flow> out;
     Message all{kGet, NLM_F_DUMP};
     const auto done = forget(all.fixed(ipv4()), [&](const Attributes& attributes) {
         const auto flow = read_flow(attributes);
-        const bool chosen = flow && (is_within(subnets, flow->answerer.at.address) ||
-                                     is_within(subnets, flow->from.address));
-        if (chosen) out.push_back(*flow);
-        return chosen;
+        if (!flow || !chosen(*flow)) return false;
+        out.push_back(*flow);
+        return true;
     });
     if (!done) return fail(done.error());
+    return out;
+}
+
+Result<std::vector<Flow>> masqueraded_flows() {
+    constexpr std::uint32_t kStatus = IPS_SRC_NAT | IPS_SEEN_REPLY;
+    auto kernel = Netlink::netfilter();
+    if (!kernel) return fail(kernel.error());
+    Message selection{kGet, NLM_F_DUMP};
+    selection.fixed(ipv4()).u32_network(CTA_STATUS, kStatus).u32_network(CTA_STATUS_MASK, kStatus);
+    const auto flows = kernel->ask(selection, "listing masqueraded flows");
+    if (!flows) return fail(flows.error());
+    std::vector<Flow> out;
+    for (const Reply& reply : *flows) {
+        const auto flow = read_any_flow(attributes_after<nfgenmsg>(reply.payload));
+        if (flow && flow->answered) out.push_back(*flow);
+    }
     return out;
 }
 

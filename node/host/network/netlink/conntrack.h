@@ -36,6 +36,13 @@ namespace shoal::network {
 // Flows from and to these subnets, translated or not; returns them.
 [[nodiscard]] Result<std::vector<Flow>> forget_flows_of(const std::vector<Subnet>& subnets);
 
+// Flows that are `chosen`, translated or not; returns them.
+[[nodiscard]] Result<std::vector<Flow>> forget_flows(
+    const std::function<bool(const Flow&)>& chosen);
+
+// Lists the answered flows whose source is translated, including recently closed connections.
+[[nodiscard]] Result<std::vector<Flow>> masqueraded_flows();
+
 // The kernel ends a flow that it masquerades when the flow takes another link. This replaces those
 // that lead into `subnet` by equal ones that are tied to no link.
 [[nodiscard]] Result<void> untie_from_bridge(const Subnet& subnet);

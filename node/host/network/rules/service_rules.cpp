@@ -124,21 +124,78 @@ std::string sets_text(const Routing& routing) {
             itself.push_back(to_string(one) + " . " + to_string(one));
         }
     }
-    Lines guarded;
-    Lines guarded_here;
-    for (const auto& [protocol, at] : routing.guarded) {
-        const auto port = std::string{to_string(protocol)} + " . " + std::to_string(at.port);
-        if (at.address.is_any()) {
-            guarded_here.push_back(port);
-        } else {
-            guarded.push_back(to_string(at.address) + " . " + port);
-        }
-    }
     return out + address_set("in_projects", in_projects) +
            address_set("internal", routing.internal) + address_set("gateways", routing.gateways) +
-           set_block("set itself", "ipv4_addr . ipv4_addr", itself) +
-           set_block("set guarded", "ipv4_addr . inet_proto . inet_service", guarded) +
-           set_block("set guarded_here", "inet_proto . inet_service", guarded_here);
+           set_block("set itself", "ipv4_addr . ipv4_addr", itself);
+}
+
+// The ports of this host and those of other hosts have separate sets and chains.
+struct PortSide {
+    bool is_here = false;
+    const char* suffix = "";
+    const char* type = "";
+    const char* key = "";
+};
+
+constexpr PortSide kPortsHere{true, "_here", "inet_proto . inet_service",
+                              "meta l4proto . th dport"};
+constexpr PortSide kPortsElsewhere{false, "", "ipv4_addr . inet_proto . inet_service",
+                                   "ip daddr . meta l4proto . th dport"};
+
+Lines port_elements(const HostPortSet& ports, const PortSide& side) {
+    Lines out;
+    for (const auto& [protocol, at] : ports) {
+        if (at.address.is_any() != side.is_here) continue;
+        std::string& element = out.emplace_back();
+        if (!side.is_here) element.append(to_string(at.address)).append(" . ");
+        element.append(to_string(protocol)).append(" . ").append(std::to_string(at.port));
+    }
+    return out;
+}
+
+// The chain sees the first packet that a container sends to a fallback port. It drops instead of
+// refusing, so a sibling that is not known yet tries again.
+std::string fallback_text(const Routing& routing, const PortSide& side) {
+    const Isolation& isolation = routing.isolation;
+    const std::string suffix = side.suffix;
+    const std::string key = side.key;
+    Lines rules{"ip saddr @allowed return"};
+    for (const Siblings& group : isolation.siblings) {
+        Lines callers;
+        for (const Ipv4 container : group.containers) {
+            if (routing.subnet.contains(container)) callers.push_back(to_string(container));
+        }
+        const Lines ports = port_elements(group.ports, side);
+        if (callers.empty() || ports.empty()) continue;
+        std::string& rule = rules.emplace_back("ip saddr { " + join(callers, ", "));
+        rule.append(" } ").append(key).append(" { ").append(join(ports, ", ")).append(" } return");
+    }
+    rules.insert(rules.end(),
+                 {key + " @guarded" + suffix + " drop", "ip saddr @legacy return", "drop"});
+    HostPortSet closed = isolation.fallback;
+    closed.insert(isolation.guarded.begin(), isolation.guarded.end());
+    return set_block("set closed" + suffix, side.type, port_elements(closed, side)) +
+           set_block("set guarded" + suffix, side.type, port_elements(isolation.guarded, side)) +
+           block("chain fallback" + suffix, rules);
+}
+
+// Other nodes guard the ports that claims list, at the advertised address. All else is closed here.
+Lines from_members_chain(const Isolation& isolation) {
+    Lines out{"meta l4proto . th dport @unlisted drop"};
+    if (!isolation.advertised.is_any()) {
+        out.push_back("ip daddr != " + to_string(isolation.advertised) + " drop");
+    }
+    return out;
+}
+
+std::string isolation_text(const Routing& routing) {
+    const Isolation& isolation = routing.isolation;
+    return address_set("allowed", isolation.allowed) + address_set("legacy", isolation.legacy) +
+           address_set("members", isolation.members) +
+           set_block("set unlisted", kPortsHere.type,
+                     port_elements(isolation.unlisted, kPortsHere)) +
+           fallback_text(routing, kPortsHere) + fallback_text(routing, kPortsElsewhere) +
+           block("chain from_members", from_members_chain(isolation));
 }
 
 Lines service_chain(const Translation& one) {
@@ -214,6 +271,8 @@ Lines who_reaches_whom(const Names& names, const Routing& routing) {
         // There is no replica, or the service is not for this container.
         "ip daddr " + services + " goto refuse", "oifname \"" + names.bridge + "\" goto refuse",
         "ct status dnat ct original ip daddr " + services + " accept",
+        // Unlike a NAT chain, this one also sees datagram flows that began before the replica.
+        "ct status & dnat == 0 ip daddr . meta l4proto . th dport @closed jump fallback",
         // An answer that was not translated back would make the caller reset its connection.
         "oifname " + links + " ct state invalid drop"};
     for (std::size_t number = 0; number < routing.projects.size(); ++number) {
@@ -225,6 +284,7 @@ Lines who_reaches_whom(const Names& names, const Routing& routing) {
         {"ip saddr @internal goto refuse",
          // The outside and published ports are for all others, and other hosts reach everybody.
          "oifname != " + links + " accept", "ct status dnat accept", "ip saddr @gateways accept",
+         "ip saddr @allowed accept",
          // It may be a sibling that is not known yet: without an answer it tries again.
          "iifname " + tunnel + " drop", "oifname " + tunnel + " drop",
          "ip saddr != @in_projects ip daddr != @in_projects accept", "goto refuse"});
@@ -236,6 +296,7 @@ std::string hooks_text(const Names& names, const Routing& routing) {
     const std::string mark = std::to_string(kEnteredMark);
     const std::string entered = "ct status dnat ct mark & " + mark + " != 0 ";
     const std::string enter = "fib daddr type local goto entrances";
+    const std::string closed_here = "meta l4proto . th dport @closed_here fib daddr type local ";
     // Before the chains of others, which might drop the packet without an answer.
     Lines forward{"type filter hook forward priority -10; policy accept",
                   entered + "meta mark set meta mark | " + mark};
@@ -246,12 +307,10 @@ std::string hooks_text(const Names& names, const Routing& routing) {
         forward.push_back("ip daddr " + to_string(dead) + " goto refuse");
     }
     forward.insert(forward.end(), {"ct state established,related accept", ours + "goto begun"});
-    return block(
-               "chain prerouting",
-               {"type nat hook prerouting priority -101; policy accept",
-                ours + "ip daddr vmap @ways",
-                ours + "ip daddr . meta l4proto . th dport @guarded drop",
-                ours + "meta l4proto . th dport @guarded_here fib daddr type local drop", enter}) +
+    return block("chain prerouting",
+                 {"type nat hook prerouting priority -101; policy accept",
+                  ours + "ip daddr vmap @ways", ours + closed_here + "jump fallback_here",
+                  "ip saddr @members " + closed_here + "jump from_members", enter}) +
            block("chain output", {"type nat hook output priority -101; policy accept", enter}) +
            block("chain input", {"type filter hook input priority -10; policy accept",
                                  "ct state new ip saddr @internal goto refuse"}) +
@@ -268,6 +327,7 @@ std::string hooks_text(const Names& names, const Routing& routing) {
 std::string services_text(const Names& names, const Routing& routing) {
     return "add table ip " + names.services + "\n" + delete_table_text(names.services) +
            "table ip " + names.services + " {\n" + sets_text(routing) + translations_text(routing) +
+           isolation_text(routing) +
            block("chain refuse",
                  {"meta l4proto tcp reject with tcp reset", "reject with icmp port-unreachable"}) +
            block("chain begun", who_reaches_whom(names, routing)) + hooks_text(names, routing) +

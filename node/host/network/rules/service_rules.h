@@ -5,6 +5,7 @@
 // as it is while the agent restarts. Connections do not notice: the kernel asks once for each.
 #pragma once
 
+#include "node/host/network/rules/isolation.h"
 #include "node/host/network/rules/names.h"
 #include "node/host/network/rules/services.h"
 
@@ -20,8 +21,8 @@ struct Routing {
     std::vector<Translation> translations{};
     std::vector<std::set<Ipv4>> projects{};  // containers that reach one another, by number
     std::set<Ipv4> internal{};               // containers that reach nothing else
-    std::set<Answerer> guarded{};  // ports of hosts that are closed to containers; any: this one
-    std::set<Ipv4> gateways{};     // of other nodes
+    Isolation isolation{};
+    std::set<Ipv4> gateways{};  // of other nodes
     std::vector<Subnet> dead{};
     std::vector<Subnet> tunnelled{};
     Ipv4 self{};  // where members know this node

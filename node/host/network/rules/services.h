@@ -109,7 +109,8 @@ struct Translation {
 struct Ways {
     std::map<std::string, Ipv4> here{};  // containers that are attached
     std::vector<Subnet> tunnelled{};
-    bool tunnel_only = false;  // no replica is reached through the ports of its host
+    bool tunnel_only = false;         // no replica is reached through the ports of its host
+    std::vector<Mapping> mappings{};  // the host ports of the containers here
 };
 
 // What is not attached yet or no longer is left out.
