@@ -43,6 +43,10 @@ class ProjectsApart(Wired):
         Cluster(self.members).boot()
         self.first.load(IMAGE)
         self.x, self.idle = self.deploy("shop", x=server(self.first), idle=server(self.first))
+        # These flows are older than the replicas that get the ports.
+        self.early = self.enterContext(socket_at(self.x.place, socket.SOCK_DGRAM))
+        for port in range(20000, 20004):
+            self.early.sendto(b"early", (self.second.host.address, port))
         self.db, self.web = self.deploy("blog", db=target(self.second), web=target(self.first, ports=[str(HIDDEN)]))
         self.all_go_by(way)
         # From now on, the rules of the first node know the replica on the second.
@@ -61,6 +65,7 @@ class ProjectsApart(Wired):
         end = fallback(called, DATAGRAMS)
         with socket_at(called.place, socket.SOCK_DGRAM) as there:
             there.bind(("", DATAGRAMS))
+            self.early.sendto(b"early", end)
             for caller in (self.x, self.web):
                 with socket_at(caller.place, socket.SOCK_DGRAM) as here:
                     here.sendto(caller.name.encode(), end)
@@ -143,6 +148,11 @@ class ProjectsApart(Wired):
         self.until(users, "the connection from before the upgrade is noticed")
         self.assertEqual(users(), {"shop/x": "blog/db"})
         self.assertEqual(re.findall(r"job (\S+) has used", self.second.shoal("status", "-o", "json").out), ["shop/x"])
+        for project in ("shop", "blog"):
+            token = self.second.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()
+            team = {"SHOAL_API_TOKEN": token}
+            self.assertEqual("shop/x" in self.second.agent.cli("status", "-o", "json", env=team).out, project == "shop")
+            self.assertNotEqual(self.second.agent.cli("isolation", "allow", project, env=team).code, 0)
         self.holds(line)
         self.hears(self.x.place, *fallback(self.db), self.db.name)
         self.hears(self.idle.place, *fallback(self.web), self.web.name)

@@ -105,6 +105,9 @@ class Changes(Wired):
         self.hears(OUTSIDE, self.second.host.address, 8080, REFUSED)
         self.second.agent.process.wait(DEADLINE)
         self.assertNotIn("shoal", on_host(self.second, "nft", "list", "ruleset") + str(self.second.host.links()))
+        self.first.shoal("down", "-y", "-p", "shop")
+        self.until(lambda: self.first.agent.cli("reset", "-y").code == 0, "the last node is reset")
+        self.assertNotIn("shoal", on_host(self.first, "nft", "list", "ruleset") + str(self.first.host.links()))
 
     def test_join_tells_of_a_nat(self):
         seen = "10.99.0.201"

@@ -38,8 +38,8 @@ class LegacyAccess(BackupTest):
         self.upgrade(old)
         self.deploy(new, "shop/web")
         self.deploy(new, "shop/web", "example/other")
-        for words in (["rollback", "shop/web"], ["scale", "shop/web=2"], ["rm", "shop/db"]):
-            self.succeeds(new, *words, "-y", "-d")
+        for words in (["rollback", "-d", "shop/web"], ["scale", "-d", "shop/web=2"], ["rm", "shop/db"]):
+            self.succeeds(new, *words, "-y")
         self.deploy(new, "shop/db")
         new.kill()
         new.start()

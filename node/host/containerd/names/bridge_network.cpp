@@ -307,7 +307,8 @@ private:
             }
             news.legacy_use = legacy_.found;
             if (news == listener_.told) return;
-            if (news.detours != listener_.told.detours) refresh_names();  // Headless names depend on them.
+            if (news.detours != listener_.told.detours)
+                refresh_names();  // Headless names depend on them.
             listener_.told = news;
             asio::post(loop_, [tell = listener_.tell, news = std::move(news)] { tell(news); });
         });
