@@ -31,6 +31,16 @@ function(shoal_units target)
         target_link_libraries(${target} PRIVATE external::${library})
     endforeach()
     list(REMOVE_DUPLICATES units)
+    # Optimising instrumented code is slow, and the sanitized tests spend little time in these units.
+    foreach(unit IN LISTS units)
+        if(SHOAL_FUZZ AND unit MATCHES "catalog|choices|job|recording|scenarios")
+            set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${unit}_cxx.cxx
+                PROPERTIES COMPILE_OPTIONS -O0)
+        endif()
+    endforeach()
+    if(SHOAL_FUZZ AND target MATCHES "chaos|crowd|_tests")
+        target_compile_options(${target} PRIVATE -fno-sanitize=fuzzer-no-link) # No fuzz target links these.
+    endif()
     list(LENGTH units count)
     if(count GREATER 2)
         shoal_precompile(${target} ${ARG_PRECOMPILE})
