@@ -14,6 +14,17 @@ using placement::ContainerId;
 
 namespace {
 
+// Whether a volume of the replica is being moved, or is held by another node that is present.
+bool is_volume_taken(const placement::View& view, const placement::Promise& promise) {
+    const auto is_elsewhere = [&](const job::VolumeId& id) {
+        const NodeId holder = view.holder(id).value_or(view.self);
+        return holder != view.self && view.is_present(holder);
+    };
+    const auto index = promise.slot.index;
+    return placement::mounts_locked_volume(view, promise.spec, index) ||
+           std::ranges::any_of(job::volumes_of(promise.spec.container.mounts, index), is_elsewhere);
+}
+
 // An agent that has restarted measures by its wall clock, which it reads twice a second.
 bool has_timed_out(const Machine& m, const ContainerId& id, Instant now) {
     const auto* promise = m.agent->placement().ledger().find(id);
@@ -164,8 +175,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
         }
         case StopReason::VolumeMoved: {
             const auto* promise = m.agent->placement().ledger().find(e.id);
-            good = promise != nullptr &&
-                   placement::mounts_locked_volume(view, promise->spec, e.id.slot.index);
+            good = promise != nullptr && is_volume_taken(view, *promise);
             break;
         }
         case StopReason::NoLedgerEntry:

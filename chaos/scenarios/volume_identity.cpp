@@ -87,8 +87,13 @@ public:
         first_ = holder(kExtraVolume);
         contents().forbid_divergence(nullptr);
         run_cache(2, false);
+        run_cache(2, false, "reader");  // No replica on the holder competes with this one.
         heal();
         expect_first_holder(kExtraVolume);
+        expect("D13", "a replica stays on a stale copy", [&] {
+            const auto all = replicas();
+            return all.size() == 2 && std::ranges::count(all, first_, &Replica::first) == 2;
+        });
     }
 
     void anonymous_volume_outlasts_doubt() {
@@ -164,8 +169,8 @@ private:
         expect_rest();
     }
 
-    void run_cache(Host asked, bool is_anonymous) {
-        job::Spec spec{.name = "cache", .replicas = 1};
+    void run_cache(Host asked, bool is_anonymous, const char* name = "cache") {
+        job::Spec spec{.name = name, .replicas = 1};
         spec.container.image = "web";
         spec.container.mounts = {
             {.source = kExtraVolume.name, .target = "/cache", .implied = is_anonymous}};

@@ -121,7 +121,8 @@ void Executor::take_volumes(const Promise& promise, Batch& rows) {
             own != nullptr ? *own
                            : VolumeRecord{.version = first_version(view_, id, promise, wall_),
                                           .since = wall_,
-                                          .expires = promise.spec.expires};
+                                          .expires = promise.spec.expires,
+                                          .owner = view_.self};
         bool behind = own == nullptr;
         if (record.job.empty()) {
             record.job = owner_of(promise, id);

@@ -8,11 +8,21 @@
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::placement {
+namespace {
+
+std::optional<StopReason> reason_to_yield(bool has_lost, bool is_on_stale_copy) {
+    if (has_lost) return StopReason::LostToWinner;
+    if (is_on_stale_copy) return StopReason::VolumeMoved;
+    return std::nullopt;
+}
+
+}  // namespace
 
 void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effects& out) {
     Run& run = runs_.change(id);
@@ -84,7 +94,7 @@ bool is_slot_done(const View& view, const SlotId& slot, const job::Spec& spec) {
     });
 }
 
-// The reason to stop this replica because another one of the slot counts instead.
+// The reason to stop this replica because another one, or another copy of its volume, counts.
 std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
                                             const job::Spec& spec, Run& run) const {
     const Claim ours = claim_of(promise, run);
@@ -125,13 +135,11 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
     }
     view_.prefer_holder(spec, promise.slot.index, others);
     const auto best = winner(others, spec.reconcile);
-    if (!best || is_ours(*best)) {
-        run.yields_at = kNever;
-        return std::nullopt;
-    }
-    if (run.yields_at == kNever) run.yields_at = now + config_.linger;
-    if (run.yields_at <= now) return StopReason::LostToWinner;
-    return std::nullopt;
+    const bool has_lost = best && !is_ours(*best);
+    const bool is_stale = mounts_stale_copy(view_, volumes_, promise.spec, promise.slot.index);
+    const auto reason = reason_to_yield(has_lost, is_stale);
+    run.yields_at = reason ? std::min(run.yields_at, now + config_.linger) : kNever;
+    return run.yields_at <= now ? reason : std::nullopt;
 }
 
 void Executor::reconsider(Instant now, const ContainerId& id, Effects& out) {
@@ -226,7 +234,12 @@ void Executor::roster_changed(Instant now, Effects& out) {
     std::vector<ContainerId> contested;
     for (const auto& [id, run] : runs_.all()) {
         const auto claims = view_.claims.find(id.slot);
-        if (claims != view_.claims.end() && claims->second.size() > 1) contested.push_back(id);
+        const Promise* promise = ledger_.find(id);
+        if ((claims != view_.claims.end() && claims->second.size() > 1) ||
+            (promise != nullptr &&
+             mounts_stale_copy(view_, volumes_, promise->spec, id.slot.index))) {
+            contested.push_back(id);
+        }
     }
     for (const ContainerId& id : contested) {
         reconsider(now, id, out);

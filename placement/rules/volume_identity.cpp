@@ -82,6 +82,22 @@ bool is_undisputed(const View& view, const VolumeId& id, const VolumeRecord& rec
            !view.unsynced.latest() && !has_rival(view, id);
 }
 
+// The node whose used copy ranks before `own`, if there is one.
+std::optional<NodeId> outranking_node(const View& view, const VolumeId& id,
+                                      const VolumeRecord& own) {
+    const auto holder = view.holder(id);
+    if (!holder || *holder == view.self || view.has_left(*holder)) return std::nullopt;
+    const VolumeRecord& other = view.volumes.at(id).at(*holder);
+    return own.used && holds_before(*holder, other, view.self, own) ? holder : std::nullopt;
+}
+
+// The rank of a found directory is unknown, and the counters of 0.2.0 do not order two copies. A
+// record without an owner was outranked before the upgrade, perhaps wrongly.
+bool is_rank_reliable(const VolumeRecord& own, const VolumeRecord& current) {
+    return own.version != kVersionFound && !own.owner.is_zero() &&
+           current.version >= kProvisionalMin;
+}
+
 }  // namespace
 
 std::uint64_t version_at(WallTime now) {
@@ -126,7 +142,9 @@ VolumeRecord after_examination(const View& view, VolumeRecord record, const Volu
                                const ExaminingNode& node) {
     const auto& [now, is_settled, is_mounted] = node;
     // Earlier releases stored no owner, and found directories without a time or a path.
-    if (record.owner.is_zero()) record.owner = view.self;
+    // A stale copy gets no owner while it is in use, so that an upgrade stops no replica.
+    if (record.owner.is_zero() && !(is_mounted && outranking_node(view, seen.volume, record)))
+        record.owner = view.self;
     if (record.since == WallTime{}) record.since = now;
     if (record.path.empty() && record.directory.fingerprint == 0) record.path = seen.path;
     if (seen.accepted) record.rewound = false;
@@ -159,6 +177,23 @@ bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier) {
 
 bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record) {
     return record.condition == VolumeCondition::Lost || view.unconfirmed_volumes.contains(id);
+}
+
+bool mounts_stale_copy(const View& view, const VolumeBook& own, const job::Spec& spec,
+                       std::uint32_t index) {
+    return std::ranges::any_of(volumes_of(spec.container.mounts, index), [&](const VolumeId& id) {
+        const VolumeRecord* record = own.find(id);
+        const auto holder = record == nullptr ? std::nullopt : outranking_node(view, id, *record);
+        if (!holder || !view.is_present(*holder)) return false;
+        const VolumeRecord& current = view.volumes.at(id).at(*holder);
+        // After a promotion, the copy machine stops the replicas and sets the directory aside.
+        if (current.promoted || !is_rank_reliable(*record, current)) return false;
+        // A cache that follows its constraints to another node is replaced like any replica.
+        const job::Spec* wanted = view.spec(spec.name);
+        return wanted == nullptr ||
+               (!may_leave_behind(view, *wanted, view.self, id, !record->job.empty()) &&
+                !may_leave_behind(view, *wanted, *holder, id, !current.job.empty()));
+    });
 }
 
 std::string departed_holder_reason(const View& view, const job::Spec& spec, const VolumeId& id) {

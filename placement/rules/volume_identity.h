@@ -2,6 +2,7 @@
 #pragma once
 
 #include "placement/model/view.h"
+#include "placement/model/volume_book.h"
 
 #include <cstdint>
 #include <string>
@@ -46,6 +47,11 @@ void forget_directory(VolumeRecord& record);
 
 // The host asks this before it starts a container, just after an examination.
 [[nodiscard]] bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record);
+
+// Whether a replica of this node has to stop because a present node has the current copy of one of
+// its volumes. It takes this node's records from `own`, because the view shows them later.
+[[nodiscard]] bool mounts_stale_copy(const View& view, const VolumeBook& own, const job::Spec& spec,
+                                     std::uint32_t index);
 
 // What the job waits for if a node has left with the volume, so that a stale copy counts as its
 // holder; otherwise empty.

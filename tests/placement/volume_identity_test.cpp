@@ -92,6 +92,55 @@ TEST_F(VolumeIdentity, TheSuccessorOfAForgottenVolumeIsNotProvisional) {
     EXPECT_LT(lone.machine().volumes().all().at({"data", 1}).version, version_at(kCreated));
 }
 
+// A replica runs here, and Ann has a later copy of its volume, but no replica.
+struct StaleCopy : testing::Test {
+    StaleCopy() {
+        (void)lone.starts();
+        lone.machine().set_wall(VolumeIdentity::kCreated);
+        id = lone.runs(with_volume(job(1)));
+        own = lone.machine().volumes().all().at(kData);
+        later = {.version = own.version + 1, .used = true};
+    }
+
+    bool stops_when_ann_is(Standing standing) {
+        Effects ignored;
+        lone.machine().record_volume(kData, own, ignored);
+        (void)lone.sees_volume(kAnn, kData, later);
+        lone.machine().volume_examined(
+            {.volume = kData, .version = own.version, .directory = {7, true}}, ignored);
+        (void)lone.meets(kAnn, standing);
+        return stops(lone.waits(std::chrono::seconds{10}), id, StopReason::VolumeMoved);
+    }
+
+    LoneExecutor lone;
+    ContainerId id;
+    VolumeRecord own;
+    VolumeRecord later;
+};
+
+TEST_F(StaleCopy, StopsItsReplicaOnceTheHolderIsPresent) {
+    EXPECT_FALSE(stops_when_ann_is(Standing::Unreachable));
+    EXPECT_TRUE(stops_when_ann_is(Standing::Alive));
+}
+
+TEST_F(StaleCopy, DoesNotYieldToAnUnusedVolume) {
+    later.used = false;
+    EXPECT_FALSE(stops_when_ann_is(Standing::Alive));
+}
+
+TEST_F(StaleCopy, KeepsItsReplicaThroughAnUpgrade) {
+    own.owner = {};
+    EXPECT_FALSE(stops_when_ann_is(Standing::Alive));
+}
+
+TEST_F(StaleCopy, KeepsItsReplicaIfTheVersionsProveNothing) {
+    own.version = kVersionFound;
+    EXPECT_FALSE(stops_when_ann_is(Standing::Alive));
+    own.version = 1;
+    later.version = 2;
+    EXPECT_FALSE(stops_when_ann_is(Standing::Alive));
+}
+
 TEST_F(Pinning, WaitsForAHolderThatHasLeftAlthoughAStaleCopyExists) {
     (void)lone.sees_volume(kAnn, kData,
                            VolumeRecord{.version = 9, .used = true, .directory = {7, true}});
