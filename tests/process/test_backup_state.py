@@ -2,11 +2,11 @@
 import shutil
 from pathlib import Path
 
-from backup_case import BackupTest
 from harness import free_port, main, until
+from volume_case import VolumeTest
 
 
-class BackupState(BackupTest):
+class BackupState(VolumeTest):
     def states(self, node):
         return self.backup(node, "ls", "--state", "-o", "json").json()
 
@@ -67,6 +67,25 @@ class BackupState(BackupTest):
         self.assertEqual((self.path(new, "rows") / "file").read_text(), "early")
         self.backup(new, *everything, "--allow-empty")
         self.assertIsNotNone(self.job(new, "shop/web"))
+
+    def test_a_job_that_could_not_run_is_not_reported_as_restored(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        a.api("PUT", "/v1/secrets/key", {"value": "saved", "project": "shop"})
+        self.apply(a, name="shop/web", image="example/web", secrets=[{"source": "key", "target": "/key"}])
+        for name in ("db", "queue"):
+            self.run_job(a, "shop/" + name, [name], restart="always")
+        self.backup(a, "now")
+        self.remove(a, "shop/web")
+        self.remove(a, "shop/db")
+        self.assertEqual(a.api("DELETE", "/v1/secrets/key")[0], 200)
+        self.assertEqual(a.api("PUT", "/v1/secrets/key", {"value": "other", "project": "blog"})[0], 200)
+        self.boot_without_disk(a)
+        until(lambda: all(self.row(a, name).get("condition") == "lost" for name in ("db", "queue")), "both are lost", a)
+        error = self.refused(a, ["restore", "--job", "shop"], "shop/db was not restored: volume db.0 is lost")
+        self.assertIn("shop/web was not restored: its secret key now belongs to project blog", error)
+        self.assertIn("shop/queue exists, but volume queue.0 is lost", error)
+        self.assertEqual([one["name"] for one in a.api("GET", "/v1/jobs")[1]], ["shop/queue"])
 
     def test_a_cluster_without_volumes_is_saved_by_a_node_that_can(self):
         day = Path(self.root, "day")

@@ -56,6 +56,17 @@ TrashSizes published_trash(const ClusterView& cluster, const NodeId& node) {
     return out;
 }
 
+std::set<job::VolumeId> volumes_in_trash(const ClusterView& cluster) {
+    std::set<job::VolumeId> out;
+    for (const auto& [node, facts] : cluster.view().facts) {
+        if (cluster.view().has_left(node)) continue;
+        for (const auto& [name, size] : published_trash(cluster, node)) {
+            if (const auto entry = volumes::TrashEntry::parse(name)) out.insert(entry->volume);
+        }
+    }
+    return out;
+}
+
 void VolumeTrash::refresh() {
     dependencies_.disks->run(
         {dependencies_.volume_root + " (trash)", "pruning deleted volumes"},

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -17,6 +18,9 @@ namespace shoal::host {
 // The entries that a node has published, by their names, with their sizes in bytes.
 using TrashSizes = std::map<std::string, std::uint64_t>;
 [[nodiscard]] TrashSizes published_trash(const ClusterView& cluster, const NodeId& node);
+
+// The volumes that are in the trash of any member.
+[[nodiscard]] std::set<job::VolumeId> volumes_in_trash(const ClusterView& cluster);
 
 // No callback is called after the disks of the dependencies are closed.
 class VolumeTrash {

@@ -2,11 +2,12 @@
 // whose data is there. It overwrites nothing, so it can be repeated after a failure.
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
+#include "node/host/core/volume_trash.h"
+#include "node/host/features/backups/restore_obstacles.h"
 #include "node/host/features/backups/selection.h"
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/job/stored_files.h"
-#include "placement/model/copy_index.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/slots.h"
@@ -39,10 +40,17 @@ bool is_only_for_new_cluster(const std::string& key) {
            key.starts_with(agent::secret_key(std::string{job::kReservedSecretPrefix}));
 }
 
-bool has_standby_copy(const placement::View& view, const VolumeId& id) {
-    return std::ranges::any_of(placement::copy_index(view).copies_of(id), [](const auto& copy) {
-        return copy->state == placement::CopyState::Standby;
-    });
+std::string missing_data_advice(const std::string& volume, bool is_in_trash) {
+    if (is_in_trash) {
+        return fmt::format(
+            "its data is among the deleted volumes; run 'shoal volume restore {}', and repeat the "
+            "command",
+            volume);
+    }
+    return fmt::format(
+        "it would start without the data of {}; to accept that, repeat the command with "
+        "--allow-empty",
+        volume);
 }
 
 class ClusterRestore {
@@ -124,12 +132,27 @@ private:
         });
     }
 
+    [[nodiscard]] std::string obstacle_of(const placement::View& view,
+                                          const job::Spec& spec) const {
+        for (const auto& [id, reason] : refused_) {
+            if (mounts_volume(spec, id)) return reason;
+        }
+        return saved_secret_obstacle(view, spec);
+    }
+
     void skip_existing_jobs(const placement::View& view) {
         std::erase_if(state_.jobs, [&](const job::Spec& spec) {
             const job::Spec* present = view.spec(spec.name);
             if (present != nullptr && !is_same_job(*present, spec)) {
                 report_difference("job " + spec.name,
                                   std::ranges::count(task_.selection.jobs, spec.name) != 0);
+            }
+            const auto obstacle = obstacle_of(view, present != nullptr ? *present : spec);
+            if (present == nullptr) {
+                obstacles_[spec.name] = obstacle;
+            } else if (!obstacle.empty()) {
+                report_.problems.push_back(
+                    fmt::format("job {} exists, but {}", spec.name, obstacle));
             }
             return present != nullptr;
         });
@@ -138,29 +161,16 @@ private:
                       [](const auto& entry) { return entry.first.starts_with(job::kPiecePrefix); });
     }
 
-    [[nodiscard]] bool has_other_owner(const ClusterView& cluster, const VolumeId& id) const {
-        const auto saved = state_.entries.find(volume_owner_key(id.name));
-        const auto present = inventory_of(cluster).volume_owner(id.name);
-        if (present.empty() && !cluster.view().holder(id)) return false;
-        return present != (saved == state_.entries.end() ? "" : to_text(saved->second.view()));
-    }
-
     void skip_existing_volumes(const ClusterView& cluster) {
         const auto& view = cluster.view();
+        deleted_ = volumes_in_trash(cluster);
         for (const auto& id : state_.volumes) {
             const auto holder = view.holder(id);
             const auto name = job::to_string(id);
             if (holder) existing_.insert(id);
-            if (is_own_ && has_other_owner(cluster, id)) {
-                refused_[id] = fmt::format(
-                    "the name of volume {0} has another owner now; shoal backup restore {0} --as "
-                    "NAME",
-                    name);
-            } else if (is_own_ && !holder && has_standby_copy(view, id)) {
-                refused_[id] = fmt::format(
-                    "volume {0} has a standby, which may be newer; shoal volume use {0}, or shoal "
-                    "backup restore {0}",
-                    name);
+            const auto obstacle = is_own_ ? saved_volume_obstacle(cluster, state_, id) : "";
+            if (!obstacle.empty()) {
+                refused_[id] = obstacle;
             } else if (holder && (is_own_ || view.volumes.at(id).at(*holder).promoted)) {
                 report_.note("volume " + name + " exists, and is left as it is");
             } else {
@@ -244,6 +254,14 @@ private:
         return result;
     }
 
+    void note_deleted_data(const VolumeId& id) {
+        if (!deleted_.contains(id)) return;
+        report_.note(fmt::format(
+            "the deleted volume {0} may have later data than its backup; to "
+            "use it, remove the job and the restored volume, and run: shoal volume restore {0}",
+            job::to_string(id)));
+    }
+
     // A group may have changed between its backups, so the newest runs go first.
     void restore_volumes() {
         std::multimap<std::int64_t, std::vector<Backup>, std::greater<>> runs;
@@ -255,6 +273,7 @@ private:
             const auto group = find_run(one, id, found);
             if (group) {
                 report_.add(one.volume, found.to_json());
+                note_deleted_data(id);
                 runs.emplace(group->front().snapshot.order(), *group);
             } else if (group.error().code == Errc::NotFound) {
                 report_.notes.push_back(group.error().detail);
@@ -274,13 +293,9 @@ private:
         for (const auto& id : state_.volumes) {
             if (!mounts_volume(spec, id)) continue;
             const auto name = job::to_string(id);
-            if (refused_.contains(id)) return fail(Errc::Conflict, refused_.at(id));
             if (unsaved_.contains(id) || (!is_own_ && spec.global && id.index != 0)) {
                 if (task_.allow_empty) continue;
-                return fail(Errc::Conflict,
-                            fmt::format("it would start without the data of {}; to accept that, "
-                                        "repeat the command with --allow-empty",
-                                        name));
+                return fail(Errc::Conflict, missing_data_advice(name, deleted_.contains(id)));
             }
             if (missing_.contains(id) || !await_volume(id)) {
                 return fail(Errc::Io, "it needs volume " + name);
@@ -302,6 +317,8 @@ private:
     }
 
     Result<void> restore_job(job::Spec spec) {
+        if (const auto& obstacle = obstacles_[spec.name]; !obstacle.empty())
+            return fail(Errc::Conflict, obstacle);
         if (auto ready = check_data(spec); !ready) return ready;
         // The nodes of the same cluster still have their directories.
         if (const auto binds = unsaved_binds(spec);
@@ -332,10 +349,12 @@ private:
     Report report_;
     bool is_own_;  // The export is of this cluster.
     SubmissionId release_ = WriteOptions{}.submission;
-    std::set<VolumeId> existing_;              // in this cluster
-    std::set<VolumeId> missing_;               // not restored yet
-    std::set<VolumeId> unsaved_;               // without any backup
-    std::map<VolumeId, std::string> refused_;  // with the reason
+    std::set<VolumeId> existing_;                   // in this cluster
+    std::set<VolumeId> missing_;                    // not restored yet
+    std::set<VolumeId> unsaved_;                    // without any backup
+    std::set<VolumeId> deleted_;                    // in the trash
+    std::map<VolumeId, std::string> refused_;       // with the reason
+    std::map<std::string, std::string> obstacles_;  // by job
     std::multimap<NodeId, const job::Spec*> placed_;
 };
 
