@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 from containerd_process import Containerd
-from harness import ProcessTest, main, until
+from harness import ProcessTest, free_port, main, until
 
 # The program ignores its stop signal, and so keeps writing during the grace period.
 SHOP = """
@@ -26,7 +26,8 @@ class VolumeRecovery(ProcessTest):
         containerd = Containerd()
         self.addCleanup(containerd.remove)
         containerd.start()
-        self.agent = self.node("a", flags=[*containerd.flags(), "--network", "host"])
+        self.address = f"127.0.0.1:{free_port()}"
+        self.agent = self.node("a", flags=[*containerd.flags(), "--network", "host", "--http", self.address])
         self.agent.start()
         self.shoal("init")
         self.shoal("image", "load", os.environ["SHOAL_TEST_IMAGE"])
@@ -79,6 +80,32 @@ class VolumeRecovery(ProcessTest):
                 self.assertEqual(len(list(Path(self.agent.data).glob("volumes/*/shop_w*/0/lines"))), 1)
                 self.shoal("volume", "rm", "-y", name)
             self.assertEqual(list(Path(self.agent.data).glob("volumes/*/.trash/*")), [])
+
+    def token_of(self, project):
+        token = self.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()
+        return {"SHOAL_ADDR": "http://" + self.address, "SHOAL_API_TOKEN": token}
+
+    def test_what_a_token_deletes_returns_with_its_job_or_is_purged(self):
+        shop, blog = self.token_of("shop"), self.token_of("blog")
+        self.up("w", "", "-d")
+        self.has_writers("w", "w")
+        self.shoal("exec", "shop/w", "touch", "/data/first")
+        name, = self.volumes()
+        self.shoal("backup", "init", self.root + "/target")
+        self.shoal("backup", "now")
+        self.shoal("down", "-y", "-p", "shop", env=shop)
+        until(lambda: self.volumes("--deleted") == [name], "it is in the trash", self.agent)
+        for token, expected in ((shop, [name]), (blog, [])):
+            self.assertEqual(self.shoal("volume", "ls", "-q", "--deleted", env=token).out.split(), expected)
+        advice = " ".join(self.shoal("backup", "restore", "--job", "shop", code=1).err.split())
+        self.assertIn(f"shoal volume restore {name}", advice)
+        self.assertNotIn("--allow-empty", advice)
+        self.shoal("volume", "restore", name)
+        self.shoal("backup", "restore", "--job", "shop")
+        self.has_writers("w", "w")
+        self.shoal("exec", "shop/w", "cat", "/data/first")
+        self.shoal("down", "-v", "-y", "-p", "shop", env=shop)
+        self.assertEqual(list(Path(self.agent.data).glob("volumes/**/first")), [])
 
     def test_a_renamed_service_starts_after_the_former_one_has_stopped(self):
         self.up("w", NAMED)

@@ -3,6 +3,7 @@
 #include "node/access/ownership.h"
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
+#include "node/host/core/volume_trash.h"
 #include "node/host/images/records.h"
 #include "node/job/docker_socket.h"
 #include "node/job/pod.h"
@@ -52,12 +53,14 @@ void add_obsolete_owners(const Member& member, OwnerChanges& changes) {
     constexpr std::int64_t kKeptMs = 3'600'000;
     const auto& cluster = member.cluster();
     const auto prefix = volume_owner_key("");
+    const auto deleted = volumes_in_trash(cluster);
     const auto& entries = cluster.store().map().all();
     for (auto at = entries.lower_bound(prefix);
          at != entries.end() && at->first.starts_with(prefix); ++at) {
         const auto* version = cluster.store().find(at->first);
         if (version == nullptr || version->tombstone) continue;
         const auto volume = at->first.substr(prefix.size());
+        if (std::ranges::count(deleted, volume, &job::VolumeId::name) != 0) continue;
         const bool is_old = version->wall.ms < member.clock().wall().ms - kKeptMs;
         if (is_old && access::is_unused_volume(cluster.view(), volume)) changes.try_emplace(volume);
     }
@@ -70,7 +73,7 @@ OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
     // The volumes of an administrator's job get no entry, and lose that of a deleted volume.
     const std::string project{caller.grant.is_admin() ? "" : job::project_of(spec.name)};
     for (const auto& mount : spec.container.mounts) {
-        if (mount.kind != job::MountKind::Volume || mount.implied) continue;
+        if (mount.kind != job::MountKind::Volume) continue;
         const auto owner = inventory.volume_owner(mount.source);
         if (owner == project || !job::is_volume_name(mount.source)) continue;
         if (access::is_unused_volume(inventory.view, mount.source) ||
