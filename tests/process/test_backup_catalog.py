@@ -87,6 +87,9 @@ class BackupCatalog(BackupTest):
         # Old exports are pruned, but not the list of volumes.
         for tag in ("jobs=1", "volume=ancient.0"):
             self.restic("cluster", "backup", "--stdin", "--host=shoal", f"--tag=run=1,cluster={good['cluster']},{tag}")
+        for day in range(7):  # Only days with exports count towards the age.
+            self.restic("cluster", "backup", "--stdin", "--host=shoal",
+                        f"--tag=run={day * 86400000 + 2},cluster={good['cluster']},jobs=1")
         self.run_job(a, "db", ["rows"], {})
         empty = self.saved(a, "rows", "")
         old = json.loads(self.restic("cluster", "snapshots", "--json", "--tag=run=1"))

@@ -19,8 +19,9 @@ struct TrashListing {
     TrashSizes sizes{};
 };
 
-TrashListing prune_and_measure(const std::string& root, WallTime now, const TrashSizes& known) {
-    TrashListing out{.pruned = volumes::prune_trash(root, now)};
+TrashListing prune_and_measure(const std::string& root, WallTime now, Duration elapsed,
+                               const TrashSizes& known) {
+    TrashListing out{.pruned = volumes::prune_trash(root, now, elapsed)};
     auto entries = volumes::list_trash(root);
     for (; !entries.empty() && out.sizes.size() < kTrashPublishedMax; entries.pop_back()) {
         const auto name = entries.back().name();
@@ -68,10 +69,12 @@ std::set<job::VolumeId> volumes_in_trash(const ClusterView& cluster) {
 }
 
 void VolumeTrash::refresh() {
+    const Duration elapsed = clock_.now() - refreshed_;
+    refreshed_ += elapsed;
     dependencies_.disks->run(
         {dependencies_.volume_root + " (trash)", "pruning deleted volumes"},
-        [root = dependencies_.volume_root, now = clock_.wall(), known = announced_]()
-            -> Result<TrashListing> { return prune_and_measure(root, now, known); },
+        [root = dependencies_.volume_root, now = clock_.wall(), elapsed, known = announced_]()
+            -> Result<TrashListing> { return prune_and_measure(root, now, elapsed, known); },
         [this](const Result<TrashListing>& listing) {
             if (!listing || !listing->sizes.empty())
                 alarm_.set_in(kTrashRefreshEvery, [this] { refresh(); });

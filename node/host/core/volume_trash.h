@@ -47,6 +47,7 @@ private:
     copies::Dependencies dependencies_;
     const Clock& clock_;
     Alarm alarm_;
+    Instant refreshed_ = clock_.now();
     TrashSizes announced_;  // The log shows these only once they are on disk.
 };
 

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <map>
+#include <sstream>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -27,6 +29,19 @@ double free_fraction_of(const std::string& root) {
     if (::statvfs(root.c_str(), &disk) != 0) return 1;
     const auto usable = disk.f_blocks - disk.f_bfree + disk.f_bavail;
     return usable == 0 ? 1 : static_cast<double>(disk.f_bavail) / static_cast<double>(usable);
+}
+
+// A damaged file only makes the entries stay longer.
+std::map<std::string, std::int64_t> read_trash_ages(const std::string& path) {
+    constexpr std::size_t kFileMax = 64U << 20U;
+    const auto file = read_small_file(path, kFileMax);
+    std::istringstream lines{file ? file->text : ""};
+    std::map<std::string, std::int64_t> out;
+    std::string name;
+    for (std::int64_t age = 0; lines >> name >> age;) {
+        out[name] = std::clamp<std::int64_t>(age, 0, kTrashKeptMs);
+    }
+    return out;
 }
 
 }  // namespace
@@ -51,9 +66,10 @@ std::optional<TrashEntry> TrashEntry::parse(std::string_view name) {
     return entry;
 }
 
-bool TrashEntry::is_due(WallTime now, double free_fraction) const {
-    return now.ms - deleted.ms >=
-           (free_fraction < kTrashFreeFraction ? kTrashKeptAtLeastMs : kTrashKeptMs);
+bool TrashEntry::is_due(WallTime now, std::int64_t kept_ms, double free_fraction) const {
+    if (free_fraction >= kTrashFreeFraction) return kept_ms >= kTrashKeptMs;
+    // A full disk may have no room to record the age.
+    return std::max(kept_ms, now.ms - deleted.ms) >= kTrashKeptAtLeastMs;
 }
 
 std::vector<TrashEntry> list_trash(const std::string& root) {
@@ -77,12 +93,26 @@ Result<void> move_to_trash(const std::string& root, const TrashEntry& entry) {
     return remove(root, entry.volume);
 }
 
-std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now) {
+std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now, Duration elapsed) {
+    const auto ages_path = trash_path(root) + "-ages";
+    const auto ages = read_trash_ages(ages_path);
+    const auto elapsed_ms = std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
+    std::string lines;
     std::vector<TrashEntry> pruned;
     for (const auto& entry : list_trash(root)) {
-        if (!entry.is_due(now, free_fraction_of(root))) break;
-        if (discard(root, entry.path(root))) pruned.push_back(entry);
-        empty(root);
+        const auto name = entry.name();
+        const auto age = ages.contains(name) ? ages.at(name) + elapsed_ms : 0;
+        if (entry.is_due(now, age, free_fraction_of(root)) && discard(root, entry.path(root))) {
+            pruned.push_back(entry);
+            empty(root);
+        } else {
+            lines.append(name).append(" ").append(std::to_string(age)).append("\n");
+        }
+    }
+    if (lines.empty()) {
+        (void)std::remove(ages_path.c_str());
+    } else {
+        (void)write_private_file(ages_path, to_bytes(lines));
     }
     return pruned;
 }

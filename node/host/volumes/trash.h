@@ -23,7 +23,8 @@ struct TrashEntry {
     [[nodiscard]] std::string path(const std::string& root) const;
     [[nodiscard]] static std::optional<TrashEntry> parse(std::string_view name);
     // After an hour, an entry gives way while less than a fifth of its disk is free.
-    [[nodiscard]] bool is_due(WallTime now, double free_fraction) const;
+    // Otherwise only `kept_ms` counts, which a wrong clock cannot raise.
+    [[nodiscard]] bool is_due(WallTime now, std::int64_t kept_ms, double free_fraction) const;
 };
 
 // The oldest entry comes first.
@@ -32,7 +33,8 @@ struct TrashEntry {
 // Removes the volume, and keeps its directory if that has content.
 [[nodiscard]] Result<void> move_to_trash(const std::string& root, const TrashEntry& entry);
 
-// Deletes the entries that are due, and returns them.
-std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now);
+// Deletes the entries that are due, and returns them. `elapsed` is the monotonic time since the
+// last call, and ROOT/.trash-ages has its sum for each entry.
+std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now, Duration elapsed);
 
 }  // namespace shoal::host::volumes

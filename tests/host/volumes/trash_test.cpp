@@ -22,18 +22,26 @@ TEST(Trash, KeepsDirectoriesWithContentForSevenDays) {
     EXPECT_TRUE(list(root).empty());
     ASSERT_EQ(list_trash(root).size(), 1U);
     EXPECT_EQ(list_trash(root).front().volume, full.volume);
-    EXPECT_TRUE(prune_trash(root, WallTime{2000}).empty());
+    const std::chrono::days week{7};
+    const std::chrono::minutes part{30};
+    EXPECT_TRUE(prune_trash(root, WallTime{2000}, week).empty()) << "its age begins now";
+    EXPECT_TRUE(prune_trash(root, WallTime{2000}, part).empty());
     EXPECT_TRUE(std::filesystem::exists(full.path(root) + "/rows"));
-    EXPECT_EQ(prune_trash(root, WallTime{1000 + kTrashKeptMs}).size(), 1U);
+    EXPECT_EQ(prune_trash(root, WallTime{2000}, week - part).size(), 1U);
     EXPECT_EQ(names_in(root), std::vector<std::string>{".trash"});
     EXPECT_TRUE(list_trash(root).empty());
 }
 
 TEST(Trash, GivesWayOnAFullDiskAfterAnHour) {
     const TrashEntry entry{{"data", 0}, WallTime{}};
-    EXPECT_FALSE(entry.is_due(WallTime{kTrashKeptMs - 1}, 0.21));
-    EXPECT_FALSE(entry.is_due(WallTime{3'599'999}, 0.19));
-    EXPECT_TRUE(entry.is_due(WallTime{3'600'000}, 0.19));
+    EXPECT_FALSE(entry.is_due(WallTime{kTrashKeptMs - 1}, kTrashKeptMs - 1, 0.21));
+    EXPECT_FALSE(entry.is_due(WallTime{3'599'999}, 0, 0.19));
+    EXPECT_TRUE(entry.is_due(WallTime{3'600'000}, 0, 0.19));
+}
+
+TEST(Trash, OutlastsAClockThatIsAhead) {
+    const TrashEntry entry{{"data", 0}, WallTime{}};
+    EXPECT_FALSE(entry.is_due(WallTime{50 * kTrashKeptMs}, 60'000, 0.5));
 }
 
 TEST(Trash, RefusesMalformedNames) {

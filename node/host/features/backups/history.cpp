@@ -7,6 +7,27 @@
 #include <algorithm>
 
 namespace shoal::host::backup {
+namespace {
+
+// Days without an export do not count. Otherwise a clock that jumps ahead, or a long shutdown,
+// would expire all earlier exports at once.
+std::int64_t retention_age_ms(const std::set<std::int64_t>& export_days, WallTime made,
+                              WallTime now) {
+    const auto days = std::ranges::count_if(export_days, [&](std::int64_t day) {
+        return day >= made.ms / kDayMs && day <= now.ms / kDayMs;
+    });
+    return std::min(now.ms - made.ms, days * kDayMs);
+}
+
+std::set<std::int64_t> days_with_exports(const std::vector<Snapshot>& own) {
+    std::set<std::int64_t> out;
+    for (const auto& one : own) {
+        if (one.is_export()) out.insert(one.run().ms / kDayMs);
+    }
+    return out;
+}
+
+}  // namespace
 
 std::int64_t next_order(const std::vector<Snapshot>& known, std::int64_t least) {
     return known.empty() ? least : std::max(least, known.front().order() + 1);
@@ -70,14 +91,15 @@ Words expired_exports(const std::vector<Snapshot>& own, const std::set<std::stri
     constexpr std::size_t kArgumentsMax = 10'000;
     Words out;
     bool is_due = false;  // Pruning locks out the other nodes, so it runs about once a week.
+    const auto export_days = days_with_exports(own);
     std::set<std::int64_t> days;
     std::set<std::string> used;
     for (const auto& one : own) {
         if (!one.is_export()) continue;
         const bool is_last_of_day = days.insert(one.run().ms / kDayMs).second;
-        const auto excess = now.ms - one.run().ms - (is_last_of_day ? 30 : 7) * kDayMs;
-        is_due = is_due || excess > 7 * kDayMs;
-        if (excess > 0) {
+        const auto kept_ms = (is_last_of_day ? 30 : 7) * kDayMs;
+        if (retention_age_ms(export_days, one.run(), now) > kept_ms) {
+            is_due = is_due || now.ms - one.run().ms > kept_ms + 7 * kDayMs;
             out.push_back(one.id);
             continue;
         }
@@ -87,7 +109,7 @@ Words expired_exports(const std::vector<Snapshot>& own, const std::set<std::stri
     for (const auto& one : own) {
         const auto image = one.value("image");
         if (image.empty() || images.contains(image) || used.contains(image_mark(image))) continue;
-        if (now.ms - one.run().ms > 7 * kDayMs) out.push_back(one.id);
+        if (retention_age_ms(export_days, one.run(), now) > 7 * kDayMs) out.push_back(one.id);
     }
     out.resize(is_due ? std::min(out.size(), kArgumentsMax) : 0);
     return out;

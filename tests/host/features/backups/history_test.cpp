@@ -46,15 +46,29 @@ TEST(BackupHistory, BackupsFromTheFutureTakeNoPlaceInTheRetention) {
 TEST(BackupHistory, TheLastExportOfEachDayStaysWithItsImages) {
     auto earlier = made_on(80, 0, {"jobs=1", "uses=bb"});
     earlier.id = "earlier";
-    const std::vector<Snapshot> own{made_on(80, 0, {"jobs=1", "uses=aa"}),
-                                    earlier,
-                                    made_on(69, 0, {"jobs=1"}),
-                                    made_on(4, 0, {"image=a@sha256:aa"}),
-                                    made_on(3, 0, {"image=b@sha256:bb"}),
-                                    made_on(2, 0, {"image=c@sha256:cc"}),
-                                    made_on(1, 0, {"volume=rows.0"})};
+    std::vector<Snapshot> own{made_on(80, 0, {"jobs=1", "uses=aa"}),
+                              earlier,
+                              made_on(69, 0, {"jobs=1"}),
+                              made_on(4, 0, {"image=a@sha256:aa"}),
+                              made_on(3, 0, {"image=b@sha256:bb"}),
+                              made_on(2, 0, {"image=c@sha256:cc"}),
+                              made_on(1, 0, {"volume=rows.0"})};
+    for (int day = 70; day < 100; ++day) {
+        if (day != 80) own.push_back(made_on(day, 0, {"jobs=1"}));
+    }
+    std::ranges::stable_sort(own, std::greater{}, &Snapshot::run);
     EXPECT_EQ(expired_exports(own, {"c@sha256:cc"}, {100 * kDayMs}), (Words{"earlier", "69", "3"}));
     EXPECT_EQ(expired_exports(own, {}, {90 * kDayMs}), Words{});
+}
+
+TEST(BackupHistory, AJumpOfTheClockCountsAsOneDay) {
+    std::vector<Snapshot> own;
+    for (int day = 30; day > 0; --day) {
+        own.push_back(made_on(day, 0, {"jobs=1"}));
+    }
+    EXPECT_EQ(expired_exports(own, {}, {400 * kDayMs}), Words{});
+    own.insert(own.begin(), made_on(400, 0, {"jobs=1"}));
+    EXPECT_EQ(expired_exports(own, {}, {401 * kDayMs}), Words{"1"});
 }
 
 }  // namespace
