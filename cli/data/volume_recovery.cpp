@@ -5,6 +5,7 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/frame/write.h"
+#include "cli/jobs/wait.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 
@@ -21,7 +22,8 @@ namespace {
 constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
 
 // A container that was running when the directory was replaced still writes to the earlier one.
-Outcome<void> restart_running_jobs(Context& context, const Json& volume) {
+Outcome<void> restart_running_jobs(Context& context, const Json& volume,
+                                   std::vector<Awaited>& restarts) {
     std::set<std::string> jobs;
     for (const auto& replica : items_at(volume, "replicas")) {
         const auto state = text_at(replica, "state");
@@ -34,13 +36,16 @@ Outcome<void> restart_running_jobs(Context& context, const Json& volume) {
                         .method = "POST",
                         .path = fmt::format("/v1/jobs/{}/restart", url_escaped(job))};
         request.body.emplace(Json::object());
-        if (const auto sent = send(context, request); !sent) return failed(sent.error());
+        const auto sent = send(context, request);
+        if (!sent) return failed(sent.error());
+        restarts.push_back({job, count_at(*sent, "generation")});
         warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
     }
     return {};
 }
 
-Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
+Outcome<View> accept_directory(Context& context, const std::string& argument,
+                               std::vector<Awaited>& restarts) {
     const auto wanted = "accept the directory of volume " + argument;
     const auto volume = find_one_volume(context, wanted, argument);
     if (!volume) return failed(volume.error());
@@ -56,8 +61,9 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     if (!sure) return failed(sure.error());
     const auto done = ask_volume_holder(context, wanted, *volume, "accept");
     if (!done) return failed(done.error());
-    const auto restarted =
-        is_set(*done, "replaced") ? restart_running_jobs(context, *volume) : Outcome<void>{};
+    const auto restarted = is_set(*done, "replaced")
+                               ? restart_running_jobs(context, *volume, restarts)
+                               : Outcome<void>{};
     if (!restarted) return failed(restarted.error());
     const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
         return !now.contains("condition") || text_at(now, "condition") == "sound";
@@ -67,6 +73,13 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
         fmt::format("{} continues on {} with {}", name, node,
                     is_set(*done, "empty") ? "an empty directory" : "the data that is there");
     return View{*done, {name}, printable(text) + "\n", {}};
+}
+
+Outcome<Exit> run_volume_accept(Context& context, const std::string& argument) {
+    std::vector<Awaited> restarts;
+    auto shown = show(context, [&](Context& c) { return accept_directory(c, argument, restarts); });
+    if (!shown || restarts.empty()) return shown;
+    return wait_until_settled(context, restarts, Ending::Remarks);
 }
 
 struct VolumeRestoreArguments {
@@ -188,9 +201,7 @@ void add_volume_recovery_commands(Program& program, CLI::App& group) {
     auto name = std::make_shared<std::string>();
     auto accept = program.command(
         group, "accept", "continue a lost or changed volume with the directory that it has now",
-        [name](Context& context) {
-            return show(context, [&](Context& c) { return run_volume_accept(c, *name); });
-        });
+        [name](Context& context) { return run_volume_accept(context, *name); });
     accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
 
     auto arguments = std::make_shared<VolumeRestoreArguments>();

@@ -68,8 +68,8 @@ class VolumeIdentity(VolumeTest):
         shutil.copytree(place.rename(Path(holder.dir, "original")), place)
         self.shoal(holder, "volume", "mv", "data", code=1)
         self.has_condition(holder, "changed")
-        self.shoal(holder, "volume", "accept", "data", "-y")
-        until(lambda: len((place / "starts").read_text().splitlines()) == 2, "the replica has restarted", holder)
+        self.assertRegex(self.shoal(holder, "volume", "accept", "data", "-y").out, r"db\.0 .*healthy")
+        self.assertEqual(len((place / "starts").read_text().splitlines()), 2)
 
     def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_prunes_nothing(self):
         a, = self.cluster("a")
