@@ -8,6 +8,7 @@
 #include "placement/controllers/removal.h"
 #include "placement/controllers/run_controller.h"
 #include "placement/copies/copy_machine.h"
+#include "placement/model/state_backup.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/slots.h"
 
@@ -234,6 +235,7 @@ void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
 }
 
 void Placement::on(Instant now, const CopyFactSeen& seen, Effects& out) {
+    if (seen.key == kStateBackupKey) changes_.jobs.insert(node_note(seen.node));
     for (const job::Spec* spec : jobs_mounting(view_, copies_->see(now, seen, out))) {
         coordinator_.wake(spec->name);
         changes_.jobs.insert(spec->name);

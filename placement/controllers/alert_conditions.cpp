@@ -4,6 +4,7 @@
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/state_export.h"
 
 #include <algorithm>
 #include <utility>
@@ -208,6 +209,21 @@ OutageReading OutageMonitor::check_certificates(const View& view, const job::Spe
                   (problem.empty() ? "no certificate is missing or expiring any more" : problem);
     // A certificate expires without any change of the view.
     out.changes_at = std::min(out.changes_at, now + std::chrono::hours{1});
+    return out;
+}
+
+OutageReading OutageMonitor::check_export(const View& view, const NodeId& node, WallTime wall,
+                                          Instant now) {
+    const auto status = export_status(view, wall);
+    const auto problem = export_problem(view, status, wall);
+    auto out = read(view, !problem.empty(), kVolumeAlertAfter, now);
+    if (!problem.empty() && export_alert_subject(view, status) != node) out = {};
+    out.message = problem.empty()
+                      ? "the backup of jobs, values and secrets is no longer failing or overdue"
+                      : problem;
+    // Neither the passing of time nor the success of another node changes this subject.
+    const Duration interval = problem.empty() ? std::chrono::minutes{10} : kVolumeAlertAfter;
+    out.changes_at = std::min(out.changes_at, now + interval);
     return out;
 }
 

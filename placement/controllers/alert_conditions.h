@@ -48,6 +48,9 @@ public:
                                               Instant now);
     [[nodiscard]] OutageReading check_certificates(const View& view, const job::Spec& spec,
                                                    WallTime wall, Instant now);
+    // The backup of the cluster state, as far as the node is the subject of its alert.
+    [[nodiscard]] OutageReading check_export(const View& view, const NodeId& node, WallTime wall,
+                                             Instant now);
 
 private:
     [[nodiscard]] OutageReading read(const View& view, bool failing, Duration down_after,

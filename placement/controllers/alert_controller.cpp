@@ -1,6 +1,7 @@
 #include "placement/controllers/alert_controller.h"
 
 #include "node/job/names.h"
+#include "placement/rules/state_export.h"
 
 #include <utility>
 
@@ -64,7 +65,19 @@ AlertController::Readings AlertController::read(const std::string& note, Watch& 
     watch.next = reading.changes_at;
     if (spec != nullptr) read_volumes(*spec, watch, now, out);
     if (spec != nullptr) read_certificates(*spec, watch, now, out);
+    if (const auto node = node_of_note(note)) read_export(*node, watch, now, out);
     return out;
+}
+
+void AlertController::read_export(const NodeId& node, Watch& watch, Instant now,
+                                  Readings& out) const {
+    constexpr AlertKind kKind = AlertKind::BackupFailed;
+    const Alert* last = newest_alert(view_.notes.joined(node_note(node)).alerts, kKind);
+    if (!has_export_record(view_, node) && last == nullptr) return;
+    VolumeWatch& backup = watch.volumes[kKind];
+    out[kKind] = backup.monitor.check_export(view_, node, wall_, now);
+    backup.damper.apply(out[kKind], last, now);
+    watch.next = std::min(watch.next, out[kKind].changes_at);
 }
 
 void AlertController::read_certificates(const job::Spec& spec, Watch& watch, Instant now,
@@ -140,7 +153,7 @@ void AlertController::raise_outage(const std::string& note, AlertKind kind,
     Alert alert = new_alert(view_, kind, reading.message, wall_);
     if (last == nullptr || last->kind != kind) {
         alert.number = last == nullptr ? 1 : last->number + 1;
-        if (kind != AlertKind::NodeDown) alert.generation = view_.jobs.at(note).gen;
+        if (!node_of_note(note)) alert.generation = view_.jobs.at(note).gen;
     } else if (last->is_from_minority() && !alert.is_from_minority()) {
         alert.number = last->number;
         alert.generation = last->generation;

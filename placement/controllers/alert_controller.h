@@ -59,6 +59,7 @@ private:
     [[nodiscard]] Readings read(const std::string& note, Watch& watch, Instant now) const;
     void read_volumes(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
     void read_certificates(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
+    void read_export(const NodeId& node, Watch& watch, Instant now, Readings& out) const;
     [[nodiscard]] Duration repeat_interval(const std::string& note, bool is_down) const;
     void raise_outage(const std::string& note, AlertKind kind, const OutageReading& reading,
                       Effects& out);

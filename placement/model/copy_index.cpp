@@ -1,5 +1,6 @@
 #include "placement/model/copy_index.h"
 
+#include "placement/model/state_backup.h"
 #include "placement/model/view.h"
 
 namespace shoal::placement {
@@ -54,7 +55,8 @@ std::vector<VolumeId> CopyIndex::see(const CopyFactSeen& seen) {
     if (seen.key.starts_with(kCopyPrefix)) {
         return update(copies_, copies_by_volume_, decode_copy, &CopyRecord::id);
     }
-    const auto volume = parse_volume_key("volume/" + name);
+    const auto volume =
+        seen.key == kStateBackupKey ? state_backup_id() : parse_volume_key("volume/" + name);
     if (!volume) return {};
     auto& records = backups_[*volume];
     if (!seen.value) {

@@ -4,6 +4,7 @@ from pathlib import Path
 
 from harness import free_port, main, until
 from volume_case import VolumeTest
+from webhook_receiver import Receiver
 
 
 class BackupState(VolumeTest):
@@ -98,10 +99,15 @@ class BackupState(VolumeTest):
         self.backup(a, "now")
         self.apply(a, name="web", image="example/web")
         until(lambda: self.job(b, "web"), "both nodes have the job", b)
+        pager = Receiver(self)
+        self.assertEqual(a.api("PUT", "/v1/notify/pager", {"url": pager.url, "format": "alertmanager"})[0], 200)
         restic_of_a.unlink()
         day.touch()
         b.kill()  # A change of the members makes the other node read its clock.
         self.warns(a, "the backup of jobs, values and secrets failed on a: restic cannot be started")
+        labels = {"alertname": "ShoalBackupFailed", "node": "a"}.items()
+        until(lambda: any(labels <= one["body"][0]["labels"].items() for one in pager.requests), "it alerts", a,
+              deadline=120)
         b.start()
         until(lambda: "backup" not in str(a.api("GET", "/v1/status")[1]["warnings"]), "b stands in", a, b, deadline=120)
         self.assertEqual([one["jobs"] for one in self.states(b)], [1, 0])

@@ -1,6 +1,8 @@
 // Which alerts are raised, who sends them, and how they are retried.
 #include "placement/controllers/alert_controller.h"
 #include "placement/model/copy_index.h"
+#include "placement/model/state_backup.h"
+#include "placement/rules/state_export.h"
 #include "tests/placement/lone_coordinator.h"
 
 #include <gtest/gtest.h>
@@ -412,6 +414,59 @@ TEST_F(VolumeAlerting, RenewsEachProblemOfAJobAtAlertmanager) {
     const AlertKinds both{AlertKind::StandbyLate, AlertKind::BackupFailed};
     EXPECT_EQ(publishes(), both);
     EXPECT_EQ(waits(minutes{1}), both);
+}
+
+struct StateExport : Alerting {
+    StateExport() {
+        view.copies = &index;
+        view.secrets.see({kBackupTargetSecret, SecretScope{"target"}});
+        wall = hour(100);
+    }
+
+    static WallTime hour(std::int64_t count) { return {count * 3'600'000}; }
+
+    void reports(const NodeId& node, WallTime saved, const std::string& error = {}) {
+        const BackupRecord record{.time = saved, .error = error, .target = "target"};
+        index.see({node, kStateBackupKey, Blob{encode_backup(record)}});
+        changes.jobs.insert(node_note(node));
+    }
+
+    CopyIndex index;
+};
+
+TEST_F(StateExport, IsDueAfterAnHourAndThenDaily) {
+    EXPECT_FALSE(should_export(view, wall, {hour(101).ms - 1}));
+    EXPECT_TRUE(should_export(view, wall, hour(101)));
+    reports(kAnn, hour(101));
+    EXPECT_FALSE(should_export(view, wall, hour(124)));
+    EXPECT_TRUE(should_export(view, wall, hour(125)));
+}
+
+TEST_F(StateExport, NeedsHalfOfTheMembers) {
+    meets(kAnn, Standing::Unreachable);
+    EXPECT_TRUE(should_export(view, {}, wall));
+    meets(kBob, Standing::Unreachable);
+    EXPECT_FALSE(should_export(view, {}, wall));
+}
+
+TEST_F(StateExport, RaisesOneAlertHoweverManyNodesFail) {
+    adds("shop", {.id = 2, .project = "shop"});
+    meets(kAnn, Standing::Dead);
+    view.drained.insert(kAnn);
+    reports(std::max(kSelf, kAnn), {}, "the target is full");
+    ASSERT_EQ(waits(minutes{1}), AlertKinds{AlertKind::BackupFailed});
+    EXPECT_TRUE(requests[0].alert.message.ends_with("the target is full"));
+    reports(std::min(kSelf, kAnn), {}, "the target is full");
+    EXPECT_EQ(waits(minutes{1}), AlertKinds{});
+    reports(std::min(kSelf, kAnn), wall);
+    EXPECT_EQ(waits(minutes{1}), AlertKinds{AlertKind::BackupOk});
+}
+
+TEST_F(StateExport, RaisesAnAlertWhenItIsSixHoursOverdue) {
+    reports(kSelf, hour(70));
+    EXPECT_EQ(waits(minutes{11}), AlertKinds{});
+    wall = hour(101);
+    EXPECT_EQ(waits(minutes{11}), AlertKinds{AlertKind::BackupFailed});
 }
 
 }  // namespace

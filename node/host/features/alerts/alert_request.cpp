@@ -59,6 +59,12 @@ std::int64_t alertmanager_lifetime_ms(const placement::SendAlert& send) {
     return 15 * kMinuteMs;  // This is longer than the default `group_interval`.
 }
 
+// The ID has the form KIND/NOTE/NUMBER.
+bool is_in_node_note(const placement::SendAlert& send) {
+    const auto rest = send.id.substr(send.id.find('/') + 1);
+    return placement::node_of_note(rest.substr(0, rest.rfind('/'))).has_value();
+}
+
 // A recovery has the labels of its outage, so it resolves that alert.
 json alertmanager_body(const placement::SendAlert& send, const std::string& cluster, WallTime now) {
     // In the order of AlertKind.
@@ -85,7 +91,7 @@ json alertmanager_body(const placement::SendAlert& send, const std::string& clus
     json labels{{"alertname", kAlertNames.at(static_cast<std::size_t>(kind))},
                 {"cluster", cluster},
                 {"severity", is_down ? "critical" : "warning"}};
-    if (kind == AlertKind::NodeDown) {
+    if (kind == AlertKind::NodeDown || is_in_node_note(send)) {
         labels["node"] = send.subject;
     } else if (kind == AlertKind::Heartbeat || kind == AlertKind::Test) {
         labels["severity"] = "none";

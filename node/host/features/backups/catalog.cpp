@@ -4,6 +4,7 @@
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
 #include "placement/model/copy_index.h"
+#include "placement/model/state_backup.h"
 
 #include <fmt/format.h>
 
@@ -42,7 +43,7 @@ public:
             const auto& view = member.cluster().view();
             std::set<VolumeId> out;
             for (const auto& [id, records] : placement::copy_index(view).backups()) {
-                out.insert(id);
+                if (id != placement::state_backup_id()) out.insert(id);
             }
             for (const auto& plan : plans(view)) {
                 out.insert(plan.volumes.begin(), plan.volumes.end());

@@ -3,6 +3,7 @@
 #include "node/agent/secret_content.h"
 #include "node/host/features/backups/tasks.h"
 #include "placement/model/copy_index.h"
+#include "placement/model/state_backup.h"
 
 #include <algorithm>
 
@@ -68,6 +69,7 @@ void Scheduler::tidy(const std::vector<Plan>& own) {
     const auto& index = placement::copy_index(view);
     agent::HostFacts withdrawn;
     for (const auto& [id, records] : index.backups()) {
+        if (id == placement::state_backup_id()) continue;
         if (records.contains(view.self) && !view.holder(id) && index.copies_of(id).empty()) {
             withdrawn.facts.push_back({placement::backup_key(id), std::nullopt});
         }

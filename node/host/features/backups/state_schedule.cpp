@@ -2,7 +2,8 @@
 
 #include "node/agent/secret_content.h"
 #include "node/host/features/backups/tasks.h"
-#include "placement/controllers/alert_conditions.h"
+#include "placement/model/state_backup.h"
+#include "placement/rules/state_export.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -12,62 +13,23 @@
 namespace shoal::host::backup {
 namespace {
 
-// A BackupRecord in each node's log. It names no volume, so placement and older nodes ignore it.
-// The `time` of a failure is that of the last success which its node knew.
-constexpr const char* kExportKey = "backup/state";
-
-struct ExportStatus {
-    WallTime saved{};
-    WallTime due{};
-    NodeId preferred{};                        // It is known to reach the target.
-    std::map<NodeId, std::string> failures{};  // since the last success
-};
-
-std::map<NodeId, placement::BackupRecord> export_records(const Member& member,
-                                                         const Target& target) {
-    std::map<NodeId, placement::BackupRecord> out;
-    const auto read = [&](const NodeId& node, const store::OriginLog& log) {
-        const auto found = log.records().find(kExportKey);
-        if (found == log.records().end() || found->second.record.tombstone) return;
-        const auto record = placement::decode_backup(found->second.record.value.view());
-        if (!record || record->target != target.id) return;
-        if (!is_in_future(record->time, member.clock().wall())) out[node] = *record;
-    };
-    const auto store = member.cluster().store();
-    for (const auto& [node, log] : store.logs()) {
-        read(node, log);
-    }
-    read(member.cluster().self(), store.own_log());
-    return out;
+WallTime target_set_at(const ClusterView& cluster) {
+    const auto* set = cluster.store().find(agent::secret_key(kTargetSecret));
+    return set == nullptr ? WallTime{} : set->wall;
 }
 
-ExportStatus export_status(const Member& member, const Target& target) {
-    ExportStatus out{.due = member.clock().wall()};
-    // The first export waits for an hour, so that a new cluster is restored or filled before it.
-    if (const auto* set = member.cluster().store().find(agent::secret_key(kTargetSecret))) {
-        out.preferred = set->author;
-        if (!is_in_future(set->wall, out.due)) out.due = {set->wall.ms + kHourMs};
-    }
-    const auto records = export_records(member, target);
-    for (const auto& [node, record] : records) {
-        out.saved = std::max(out.saved, record.time);
-    }
-    if (out.saved != WallTime{}) out.due = {out.saved.ms + kDayMs};
-    for (const auto& [node, record] : records) {
-        if (record.time != out.saved) continue;
-        if (record.error.empty()) out.preferred = node;
-        if (!record.error.empty()) out.failures[node] = record.error;
-    }
-    return out;
-}
-
-// The number of nodes that get their turn before this one.
-int exporters_ahead(const placement::View& view, const ExportStatus& status) {
-    if (status.preferred == view.self) return 0;
+// The number of nodes that get their turn before this one. The first is known to reach the target.
+int exporters_ahead(const ClusterView& cluster, WallTime now) {
+    const auto& view = cluster.view();
+    const auto status = placement::export_status(view, now);
+    const auto* set = cluster.store().find(agent::secret_key(kTargetSecret));
+    const NodeId first =
+        status.saved_by.is_zero() && set != nullptr ? set->author : status.saved_by;
+    if (first == view.self) return 0;
     return static_cast<int>(std::ranges::count_if(view.peers, [&](const auto& peer) {
         const NodeId& node = peer.first;
         return view.is_present(node) && !status.failures.contains(node) &&
-               (node == status.preferred || node < view.self);
+               (node == first || node < view.self);
     }));
 }
 
@@ -77,38 +39,36 @@ void publish_export_result(const Task& task, const std::string& failure) {
     if (!failure.empty()) spdlog::warn("backup of the cluster state: {}", failure);
     (void)task.worker->on_loop<void>([&](Member& member) {
         const auto now = member.clock().wall();
-        const auto saved = export_status(member, task.target).saved;
+        const auto saved = placement::export_status(member.cluster().view(), now).saved;
         const placement::BackupRecord record{
             .time = failure.empty() ? WallTime{std::max(now.ms, saved.ms + 1)} : saved,
             .attempted = now,
             .error = public_part(failure),
             .target = task.target.id};
         agent::HostFacts out;
-        out.facts.push_back({kExportKey, Blob{placement::encode_backup(record)}});
+        out.facts.push_back({placement::kStateBackupKey, Blob{placement::encode_backup(record)}});
         member.publish(std::move(out));
         return Result<void>{};
     });
 }
 
 std::optional<std::string> export_warning(const Member& member) {
-    const auto target = find_target(member.cluster());
-    if (!target) return std::nullopt;
-    const auto status = export_status(member, *target);
-    if (!status.failures.empty()) {
-        const auto& [node, failure] = *status.failures.begin();
-        return fmt::format(
-            "the backup of jobs, values and secrets failed on {}: {}; shoal backup now",
-            member.cluster().view().name_of(node), failure);
-    }
-    if (member.clock().wall().ms - status.due.ms <= kOverdueMs) return std::nullopt;
+    const auto& cluster = member.cluster();
+    if (!find_target(cluster)) return std::nullopt;
+    const auto now = member.clock().wall();
+    const auto status = placement::export_status(cluster.view(), now);
+    if (!status.failures.empty())
+        return placement::export_problem(cluster.view(), status, now) + "; shoal backup now";
+    const auto due = placement::export_due_at(status, target_set_at(cluster), now);
+    if (now.ms - due.ms <= kOverdueMs) return std::nullopt;
     return fmt::format(
         "the backup of jobs, values and secrets has been due since {}; shoal backup now",
-        show_time(status.due));
+        show_time(due));
 }
 
 void StateSchedule::watch(Changes& changes) {
-    changes.await({kExportKey, "node/", agent::secret_key(kTargetSecret)}, changes.now(),
-                  std::chrono::years{100}, [weak = weak_from_this(), &changes] {
+    changes.await({placement::kStateBackupKey, "node/", agent::secret_key(kTargetSecret)},
+                  changes.now(), std::chrono::years{100}, [weak = weak_from_this(), &changes] {
                       if (const auto self = weak.lock()) self->watch(changes);
                   });
     check();
@@ -128,11 +88,9 @@ void StateSchedule::check() {
     auto target = find_target(member_.cluster());
     if (!target) return;
     if (!member_.cluster().settled()) return check_in(std::chrono::seconds{1});
-    const auto& view = member_.cluster().view();
-    const auto status = export_status(member_, *target);
-    const bool is_due = !status.failures.empty() || status.due <= member_.clock().wall();
-    // The outdated state of an isolated node must not become the newest backup.
-    if (!is_due || view.excluded || placement::is_in_minority(view)) {
+    const auto& cluster = member_.cluster();
+    const auto wall = member_.clock().wall();
+    if (!placement::should_export(cluster.view(), target_set_at(cluster), wall)) {
         due_since_.reset();
         attempts_ = 0;
         return check_in(minutes{10});
@@ -140,7 +98,7 @@ void StateSchedule::check() {
     const auto now = member_.clock().now();
     if (!due_since_) due_since_ = now;
     // A turn is limited, because a node of an older release never uses its own.
-    const auto turn = *due_since_ + (attempts_ == 0 ? minutes{10} * exporters_ahead(view, status)
+    const auto turn = *due_since_ + (attempts_ == 0 ? minutes{10} * exporters_ahead(cluster, wall)
                                                     : minutes{1U << std::min(attempts_ - 1, 8U)});
     if (now < turn) return check_in(turn - now);
     start(std::move(*target));
