@@ -152,6 +152,11 @@ Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
     return {};
 }
 
+std::vector<std::string> original_paths(Context& context, const std::string& volume) {
+    return texts_of(Json(find_originals(context, "find the original", volume + ".0").found),
+                    "path");
+}
+
 std::string await_original(Context& context, const Json& old) {
     const auto is_in_use = [&](const Json& row) {
         return member(row, "name") == member(old, "name") && row.contains("path") &&

@@ -10,6 +10,10 @@ namespace shoal::cli {
 Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
                                     const std::vector<HostFolder>& folders);
 
+// The canonical paths that the present nodes have recorded for the directories that became this
+// volume.
+[[nodiscard]] std::vector<std::string> original_paths(Context& context, const std::string& volume);
+
 // Waits until the node of a moved host directory has recorded its files, so that it notices an edit
 // that follows the command at once. `old` is the volume's row from before the move. Returns a line
 // that says what has become of the directory.

@@ -2,6 +2,7 @@
 // name. That name is relative to the project's directory if the host directory lies below it.
 #include "cli/deploy/stale_folders.h"
 
+#include "cli/data/folder_edits.h"
 #include "cli/data/volume_text.h"
 #include "cli/jobs/project_plan.h"
 #include "node/compose/fields/mount_sources.h"
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <optional>
 
@@ -52,6 +54,15 @@ std::string project_directory(Context& context, const std::string& project) {
     return {};
 }
 
+// Whether the volume is known to come from another directory. A move by 0.3.0 has left no record.
+bool has_other_original(Context& context, const std::string& volume, const std::string& folder) {
+    const auto paths = original_paths(context, volume);
+    return !paths.empty() && std::ranges::none_of(paths, [&](const std::string& path) {
+        std::error_code ignored;
+        return path == folder || std::filesystem::equivalent(path, folder, ignored);
+    });
+}
+
 class MovedFolder {
 public:
     MovedFolder(Context& context, const FolderOwner& asking, const Json& row)
@@ -66,7 +77,7 @@ public:
     }
 
     // `may_guess`: also warn if only the end of the path is known to match.
-    [[nodiscard]] std::optional<std::string> warning(const std::string& path,
+    [[nodiscard]] std::optional<std::string> warning(Context& context, const std::string& path,
                                                      bool may_guess) const {
         if (!is_relative_ || !owner_.base.empty()) {
             auto folder = folder_above(owner_, volume_, path);
@@ -78,7 +89,7 @@ public:
         if (!may_guess) return std::nullopt;
         for (const auto& base : path_and_parents(path)) {
             const auto folder = folder_above({owner_.project, base}, volume_, path);
-            if (folder.empty()) continue;
+            if (folder.empty() || has_other_original(context, volume_, folder)) continue;
             return fmt::format(
                 "if project {} was brought up from {}, the mount of {} sees stale data: the host "
                 "directory {} {}",
@@ -133,7 +144,7 @@ void warn_of_stale_folders(Context& context, const FolderOwner& owner,
         if (!has_folder_name || !is_main_row(row) || row.contains("path")) continue;
         const MovedFolder moved{context, owner, row};
         for (const auto& [path, is_new] : paths) {
-            if (const auto text = moved.warning(path, is_new)) warn(context, *text);
+            if (const auto text = moved.warning(context, path, is_new)) warn(context, *text);
         }
     }
 }

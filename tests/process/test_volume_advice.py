@@ -52,6 +52,7 @@ class VolumeAdvice(ProcessTest):
         self.assertIn(f"if project named was brought up from {data.parent}, the mount of {data}/sub sees stale data",
                       self.said(a, "run", "-d", "-v", f"{data}/sub:/d", "example/db"))
         self.assertNotIn("stale", self.said(a, "run", "-d", "-v", f"{self.root}/other:/d", "example/db"))
+        self.assertNotIn("stale", self.up(a, "blog", service("./data:/d"), "--dry-run"))
 
     def test_a_project_is_warned_of_a_directory_that_run_has_moved(self):
         a, b = self.cluster("a", "b")
