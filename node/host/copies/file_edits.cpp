@@ -79,14 +79,6 @@ void read_edited_file(const std::string& path, FileEdit& edit) {
     if (stamp_of(handle) != edit.after) throw copier::Failure{path + " is still being edited"};
 }
 
-bool is_valid_edit(const FileEdit& edit) {
-    if (edit.after.mode != 0 && !is_stamped_type(edit.after.mode)) return false;
-    const auto& file = edit.file;
-    return file.empty() ||
-           (file.starts_with('/') && !file.ends_with('/') && file.find('\0') == std::string::npos &&
-            fs::path{file}.lexically_normal().string() == file);
-}
-
 os::Descriptor open_parent_of(const fs::path& path) {
     const auto parent = find_without_links(path.parent_path());
     if (!S_ISDIR(stamp_of(parent).mode))
@@ -195,6 +187,14 @@ Result<FileEdits> with_contents(const std::string& tree, FileEdits edits) {
         if (!read) return fail(read.error());
     }
     return edits;
+}
+
+bool is_valid_edit(const FileEdit& edit) {
+    if (edit.after.mode != 0 && !is_stamped_type(edit.after.mode)) return false;
+    const auto& file = edit.file;
+    return file.empty() ||
+           (file.starts_with('/') && !file.ends_with('/') && file.find('\0') == std::string::npos &&
+            fs::path{file}.lexically_normal().string() == file);
 }
 
 Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force) {

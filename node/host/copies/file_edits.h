@@ -54,6 +54,9 @@ using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
 // Fails if the result would not fit into a request.
 [[nodiscard]] Result<FileEdits> with_contents(const std::string& tree, FileEdits edits);
 
+// Whether the edit stays inside its tree, and makes a regular file, a directory, a link or nothing.
+[[nodiscard]] bool is_valid_edit(const FileEdit& edit);
+
 // Unless `force` is set, it changes nothing if the tree has a third version of one of the files.
 // It can be repeated after a failure.
 [[nodiscard]] Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force);

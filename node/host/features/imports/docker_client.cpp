@@ -87,59 +87,40 @@ DockerContainer read_docker_container(const json& item, std::string& problem) {
     return container;
 }
 
-}  // namespace
-
-Error DockerClient::failure(const std::string& target, const std::string& problem,
-                            Errc code) const {
-    return {code, "GET " + target + " at " + socket_ + ": " + problem};
-}
-
-Result<json> DockerClient::get(const std::string& target, json::value_t type) const {
-    const auto socket = send_to_docker(socket_, target);
-    if (!socket) return fail(failure(target, socket.error().detail, Errc::Unavailable));
-    const auto response = receive_from_docker(socket->get(), deadline_);
-    if (!response) return fail(failure(target, response.error().detail, Errc::Unavailable));
-    if (response->status != 200) {
-        return fail(failure(target, "status " + std::to_string(response->status),
-                            response->status == 404 ? Errc::NotFound : Errc::Refused));
-    }
+Result<json> parse_docker_json(const std::string& text,
+                               json::value_t type = json::value_t::object) {
     const auto is_bracket = [](char c) { return c == '[' || c == '{'; };
-    if (std::ranges::count_if(response->body, is_bracket) > kDockerBracketsMax) {
-        return fail(failure(target, "the response has too many lists and objects"));
-    }
-    auto body = json::parse(response->body, nullptr, false);
-    if (body.type() != type) {
-        return fail(failure(target, std::string{"expected a JSON "} + json(type).type_name()));
-    }
+    if (std::ranges::count_if(text, is_bracket) > kDockerBracketsMax)
+        return fail(Errc::Malformed, "the response has too many lists and objects");
+    auto body = json::parse(text, nullptr, false);
+    if (body.type() != type)
+        return fail(Errc::Malformed, std::string{"expected a JSON "} + json(type).type_name());
     return body;
 }
 
-Result<void> DockerClient::identify() const {
-    if (socket_.empty()) return fail(Errc::Unavailable, "dockerd has no UNIX socket");
-    const auto body = get("/version");
+}  // namespace
+
+Result<std::string> parse_docker_platform(const std::string& text) {
+    const auto body = parse_docker_json(text);
     if (!body) return fail(body.error());
     std::string ignored;
-    if (FieldReader{*body, ignored}.nested("Platform").text("Name") == "shoal") {
-        return fail(Errc::Unavailable, socket_ + " is served by shoal, not by dockerd");
-    }
-    return {};
+    return FieldReader{*body, ignored}.nested("Platform").text("Name");
 }
 
-Result<std::vector<DockerContainer>> DockerClient::containers() const {
-    const std::string target = "/containers/json?all=1";
-    const auto body = get(target, json::value_t::array);
+Result<std::vector<DockerContainer>> parse_docker_containers(const std::string& text) {
+    const auto body = parse_docker_json(text, json::value_t::array);
     if (!body) return fail(body.error());
     std::vector<DockerContainer> all;
     std::string problem;
     for (const auto& item : *body) {
         all.push_back(read_docker_container(item, problem));
-        if (!problem.empty()) return fail(failure(target, problem));
+        if (!problem.empty()) return fail(Errc::Malformed, problem);
     }
     return all;
 }
 
-Result<DockerVolumes> DockerClient::volumes() const {
-    const auto body = get("/volumes");
+Result<DockerVolumes> parse_docker_volumes(const std::string& text) {
+    const auto body = parse_docker_json(text);
     if (!body) return fail(body.error());
     DockerVolumes all;
     std::string problem;
@@ -150,20 +131,63 @@ Result<DockerVolumes> DockerClient::volumes() const {
         const bool is_bind = options.text("o").find("bind") != std::string::npos;
         all[volume.text("Name")] = is_bind ? options.text("device") : volume.text("Mountpoint");
     }
-    if (!problem.empty()) return fail(failure("/volumes", problem));
+    if (!problem.empty()) return fail(Errc::Malformed, problem);
+    all.erase("");  // A volume without a name would be taken for the source of every bind mount.
     return all;
 }
 
-Result<bool> DockerClient::restarts_always(const std::string& id) const {
-    const auto target = "/containers/" + url_escaped(id.substr(0, 64)) + "/json";
-    const auto body = get(target);
-    if (!body && body.error().code == Errc::NotFound) return false;
+Result<std::string> parse_docker_restart_policy(const std::string& text) {
+    const auto body = parse_docker_json(text);
     if (!body) return fail(body.error());
     std::string problem;
-    const auto policy =
+    auto policy =
         FieldReader{*body, problem}.nested("HostConfig").nested("RestartPolicy").text("Name");
-    if (!problem.empty()) return fail(failure(target, problem));
-    return policy == "always";
+    if (!problem.empty()) return fail(Errc::Malformed, problem);
+    return policy;
+}
+
+Error DockerClient::failure(const std::string& target, const std::string& problem,
+                            Errc code) const {
+    return {code, "GET " + target + " at " + socket_ + ": " + problem};
+}
+
+template <class Value>
+Result<Value> DockerClient::get(const std::string& target,
+                                Result<Value> (*parse)(const std::string&)) const {
+    const auto socket = send_to_docker(socket_, target);
+    if (!socket) return fail(failure(target, socket.error().detail, Errc::Unavailable));
+    const auto response = receive_from_docker(socket->get(), deadline_);
+    if (!response) return fail(failure(target, response.error().detail, Errc::Unavailable));
+    if (response->status != 200) {
+        return fail(failure(target, "status " + std::to_string(response->status),
+                            response->status == 404 ? Errc::NotFound : Errc::Refused));
+    }
+    auto value = parse(response->body);
+    if (!value) return fail(failure(target, value.error().detail));
+    return value;
+}
+
+Result<void> DockerClient::identify() const {
+    if (socket_.empty()) return fail(Errc::Unavailable, "dockerd has no UNIX socket");
+    const auto platform = get("/version", parse_docker_platform);
+    if (!platform) return fail(platform.error());
+    if (*platform != "shoal") return {};
+    return fail(Errc::Unavailable, socket_ + " is served by shoal, not by dockerd");
+}
+
+Result<std::vector<DockerContainer>> DockerClient::containers() const {
+    return get("/containers/json?all=1", parse_docker_containers);
+}
+
+Result<DockerVolumes> DockerClient::volumes() const {
+    return get("/volumes", parse_docker_volumes);
+}
+
+Result<bool> DockerClient::restarts_always(const std::string& id) const {
+    const auto policy =
+        get("/containers/" + url_escaped(id.substr(0, 64)) + "/json", parse_docker_restart_policy);
+    if (!policy && policy.error().code != Errc::NotFound) return fail(policy.error());
+    return policy && *policy == "always";
 }
 
 }  // namespace shoal::host

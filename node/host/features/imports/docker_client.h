@@ -8,7 +8,6 @@
 
 #include <chrono>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,6 +32,12 @@ struct DockerContainer {
 // The directory that has the data of each volume, by the volume's name.
 using DockerVolumes = std::map<std::string, std::string>;
 
+// These read the bodies of Docker's responses.
+[[nodiscard]] Result<std::string> parse_docker_platform(const std::string& text);
+[[nodiscard]] Result<std::vector<DockerContainer>> parse_docker_containers(const std::string& text);
+[[nodiscard]] Result<DockerVolumes> parse_docker_volumes(const std::string& text);
+[[nodiscard]] Result<std::string> parse_docker_restart_policy(const std::string& text);
+
 class DockerClient {
 public:
     using Deadline = std::chrono::steady_clock::time_point;
@@ -51,9 +56,9 @@ public:
     [[nodiscard]] Result<bool> restarts_always(const std::string& id) const;
 
 private:
-    [[nodiscard]] Result<nlohmann::json> get(
-        const std::string& target,
-        nlohmann::json::value_t type = nlohmann::json::value_t::object) const;
+    template <class Value>
+    [[nodiscard]] Result<Value> get(const std::string& target,
+                                    Result<Value> (*parse)(const std::string&)) const;
     [[nodiscard]] Error failure(const std::string& target, const std::string& problem,
                                 Errc code = Errc::Malformed) const;
 
