@@ -97,6 +97,7 @@ struct StaleCopy : testing::Test {
     StaleCopy() {
         (void)lone.starts();
         lone.machine().set_wall(VolumeIdentity::kCreated);
+        (void)lone.learns(with_volume(job(1)));
         id = lone.runs(with_volume(job(1)));
         own = lone.machine().volumes().all().at(kData);
         later = {.version = own.version + 1, .used = true};

@@ -72,7 +72,7 @@ class BackupState(VolumeTest):
     def test_a_job_that_could_not_run_is_not_reported_as_restored(self):
         a, = self.cluster("a")
         self.init(a, self.target)
-        a.api("PUT", "/v1/secrets/key", {"value": "saved", "project": "shop"})
+        a.api("PUT", "/v1/secrets/key?project=shop", {"value": "saved"})
         self.apply(a, name="shop/web", image="example/web", secrets=[{"source": "key", "target": "/key"}])
         for name in ("db", "queue"):
             self.run_job(a, "shop/" + name, [name], restart="always")
@@ -80,7 +80,7 @@ class BackupState(VolumeTest):
         self.remove(a, "shop/web")
         self.remove(a, "shop/db")
         self.assertEqual(a.api("DELETE", "/v1/secrets/key")[0], 200)
-        self.assertEqual(a.api("PUT", "/v1/secrets/key", {"value": "other", "project": "blog"})[0], 200)
+        self.assertEqual(a.api("PUT", "/v1/secrets/key?project=blog", {"value": "other"})[0], 200)
         self.boot_without_disk(a)
         until(lambda: all(self.row(a, name).get("condition") == "lost" for name in ("db", "queue")), "both are lost", a)
         error = self.refused(a, ["restore", "--job", "shop"], "shop/db was not restored: volume db.0 is lost")
