@@ -35,7 +35,7 @@ void add_commands(Program& program) {
     add_image_commands(program);
     add_pull_command(program);
     add_login_commands(program);
-    add_volume_commands(program);
+    add_volume_accept_command(program, add_volume_commands(program));
     add_backup_commands(program);
     add_secret_commands(program);
     add_logs_command(program);

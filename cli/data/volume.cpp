@@ -323,7 +323,7 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
     return text;
 }
 
-void add_volume_commands(Program& program) {
+CLI::App& add_volume_commands(Program& program) {
     auto& group = program.group("volume", "manage volumes");
     auto deleted = std::make_shared<bool>(false);
     auto list = program.command(
@@ -361,6 +361,7 @@ void add_volume_commands(Program& program) {
     add_volume_use_command(program, group);
     add_volume_recovery_commands(program, group);
     add_volume_edits_command(program, group);
+    return group;
 }
 
 }  // namespace shoal::cli

@@ -1,4 +1,4 @@
-// `shoal volume accept` and `restore`, and what other commands say and do about deleted volumes.
+// `shoal volume restore`, and what other commands say and do about deleted volumes.
 #pragma once
 
 #include "cli/frame/program.h"

@@ -30,8 +30,9 @@ void add_job_commands(Program& program);
 void add_explain_command(Program& program);
 void add_image_commands(Program& program);
 void add_pull_command(Program& program);
-void add_login_commands(Program& program);  // login, logout
-void add_volume_commands(Program& program);
+void add_login_commands(Program& program);        // login, logout
+CLI::App& add_volume_commands(Program& program);  // Returns their group.
+void add_volume_accept_command(Program& program, CLI::App& group);
 void add_backup_commands(Program& program);
 void add_secret_commands(Program& program);
 void add_logs_command(Program& program);
