@@ -181,7 +181,7 @@ fuzz() {
     esac
     need test
     if [ -n "$only" ]; then
-        [ -f "tests/fuzz/$only.cpp" ] || usage "no fuzz target '$only'; there are: $(fuzz_targets | tr '\n' ' ')"
+        grep -qxF -- "$only" <<<"$(fuzz_targets)" || usage "no fuzz target '$only'; there are: $(fuzz_targets | tr '\n' ' ')"
         compile sanitized "$only"
         fuzz_one "$only" "$seconds"
         return
@@ -208,7 +208,7 @@ fuzz_all() {
     [ -z "$failed" ] || die 'some fuzz targets failed'
 }
 
-fuzz_targets() { (cd tests/fuzz && printf '%s\n' *_fuzz.cpp) | sed 's/\.cpp$//'; }
+fuzz_targets() { (cd tests/fuzz && printf '%s\n' *_fuzz.cpp */*_fuzz.cpp) | sed 's|.*/||; s/\.cpp$//'; }
 
 fuzz_one() {
     local target=$1 seconds=$2 corpus=$root/build/corpus/$1 log=$root/build/sanitized/$1.log

@@ -1,5 +1,6 @@
-// Requests that anybody may send to the Consul API.
-#include "tests/fuzz/face_node.h"
+// Requests that anybody may send to the Nacos API.
+#include "node/host/faces/nacos/nacos.h"
+#include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +12,6 @@ extern "C" int LLVMFuzzerInitialize(int* /*argc*/, char*** /*argv*/) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     static shoal::fuzz::FaceNode node;
-    node.run(shoal::host::answer_consul, data, size);
+    node.run(shoal::host::answer_nacos, data, size);
     return 0;
 }

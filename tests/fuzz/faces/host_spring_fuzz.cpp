@@ -1,7 +1,7 @@
 // Requests that anybody may send to the Spring Cloud Config API. Those for "/v1/kv/" go to the
 // Consul API instead, so that an input can store the values that it reads.
 #include "node/host/faces/spring/spring.h"
-#include "tests/fuzz/face_node.h"
+#include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>
 #include <cstdint>

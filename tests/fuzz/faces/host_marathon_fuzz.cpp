@@ -1,7 +1,7 @@
 // Requests to the Marathon API, which also reach the reader of app definitions. The writes have an
 // administrator's token.
 #include "node/host/faces/marathon/marathon.h"
-#include "tests/fuzz/face_node.h"
+#include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>
 #include <cstdint>

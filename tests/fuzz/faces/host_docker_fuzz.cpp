@@ -3,7 +3,7 @@
 #include "node/host/features/audit/feature.h"
 #include "node/host/http/socket_pipe.h"
 #include "node/host/router/routes.h"
-#include "tests/fuzz/face_node.h"
+#include "tests/fuzz/faces/face_node.h"
 
 #include <array>
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Requests to the Prometheus API, about services whose labels a Consul client has chosen.
-#include "tests/fuzz/face_node.h"
+#include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>
 #include <cstdint>
