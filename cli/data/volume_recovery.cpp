@@ -4,7 +4,6 @@
 #include "cli/data/volume.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
-#include "cli/frame/write.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 
@@ -19,35 +18,6 @@ namespace {
 
 // The node reads the restored directory once before it answers.
 constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
-
-Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
-    const auto wanted = "accept the directory of volume " + argument;
-    const auto volume = find_one_volume(context, wanted, argument);
-    if (!volume) return failed(volume.error());
-    const auto name = text_at(*volume, "name");
-    const auto node = text_at(*volume, "node");
-    const auto sure =
-        confirm(context, wanted,
-                printable(text_at(*volume, "condition") == "lost"
-                              ? "its replicas start empty on " + node +
-                                    ", and its standbys and backups are kept"
-                              : "it continues with the data that is on " + node +
-                                    " now, and its jobs restart if that is another directory"));
-    if (!sure) return failed(sure.error());
-    const auto done = ask_volume_holder(context, wanted, *volume, "accept");
-    if (!done) return failed(done.error());
-    for (const auto& job : texts_at(*done, "restarted")) {
-        warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
-    }
-    const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
-        return !now.contains("condition") || text_at(now, "condition") == "sound";
-    });
-    if (!shown) return failed(shown.error());
-    const auto text =
-        fmt::format("{} continues on {} with {}", name, node,
-                    is_set(*done, "empty") ? "an empty directory" : "the data that is there");
-    return View{*done, {name}, printable(text) + "\n", {}};
-}
 
 struct VolumeRestoreArguments {
     std::string volume{};
@@ -165,14 +135,6 @@ void warn_of_deleted_data(Context& context, const std::vector<Json>& volumes) {
 }
 
 void add_volume_recovery_commands(Program& program, CLI::App& group) {
-    auto name = std::make_shared<std::string>();
-    auto accept = program.command(
-        group, "accept", "continue a lost or changed volume with the directory that it has now",
-        [name](Context& context) {
-            return show(context, [&](Context& c) { return run_volume_accept(c, *name); });
-        });
-    accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
-
     auto arguments = std::make_shared<VolumeRestoreArguments>();
     auto restore = program.command(
         group, "restore", "bring back a volume that was deleted with its job or left behind",

@@ -2,11 +2,12 @@
 import shutil
 from pathlib import Path
 
-from backup_case import BackupTest
 from harness import free_port, main, until
+from volume_case import VolumeTest
+from webhook_receiver import Receiver
 
 
-class BackupState(BackupTest):
+class BackupState(VolumeTest):
     def states(self, node):
         return self.backup(node, "ls", "--state", "-o", "json").json()
 
@@ -68,6 +69,25 @@ class BackupState(BackupTest):
         self.backup(new, *everything, "--allow-empty")
         self.assertIsNotNone(self.job(new, "shop/web"))
 
+    def test_a_job_that_could_not_run_is_not_reported_as_restored(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        a.api("PUT", "/v1/secrets/key?project=shop", {"value": "saved"})
+        self.apply(a, name="shop/web", image="example/web", secrets=[{"source": "key", "target": "/key"}])
+        for name in ("db", "queue"):
+            self.run_job(a, "shop/" + name, [name], restart="always")
+        self.backup(a, "now")
+        self.remove(a, "shop/web")
+        self.remove(a, "shop/db")
+        self.assertEqual(a.api("DELETE", "/v1/secrets/key")[0], 200)
+        self.assertEqual(a.api("PUT", "/v1/secrets/key?project=blog", {"value": "other"})[0], 200)
+        self.boot_without_disk(a)
+        until(lambda: all(self.row(a, name).get("condition") == "lost" for name in ("db", "queue")), "both are lost", a)
+        error = self.refused(a, ["restore", "--job", "shop"], "shop/db was not restored: volume db.0 is lost")
+        self.assertIn("shop/web was not restored: its secret key now belongs to project blog", error)
+        self.assertIn("shop/queue exists, but volume queue.0 is lost", error)
+        self.assertEqual([one["name"] for one in a.api("GET", "/v1/jobs")[1]], ["shop/queue"])
+
     def test_a_cluster_without_volumes_is_saved_by_a_node_that_can(self):
         day = Path(self.root, "day")
         a, b = (self.shifted_node(name, day) for name in "ab")
@@ -79,10 +99,15 @@ class BackupState(BackupTest):
         self.backup(a, "now")
         self.apply(a, name="web", image="example/web")
         until(lambda: self.job(b, "web"), "both nodes have the job", b)
+        pager = Receiver(self)
+        self.assertEqual(a.api("PUT", "/v1/notify/pager", {"url": pager.url, "format": "alertmanager"})[0], 200)
         restic_of_a.unlink()
         day.touch()
         b.kill()  # A change of the members makes the other node read its clock.
         self.warns(a, "the backup of jobs, values and secrets failed on a: restic cannot be started")
+        labels = {"alertname": "ShoalBackupFailed", "node": "a"}.items()
+        until(lambda: any(labels <= one["body"][0]["labels"].items() for one in pager.requests), "it alerts", a,
+              deadline=120)
         b.start()
         until(lambda: "backup" not in str(a.api("GET", "/v1/status")[1]["warnings"]), "b stands in", a, b, deadline=120)
         self.assertEqual([one["jobs"] for one in self.states(b)], [1, 0])

@@ -1,0 +1,66 @@
+// `shoal volume accept`: adopts the present directory of a volume, and waits for its jobs.
+#include "cli/data/volume_wait.h"
+#include "cli/frame/commands.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+Outcome<View> accept_directory(Context& context, const std::string& argument,
+                               std::vector<Awaited>& restarts) {
+    const auto wanted = "accept the directory of volume " + argument;
+    const auto volume = find_one_volume(context, wanted, argument);
+    if (!volume) return failed(volume.error());
+    const auto name = text_at(*volume, "name");
+    const auto node = text_at(*volume, "node");
+    const auto sure =
+        confirm(context, wanted,
+                printable(text_at(*volume, "condition") == "lost"
+                              ? "its replicas start empty on " + node +
+                                    ", and its standbys and backups are kept"
+                              : "it continues with the data that is on " + node +
+                                    " now, and its jobs restart if that is another directory"));
+    if (!sure) return failed(sure.error());
+    const auto done = ask_volume_holder(context, wanted, *volume, "accept");
+    if (!done) return failed(done.error());
+    for (const auto& job : texts_at(*done, "restarted")) {
+        warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
+        // The holder has written the restart, which the answering node may not have yet.
+        const auto written = context.client.call_at(
+            node, {.wanted = wanted, .path = "/v1/jobs/" + url_escaped(job)});
+        if (!written) return failed(written.error());
+        restarts.push_back({job, count_at(written->body, "generation")});
+    }
+    const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
+        return !now.contains("condition") || text_at(now, "condition") == "sound";
+    });
+    if (!shown) return failed(shown.error());
+    const auto text =
+        fmt::format("{} continues on {} with {}", name, node,
+                    is_set(*done, "empty") ? "an empty directory" : "the data that is there");
+    return View{*done, {name}, printable(text) + "\n", {}};
+}
+
+Outcome<Exit> run_volume_accept(Context& context, const std::string& argument) {
+    std::vector<Awaited> restarts;
+    auto shown = show(context, [&](Context& c) { return accept_directory(c, argument, restarts); });
+    if (!shown || restarts.empty()) return shown;
+    return wait_until_settled(context, restarts, Ending::Remarks);
+}
+
+}  // namespace
+
+void add_volume_accept_command(Program& program, CLI::App& group) {
+    auto name = std::make_shared<std::string>();
+    auto accept = program.command(
+        group, "accept", "continue a lost or changed volume with the directory that it has now",
+        [name](Context& context) { return run_volume_accept(context, *name); });
+    accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
+}
+
+}  // namespace shoal::cli
