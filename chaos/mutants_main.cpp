@@ -218,6 +218,7 @@ const std::vector<Case>& cases() {
                     {"D5", "D10"}),
         in_scenario("volume-identity", Mutant::AcceptRaisesVersion, "AcceptRaisesVersion", {"D2"}),
         in_scenario("volume-identity", Mutant::IgnoreVolumeOwner, "IgnoreVolumeOwner", {"D11"}),
+        in_scenario("volume-identity", Mutant::KeepStaleReplica, "KeepStaleReplica", {"D13"}),
         in_scenario("volume-identity", Mutant::MinorityVolumeWins, "MinorityVolumeWins", {"D11"}),
         in_scenario("volume-identity", Mutant::MinorityAbandons, "MinorityAbandons", {"D11"}),
         in_scenario("volume-identity", Mutant::PinAnonymousVolumes, "PinAnonymousVolumes", {"D12"}),

@@ -159,6 +159,7 @@ enum class Mutant : std::uint8_t {
     RecreateLostVolume,    // a missing directory is created again
     AcceptRaisesVersion,   // an accepted directory continues the standbys of the lost one
     IgnoreVolumeOwner,     // a clone has the same rank as the machine that it was made from
+    KeepStaleReplica,      // a replica keeps running on a stale copy of its volume
     MinorityVolumeWins,    // a first volume of an isolated node outranks that of the majority
     MinorityAbandons,      // an isolated node replaces the anonymous volumes of the others
     PinAnonymousVolumes,   // a replica waits for the anonymous volume of a dead node forever

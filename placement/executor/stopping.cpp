@@ -18,7 +18,7 @@ namespace {
 
 std::optional<StopReason> reason_to_yield(bool has_lost, bool is_on_stale_copy) {
     if (has_lost) return StopReason::LostToWinner;
-    if (is_on_stale_copy) return StopReason::VolumeMoved;
+    if (is_on_stale_copy && !SHOAL_MUTANT(KeepStaleReplica)) return StopReason::VolumeMoved;
     return std::nullopt;
 }
 
