@@ -5,8 +5,8 @@ import subprocess
 
 from harness import ProcessTest, free_port, main, until
 
-# These routes would end the cluster, or write to a generated path of the machine.
-EXCLUDED = r"^/v1/(leave|reset|shutdown/drain|backup/(init|restore-all))$"
+# These routes would end the cluster or the token, or write to a generated path of the machine.
+EXCLUDED = r"^/v1/(leave|reset|shutdown/drain|sessions/current|access/.*|backup/(init|restore-all))$"
 CHECKS = "status_code_conformance,content_type_conformance,response_schema_conformance,not_a_server_error"
 # A write that asks for more copies than there are nodes gets 504, and a relay to an absent node 503.
 CONFIGURATION = """
@@ -38,7 +38,7 @@ class Conformance(ProcessTest):
                               *(["--exclude-method", "DELETE"] if name else [])],
                              cwd=self.root, check=False)
         self.assertEqual(ran.returncode, 0)
-        self.assertEqual(a.api("GET", "/v1/status")[0], 200)
+        self.assertEqual(a.api("GET", "/v1/status", headers={"Authorization": "Bearer " + token})[0], 200)
 
     def test_an_administrator_with_generated_names(self):
         self.check("admin")

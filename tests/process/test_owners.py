@@ -9,7 +9,7 @@ from route_list import RouteList
 from team_case import MARKER, TeamTest, leaks_in
 
 DECLARATIONS = pathlib.Path(__file__).with_name("visible_texts.toml")
-WORDS = ["true", MARKER]
+WORDS = ["test", "-e", "/" + MARKER]
 VARIABLES = {"PASSWORD": MARKER}
 PROGRAM = {"entrypoint": WORDS, "command": WORDS, "environment": VARIABLES}
 HOOKS = [{"command": WORDS, "environment": VARIABLES}]
@@ -57,7 +57,8 @@ class Owners(TeamTest):
             self.deploy(name, fields)
         for path in ("/v1/kv/shop/pod", "/v1/secrets/pod?project=shop"):
             self.assertEqual(self.b.api("PUT", path, {"value": MARKER})[0], 200)
-        until(lambda: all(self.healthy_on(self.b, "shop/" + name) for name in ("pod", "site")), "they run", self.a)
+        for name in ("pod", "site"):
+            until(lambda: MARKER in json.dumps(self.job(self.b, "shop/" + name)["slots"]), "a command fails", self.a)
         routes = RouteList(self.get("admin", "/v1/openapi.json"))
         own, read = ([self.get(role, "/v1/jobs/shop/" + name) for name in JOBS] for role in ("deploy", "read"))
         fields = [path for _, path, kind in routes.texts({"$ref": "#/components/schemas/NewJob"}, "")
