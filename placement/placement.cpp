@@ -18,6 +18,18 @@
 #include <utility>
 
 namespace shoal::placement {
+namespace {
+
+// The host decides again whether it answers for these jobs at their shared ports.
+void note_publishers(View& view, const GatewayPorts& gateway) {
+    for (const auto port : gateway.ports) {
+        for (const auto& name : view.names.at_ports(job::span_of(Protocol::Tcp, port))) {
+            view.changed_jobs.note(name);
+        }
+    }
+}
+
+}  // namespace
 
 Placement::Placement(NodeId self, const Config& config, Random random, const Snapshot& rows)
     : view_{.self = self},
@@ -72,6 +84,11 @@ Effects Placement::step(Instant now, const Input& input) {
                        changes_.jobs.insert(node_note(changed.node));
                    },
                    [&](const HostDevices& devices) { view_.devices = devices; },
+                   [&](const GatewayPorts& gateway) {
+                       note_publishers(view_, executor_.ledger().gateway());
+                       note_publishers(view_, gateway);
+                       executor_.set_gateway(gateway);
+                   },
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },

@@ -1,9 +1,8 @@
 #include "node/access/ownership.h"
 
+#include "node/access/shared_names.h"
 #include "node/job/docker_socket.h"
-#include "node/job/plain_name.h"
 #include "node/job/pod.h"
-#include "node/job/port_range.h"
 #include "node/job/route_rules.h"
 #include "node/job/shares.h"
 #include "placement/model/copy_index.h"
@@ -33,26 +32,6 @@ bool any_volume_record(const placement::View& view, const std::string& volume,
         for (const auto& held : at->second) {
             if (predicate(held.second)) return true;
         }
-    }
-    return false;
-}
-
-bool project_exists(const placement::View& view, const std::string& project) {
-    const auto prefix = project + "/";
-    for (auto at = view.jobs.lower_bound(prefix);
-         at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
-        if (at->second.spec) return true;
-    }
-    return false;
-}
-
-// Compose derives "blog_data" and "blog.data" from the project "blog", which may need them later.
-bool has_foreign_prefix(const Grant& grant, const placement::View& view, const std::string& name) {
-    for (auto end = name.find_last_of("_."); end != std::string::npos && end != 0;
-         end = name.find_last_of("_.", end - 1)) {
-        const auto project = name.substr(0, end);
-        if (grant.covers_project(project)) return false;
-        if (project_exists(view, project)) return true;
     }
     return false;
 }
@@ -87,9 +66,38 @@ bool sees_other_projects(const Grant& grant, const job::Template& container) {
     });
 }
 
-bool may_mount(const Grant& grant, const Inventory& inventory, const std::string& volume) {
-    if (!is_unused_volume(inventory.view, volume)) return covers_volume(grant, inventory, volume);
-    return !has_foreign_prefix(grant, inventory.view, volume);
+bool owns_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
+    const auto is_of_covered_job = [&](const placement::VolumeRecord& record) {
+        return grant.covers_job(record.job);
+    };
+    return grant.covers_project(inventory.volume_owner(volume)) ||
+           any_volume_record(inventory.view, volume, is_of_covered_job);
+}
+
+bool writes_to_volume(const job::Spec& spec, const std::string& volume) {
+    return std::ranges::any_of(spec.container.mounts, [&](const job::Mount& mount) {
+        return mount.kind == job::MountKind::Volume && mount.source == volume && !mount.read_only;
+    });
+}
+
+Result<void> check_volume_mount(const Grant& grant, const Inventory& inventory,
+                                const job::Spec& spec, const job::Mount& mount) {
+    const auto& volume = mount.source;
+    const bool is_new = is_unused_volume(inventory.view, volume);
+    if (is_new ? has_foreign_prefix(grant, inventory.view, volume)
+               : !covers_volume(grant, inventory, volume)) {
+        return deny_shared_name(grant, "volume", volume);
+    }
+    // One job's setting lets an older standby replace the volume for all jobs.
+    const auto takes_over = [&](const job::Spec* one) {
+        return one != nullptr && one->on_volume_loss == job::OnVolumeLoss::Standby &&
+               std::ranges::count(one->container.mounts, volume, &job::Mount::source) > 0;
+    };
+    const bool adds_takeover = takes_over(&spec) && !takes_over(inventory.view.spec(spec.name));
+    if (mount.read_only && !adds_takeover) return {};
+    if (is_new || may_write_volume(grant, inventory, volume)) return {};
+    return deny(grant, std::string{mount.read_only ? "let a standby replace" : "write to"} +
+                           " the volume '" + volume + "', which is shared with it read-only");
 }
 
 bool may_join(const Grant& grant, const placement::View& view, const std::string& network) {
@@ -106,11 +114,6 @@ bool has_link_to(const job::Spec* spec, const std::string& target) {
                                           [&](const auto& link) { return link.second == target; });
 }
 
-tl::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
-                                       const std::string& name) {
-    return deny(grant, "use the " + kind + " '" + name + "', which is outside its projects");
-}
-
 Result<void> check_naming(const Grant& grant, const placement::View& view, const job::Spec& spec) {
     for (const auto& network : spec.naming.networks) {
         if (!may_join(grant, view, network)) return deny_shared_name(grant, "network", network);
@@ -120,10 +123,6 @@ Result<void> check_naming(const Grant& grant, const placement::View& view, const
             continue;
         }
         return deny_shared_name(grant, "linked job", link.second);
-    }
-    const auto plain = job::plain_name_of(spec.name, spec.container.labels);
-    if (view.plain_names.contains(plain) && !has_covered_user(grant, view.plain_names, plain)) {
-        return deny_shared_name(grant, "service name", plain);
     }
     return {};
 }
@@ -141,28 +140,6 @@ Result<void> check_awaited_jobs(const Grant& grant, const placement::View& view,
     for (const auto& after : spec.after) {
         if (grant.covers_job(after.job) || waits_for_job(view.spec(spec.name), after)) continue;
         return deny(grant, "wait for the job '" + after.job + "', which is outside its projects");
-    }
-    return {};
-}
-
-bool competes_for_port(const job::Spec* spec, const job::PortWish& port) {
-    return spec != nullptr &&
-           std::any_of(spec->container.ports.begin(), spec->container.ports.end(),
-                       [&](const auto& own) { return job::want_same_host_port(own, port); });
-}
-
-// On its own node, a replica takes a port from the job that has published it for all nodes.
-Result<void> check_published_ports(const Grant& grant, const placement::View& view,
-                                   const job::Spec& spec) {
-    const auto& ports = spec.container.ports;
-    if (std::none_of(ports.begin(), ports.end(), job::names_host_port)) return {};
-    const job::Spec* stored = view.spec(spec.name);
-    for (const auto& [name, other] : view.jobs) {
-        if (!other.spec || grant.covers_job(name)) continue;
-        for (const auto& port : other.spec->container.ports) {
-            if (!competes_for_port(&spec, port) || competes_for_port(stored, port)) continue;
-            return deny_shared_name(grant, "host port", std::to_string(port.host_port));
-        }
     }
     return {};
 }
@@ -189,6 +166,8 @@ Result<void> check_mounted_secrets(const Grant& grant, const placement::View& vi
     }
     for (const auto& secret : secrets) {
         if (may_mount_secret(view, secret, project)) continue;
+        // Nodes withhold such a secret from the job, which can still be changed and stopped.
+        if (view.secrets.users(secret).contains(spec.name)) continue;
         std::string action = "use the secret '";
         action.append(secret).append("', which the project does not have; store one with ");
         return deny(grant,
@@ -197,31 +176,9 @@ Result<void> check_mounted_secrets(const Grant& grant, const placement::View& vi
     return {};
 }
 
-bool routes_host(const job::Spec* spec, const std::string& host) {
-    return spec != nullptr && std::ranges::any_of(spec->routes, [&](const job::Route& route) {
-               return route.host == host;
-           });
-}
-
-// Pages of one host share its cookies, so a host stays with the projects that have it.
-Result<void> check_route_host(const Grant& grant, const placement::View& view,
-                              const job::Spec& spec, const std::string& host) {
-    if (host.empty() || routes_host(view.spec(spec.name), host)) return {};
-    if (host.starts_with('*')) return deny(grant, "add a route for the wildcard '" + host + "'");
-    const auto wildcard = "*." + host.substr(host.find('.') + 1);
-    for (const auto& name : view.routed) {
-        if (grant.covers_job(name)) continue;
-        if (routes_host(view.spec(name), host) || routes_host(view.spec(name), wildcard)) {
-            return deny_shared_name(grant, "host", host);
-        }
-    }
-    return {};
-}
-
 Result<void> check_routes(const Grant& grant, const placement::View& view, const job::Spec& spec) {
     const job::Spec* stored = view.spec(spec.name);
     for (const job::Route& route : spec.routes) {
-        if (auto good = check_route_host(grant, view, spec, route.host); !good) return good;
         const auto& asked = route.auth.forward_job;
         const auto asks_it = [&](const job::Route& old) { return old.auth.forward_job == asked; };
         if (asked.empty() || grant.covers_job(asked)) continue;
@@ -273,25 +230,25 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
     if (checked) checked = check_host_access(grant, view, spec);
     if (checked) checked = check_mounted_secrets(grant, view, spec);
     if (checked) checked = check_awaited_jobs(grant, view, spec);
-    if (checked) checked = check_published_ports(grant, view, spec);
+    if (checked) checked = check_served_names(grant, view, spec);
     if (checked) checked = check_routes(grant, view, spec);
     if (!checked) return checked;
     for (const auto& mount : spec.container.mounts) {
-        if (mount.kind == job::MountKind::Volume && !may_mount(grant, inventory, mount.source)) {
-            return deny_shared_name(grant, "volume", mount.source);
-        }
+        if (mount.kind != job::MountKind::Volume) continue;
+        if (auto good = check_volume_mount(grant, inventory, spec, mount); !good) return good;
     }
     return check_naming(grant, view, spec);
 }
 
 bool is_unused_volume(const placement::View& view, const std::string& volume) {
+    if (view.users.contains(volume)) return false;
     for (const auto& [key, copy] : placement::copy_index(view).copies()) {
         for (const auto& copied : copy.volumes) {
             if (copied.id.name == volume) return false;
         }
     }
     const auto exists = [](const placement::VolumeRecord& /*record*/) { return true; };
-    return !view.users.contains(volume) && !any_volume_record(view, volume, exists);
+    return !any_volume_record(view, volume, exists);
 }
 
 bool is_host_directory(const placement::View& view, const std::string& volume) {
@@ -300,12 +257,21 @@ bool is_host_directory(const placement::View& view, const std::string& volume) {
 }
 
 bool covers_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
-    const auto is_of_covered_job = [&](const placement::VolumeRecord& record) {
-        return grant.covers_job(record.job);
+    return owns_volume(grant, inventory, volume) ||
+           has_covered_user(grant, inventory.view.users, volume);
+}
+
+bool may_write_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
+    if (owns_volume(grant, inventory, volume)) return true;
+    const auto& view = inventory.view;
+    if (!has_covered_user(grant, view.users, volume)) return false;
+    const auto writes = [&](const std::string& user) {
+        return grant.covers_job(user) && writes_to_volume(*view.spec(user), volume);
     };
-    return grant.covers_project(inventory.volume_owner(volume)) ||
-           has_covered_user(grant, inventory.view.users, volume) ||
-           any_volume_record(inventory.view, volume, is_of_covered_job);
+    // The volumes that an administrator has deployed for a project have no recorded owner.
+    return std::ranges::any_of(view.users.at(volume), writes) ||
+           (inventory.volume_owner(volume).empty() &&
+            grant.covers_project(project_in_prefix(grant, view, volume, "_.")));
 }
 
 Result<void> check_image_change(const Grant& grant, const ImageUse& image) {

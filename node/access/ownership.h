@@ -28,7 +28,7 @@ struct Inventory {
 [[nodiscard]] Result<void> check_job_name(const Grant& grant, const placement::View& view,
                                           const std::string& name);
 
-// Whether the caller may write this version of a job.
+// Whether the caller may write this version of a job. It may keep what the stored job has.
 [[nodiscard]] Result<void> check_job(const Grant& grant, const Inventory& inventory,
                                      const job::Spec& spec);
 
@@ -40,6 +40,10 @@ struct Inventory {
 // Whether one of the caller's projects owns the volume, or has a job that mounts it.
 [[nodiscard]] bool covers_volume(const Grant& grant, const Inventory& inventory,
                                  const std::string& volume);
+
+// The same, except for a volume that is shared with the caller's projects read-only.
+[[nodiscard]] bool may_write_volume(const Grant& grant, const Inventory& inventory,
+                                    const std::string& volume);
 
 // An image name that exists in the cluster.
 struct ImageUse {

@@ -278,7 +278,7 @@ Result<void> check_project(const Grant& grant, const placement::View& view,
 // `name` has the form "shop_data.0".
 bool may_manage_volume(const Grant& grant, const Inventory& inventory, const std::string& name) {
     const auto volume = name.substr(0, name.rfind('.'));
-    return grant.role == Role::Deploy && covers_volume(grant, inventory, volume) &&
+    return grant.role == Role::Deploy && may_write_volume(grant, inventory, volume) &&
            !is_host_directory(inventory.view, volume);
 }
 

@@ -445,6 +445,12 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
                !key.starts_with(kTrashPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
+    if (told.gateway) errands_.push_back(placement::Input{*told.gateway});
+    // New facts make the coordinators ask again for the replicas that wait for the former ports.
+    if (told.gateway && !placement_.ledger().gateway().ports.empty()) {
+        ++facts_.devices_came;
+        publish_facts();
+    }
     if (!told.devices) return;
     if (placement_.view().is_helped_by(*told.devices) ||
         completes_devices_of_pod(placement_.view(), *told.devices)) {

@@ -172,15 +172,16 @@ auto fields(Is<Tick> auto& v) {
 }
 
 // Facts of the host for this node's log. Only keys that begin with kImagePrefix, kLoginPrefix,
-// kPermitPrefix, kServicePrefix, kNetworkPrefix or kBackupPrefix are taken. What devices it has, if
-// it says so, stays with this node.
+// kPermitPrefix, kServicePrefix, kNetworkPrefix or kBackupPrefix are taken. Its devices and the
+// ports of its gateway stay with this node.
 struct HostFacts {
     std::vector<store::Fact> facts{};
     std::optional<placement::HostDevices> devices{};
+    std::optional<placement::GatewayPorts> gateway{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices);
+    return std::tie(v.facts, v.devices, v.gateway);
 }
 
 // A new kind of input is added last: recordings name them by their place.

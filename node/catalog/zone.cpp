@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/catalog/tags.h"
+#include "node/job/served_names.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -45,6 +46,20 @@ bool is_dns_name(std::string_view name) {
     }
 }
 
+// Returns "web.shop" for "shop/web".
+std::string dns_name_of(const std::string& service) {
+    const auto project = job::project_of(service);
+    std::string out{job::service_of(service)};
+    if (!project.empty()) out.append(".").append(project);
+    return lower(out);
+}
+
+// The reverse of dns_name_of(), which is unique because the name of a job has no dot.
+std::string job_at_dns_name(const std::string& name) {
+    const auto dot = name.find('.');
+    return dot == std::string::npos ? name : name.substr(dot + 1) + "/" + name.substr(0, dot);
+}
+
 // Returns the names below `name` at which the tags of an instance list it.
 std::set<std::string> tag_names(const Service& service, const Instance& instance,
                                 const std::string& name) {
@@ -77,10 +92,7 @@ public:
 
     void add_service(const Service& service) {
         if (service.registered && !is_dns_name(lower(service.name))) return;
-        const std::string project{job::project_of(service.name)};
-        auto name = std::string{job::service_of(service.name)};
-        if (!project.empty()) name += "." + project;
-        name = lower(name) + "." + options_.domain;
+        const auto name = dns_name_of(service.name) + "." + options_.domain;
         const auto for_consul = lower(options_.plain_name(service)).append(kConsulServices);
         add_service(service, name);
         if (service.self_registered.empty()) return add_service(service, for_consul);
@@ -181,7 +193,15 @@ private:
         const auto known = zone_.find(own);
         const bool is_free =
             !tagged_.contains(own) && (known == zone_.end() || known->second == Records{});
-        return is_dns_name(own) && is_free ? own : "i" + std::to_string(number) + "." + service;
+        return is_dns_name(own) && is_free && !is_reserved(own)
+                   ? own
+                   : "i" + std::to_string(number) + "." + service;
+    }
+
+    [[nodiscard]] bool is_reserved(const std::string& name) const {
+        const auto suffix =
+            name.ends_with(kConsulServices) ? kConsulServices.size() : options_.domain.size() + 1;
+        return options_.is_reserved && options_.is_reserved(name.substr(0, name.size() - suffix));
     }
 
     void add_port(const job::PlainPort& port, const PlaceRecord& place, const std::string& name) {
@@ -209,6 +229,19 @@ bool remove_suffix(std::string_view& text, std::string_view suffix) {
 }
 
 }  // namespace
+
+std::set<std::string> jobs_named(const placement::View& view, const std::string& name) {
+    std::set<std::string> out;
+    const auto plain = lower(name);
+    for (const auto& one : {plain, job::parent_of_replica_name(plain)}) {
+        for (const auto& job : {one, job_at_dns_name(one)}) {
+            if (view.spec(job) != nullptr) out.insert(job);
+        }
+        const auto found = view.plain_names.find(one);
+        if (found != view.plain_names.end()) out.insert(found->second.begin(), found->second.end());
+    }
+    return out;
+}
 
 Zone zone_of_nodes(const ZoneOptions& options) {
     Maker maker{options};

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -47,7 +48,14 @@ struct ZoneOptions {
     std::string domain = "shoal.internal";
     // What clients that know no projects call a service.
     std::function<std::string(const Service&)> plain_name{};
+    // If set, no instance gets a name for which it is true. The name is passed without its domain.
+    std::function<bool(const std::string&)> is_reserved{};
 };
+
+// The jobs that a service of this name would share a name with: in shoal's API, in the compatible
+// APIs, or in DNS, where the names of their replicas count too.
+[[nodiscard]] std::set<std::string> jobs_named(const placement::View& view,
+                                               const std::string& name);
 
 // Each of these returns a part of the zone. ZoneIndex joins the parts.
 [[nodiscard]] Zone zone_of_nodes(const ZoneOptions& options);

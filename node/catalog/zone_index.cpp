@@ -16,6 +16,7 @@ void ZoneIndex::Entry::join() {
     joined = filled.size() > 1 ? std::make_unique<Records>() : nullptr;
     if (!joined) return;
     for (const auto& [key, records] : filled) {
+        if (key == kRegisteredPart) continue;
         append_to(joined->addresses, records->addresses);
         append_to(joined->places, records->places);
         append_to(joined->hosts, records->hosts);

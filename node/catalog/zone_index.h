@@ -10,6 +10,10 @@
 
 namespace shoal::catalog {
 
+// The key of the part with the registered services. Anybody with a service token chooses its names,
+// so its records count only where no other part has any.
+inline constexpr const char* kRegisteredPart = " registered";
+
 class ZoneIndex {
 public:
     // An empty part removes the key.

@@ -2,6 +2,7 @@
 
 #include "node/job/port_range.h"
 #include "node/job/route_rules.h"
+#include "node/job/served_names.h"
 #include "placement/rules/release_record.h"
 
 #include <algorithm>
@@ -43,16 +44,43 @@ bool is_of_same_file(const job::Spec& spec, const std::string& other) {
                                   job::project_of(other) == job::project_of(spec.name));
 }
 
-// `before` is null if a client submits the whole job. Otherwise no client has checked its file.
-Result<void> admit_published_ports(const Cluster& cluster, const job::Spec& spec,
-                                   const job::Spec* before) {
-    const auto port = contested_port(cluster.settings, spec, before);
+struct JobWrite {
+    const job::Spec& spec;
+    const job::Spec* before = nullptr;  // null if the job is new, or has expired
+    bool is_change = false;             // No client has checked the job's file.
+};
+
+Result<void> admit_published_ports(const Cluster& cluster, const JobWrite& write) {
+    const auto& spec = write.spec;
+    const auto port = contested_port(cluster.settings, spec, write.before);
     if (port == 0) return {};
     if (!spec.routes.empty()) return port_conflict(port, spec.name, "its routes");
     if (!cluster.settings.ui.empty()) return port_conflict(port, spec.name, "shoal's API");
     for (const auto& name : cluster.view.routed) {
-        if (before == nullptr ? is_of_same_file(spec, name) : name == spec.name) continue;
+        if (write.is_change ? name == spec.name : is_of_same_file(spec, name)) continue;
         return port_conflict(port, spec.name, "the routes of " + name);
+    }
+    return {};
+}
+
+bool has_replica_at(const placement::View& view, const std::string& name, std::uint16_t port) {
+    for (const auto& [slot, claims] : view.claims_of_job(name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_live(claim.state) && publishes(claim, port)) return true;
+        }
+    }
+    return false;
+}
+
+Result<void> admit_first_route(const Cluster& cluster, const job::Spec& spec) {
+    if (const auto port = contested_port(cluster.settings, spec); port != 0) {
+        return port_conflict(port, spec.name, "its routes");
+    }
+    for (const auto& [name, port] : port_rivals(cluster)) {
+        // A job that only waits for a port of the gateway does not get it.
+        if (is_in_use(cluster) && !has_replica_at(cluster.view, name, port)) continue;
+        if (is_of_same_file(spec, name)) continue;
+        return port_conflict(port, name, "the routes of " + spec.name);
     }
     return {};
 }
@@ -69,7 +97,6 @@ Result<void> admit_route(const Cluster& cluster, const Table& table, const job::
     }
     const auto known = table.entries.find(match_key(route->host, *route));
     if (known == table.entries.end() || known->second.targets.empty()) return {};
-    if (known->second.job == spec.name) return {};
     const auto project = job::project_of(spec.name);
     if (!project.empty() && project == job::project_of(known->second.job)) return {};
     return fail(Errc::Conflict,
@@ -77,34 +104,62 @@ Result<void> admit_route(const Cluster& cluster, const Table& table, const job::
                     " has this route; use another host or path, or remove it there");
 }
 
-Result<void> admit_routes(const Cluster& cluster, const job::Spec& spec) {
+// The routes of the other jobs at the hosts of this one, without those that it already contests.
+Table rival_routes(const Cluster& cluster, const JobWrite& write) {
+    const auto& name = write.spec.name;
+    std::set<std::string> jobs;
+    for (const job::Route& route : write.spec.routes) {
+        jobs.merge(cluster.view.names.at_host(job::served_host(name, route)));
+    }
+    jobs.erase(name);
+    Table out = make_table(cluster, jobs);
+    if (write.before == nullptr) return out;
+    for (const job::Route& route : write.before->routes) {
+        out.entries.erase(match_key(job::served_host(name, route), route));
+    }
+    return out;
+}
+
+Result<void> admit_routes(const Cluster& cluster, const JobWrite& write) {
+    const auto& spec = write.spec;
+    const bool had_routes = write.before != nullptr && !write.before->routes.empty();
     if (spec.routes.empty()) return {};
-    const Table table = make_table(cluster);
+    if (write.is_change && had_routes && spec.routes == write.before->routes) return {};
+    const Table table = rival_routes(cluster, write);
     for (const job::Route& route : spec.routes) {
         const auto good = admit_route(cluster, table, spec, route);
         if (good) continue;
         return fail(good.error().code,
                     "route " + job::route_label(route) + ": " + good.error().detail);
     }
-    for (const auto& [name, other] : cluster.view.jobs) {
-        if (!other.spec || is_of_same_file(spec, name)) continue;
-        const auto port = contested_port(cluster.settings, *other.spec);
-        if (port != 0) return port_conflict(port, name, "the routes of " + spec.name);
-    }
-    return {};
+    return had_routes ? Result<void>{} : admit_first_route(cluster, spec);
 }
 
 }  // namespace
 
-Result<void> admit_job(const Cluster& cluster, const job::Spec& spec) {
-    if (auto good = admit_published_ports(cluster, spec, nullptr); !good) return good;
-    return admit_routes(cluster, spec);
+Result<void> admit_job(const Cluster& cluster, const job::Spec& spec, bool is_change) {
+    JobWrite write{spec, cluster.view.spec(spec.name), is_change};
+    const bool revives = write.before != nullptr && cluster.view.is_expired(*write.before) &&
+                         !cluster.view.is_expired(spec);
+    if (revives) write.before = nullptr;
+    if (auto good = admit_published_ports(cluster, write); !good) return good;
+    return admit_routes(cluster, write);
 }
 
-Result<void> admit_change(const Cluster& cluster, const job::Spec& before, const job::Spec& after) {
-    if (auto good = admit_published_ports(cluster, after, &before); !good) return good;
-    if (after.routes == before.routes) return {};
-    return admit_routes(cluster, after);
+bool is_in_use(const Cluster& cluster) {
+    return !cluster.settings.ui.empty() || !cluster.view.routed.empty();
+}
+
+std::map<std::string, std::uint16_t> port_rivals(const Cluster& cluster) {
+    const auto& view = cluster.view;
+    std::map<std::string, std::uint16_t> out;
+    for (const auto port : {cluster.settings.http_port, cluster.settings.https_port}) {
+        for (const auto& name : view.names.at_ports(job::span_of(job::Protocol::Tcp, port))) {
+            const job::Spec* spec = view.spec(name);
+            if (spec != nullptr && takes_port(*spec, port)) out.emplace(name, port);
+        }
+    }
+    return out;
 }
 
 Result<void> admit_settings(const Cluster& cluster) {
@@ -117,12 +172,9 @@ Result<void> admit_settings(const Cluster& cluster) {
         if (ui.empty() || rejected.route.host != ui) continue;
         return fail(Errc::Conflict, "ui: job " + rejected.job + " has a route for this host");
     }
-    if (ui.empty() && cluster.view.routed.empty()) return {};
-    for (const auto& [name, job] : cluster.view.jobs) {
-        const auto port = job.spec ? contested_port(cluster.settings, *job.spec) : std::uint16_t{0};
-        if (port != 0) return port_conflict(port, name, "its routes");
-    }
-    return {};
+    const auto rivals = port_rivals(cluster);
+    if (rivals.empty() || !is_in_use(cluster)) return {};
+    return port_conflict(rivals.begin()->second, rivals.begin()->first, "its routes");
 }
 
 }  // namespace shoal::gateway

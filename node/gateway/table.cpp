@@ -2,6 +2,7 @@
 
 #include "node/gateway/text.h"
 #include "node/job/route_rules.h"
+#include "node/job/served_names.h"
 
 #include <algorithm>
 #include <tuple>
@@ -15,14 +16,6 @@ struct RouteClaim {
     const job::Route* route = nullptr;
 };
 
-std::string default_host(const std::string& name) {
-    std::string out = "shoal.internal";
-    for (const auto part : split(name, '/')) {
-        out.insert(0, ".").insert(0, part);
-    }
-    return out;
-}
-
 // The jobs that share a route may differ only in these settings.
 job::Route without_target(job::Route route) {
     route.port = 0;
@@ -31,9 +24,10 @@ job::Route without_target(job::Route route) {
     return route;
 }
 
-std::vector<RouteClaim> claims_by_age(const placement::View& view) {
+std::vector<RouteClaim> claims_by_age(const placement::View& view,
+                                      const std::set<std::string>& jobs) {
     std::vector<RouteClaim> out;
-    for (const auto& name : view.routed) {
+    for (const auto& name : jobs) {
         const job::Spec* spec = view.spec(name);
         if (spec == nullptr || view.is_expired(*spec)) continue;
         for (const job::Route& route : spec->routes) {
@@ -118,7 +112,7 @@ private:
     }
 
     void reject(const job::Spec& spec, job::Route route, std::string reason) {
-        if (route.host.empty()) route.host = default_host(spec.name);
+        route.host = job::served_host(spec.name, route);
         table_.rejected.push_back({spec.name, std::move(route), std::move(reason)});
     }
 
@@ -142,8 +136,8 @@ const Entry* longest_match(const Table& table, const std::string& host, const st
 
 Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec, job::Route route) {
     using job::RouteTls;
-    const bool has_default_host = route.host.empty();
-    if (has_default_host) route.host = default_host(spec.name);
+    const bool has_replica_hosts = job::has_replica_hosts(spec, route);
+    route.host = job::served_host(spec.name, route);
     if (auto good = job::validate(route); !good) return fail(good.error());
     const bool is_private = is_private_host(cluster.settings, route.host);
     if (route.tls == RouteTls::Auto && is_private) route.tls = RouteTls::Internal;
@@ -154,7 +148,7 @@ Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec, 
                     "ca-names=DOMAIN");
     }
     if (route.tls != RouteTls::Auto) {
-        route.replica_hosts |= has_default_host && route.is_proxied() && !spec.global;
+        route.replica_hosts = has_replica_hosts;
         return route;
     }
     if (route.host.starts_with('*') || route.replica_hosts) {
@@ -171,8 +165,12 @@ Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec, 
 }
 
 Table make_table(const Cluster& cluster) {
+    return make_table(cluster, cluster.view.routed);
+}
+
+Table make_table(const Cluster& cluster, const std::set<std::string>& jobs) {
     TableBuilder builder{cluster};
-    for (const RouteClaim& claim : claims_by_age(cluster.view)) {
+    for (const RouteClaim& claim : claims_by_age(cluster.view, jobs)) {
         builder.add(*claim.spec, *claim.route);
     }
     return builder.take();
@@ -197,7 +195,7 @@ const Entry* find_entry(const Table& table, const std::string& host, const std::
     if (const auto dot = host.find('.'); dot != std::string::npos) {
         const auto parent = host.substr(dot + 1);
         const bool is_replica =
-            parse_number(host.substr(0, dot)) && hosts_with_replicas(table).contains(parent);
+            hosts_with_replicas(table).contains(job::parent_of_replica_name(host));
         const Entry* found = is_replica ? longest_match(table, parent, path) : nullptr;
         if (found == nullptr) found = longest_match(table, "*." + parent, path);
         if (found != nullptr) return found;

@@ -48,6 +48,8 @@ struct Cluster {
 };
 
 [[nodiscard]] Table make_table(const Cluster& cluster);
+// The table that the routes of only these jobs make.
+[[nodiscard]] Table make_table(const Cluster& cluster, const std::set<std::string>& jobs);
 
 // Returns the route with its host and its kind of certificate, or why it cannot have one.
 [[nodiscard]] Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec,

@@ -58,11 +58,21 @@ bool absurd(const BidRequest& request) {
            std::any_of(request.constraints.begin(), request.constraints.end(), too_long);
 }
 
-// Why this node cannot give a job the ports that it wants to share.
-std::vector<Reason> against_sharing(const NodeFacts& facts, const Ledger& ledger,
-                                    const std::string& job, const std::vector<PortWish>& ports) {
+// Why this node cannot give this job ports that are free. A job that had a port before the gateway
+// needed it can still replace its replica here.
+std::vector<Reason> against_ports(const NodeFacts& facts, const Ledger& ledger,
+                                  const std::string& job, const std::vector<PortWish>& ports) {
     if (facts.runtime && !facts.routes && any_shared(ports)) {
         return {{Filter::Constraint, 0, 0, std::string{kNoRoutes}}};
+    }
+    const auto is_of_job = [&](const Promise* holder) { return holder->slot.job == job; };
+    for (const PortWish& wish : ports) {
+        const auto port = ledger.gateway().named_by(wish);
+        if (port == 0) continue;
+        if (std::ranges::none_of(ledger.at_ports(job::span_of(Protocol::Tcp, port)), is_of_job)) {
+            return {{Filter::Port, port, 0,
+                     "host port " + std::to_string(port) + " is taken by the gateway"}};
+        }
     }
     return shared_by_others(ledger, job, ports);
 }
@@ -132,8 +142,8 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
                            (request.per_node_max == 1 ? " replica" : " replicas")});
     }
     auto lacking = ledger_.lacking(request.need, request.ports, 1, instead);
-    const auto unshared = against_sharing(facts_, ledger_, request.job, request.ports);
-    lacking.insert(lacking.end(), unshared.begin(), unshared.end());
+    const auto withheld = against_ports(facts_, ledger_, request.job, request.ports);
+    lacking.insert(lacking.end(), withheld.begin(), withheld.end());
     out.insert(out.end(), lacking.begin(), lacking.end());
     // There may be room as soon as this is on disk, and nobody would be told.
     const bool writes = !pending_.empty() || !endings_.empty() || !unsaved_ends_.empty();
@@ -276,7 +286,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     const auto& ports = award.spec.container.ports;
     if (!has_variant(award.spec, facts_) ||
         !ledger_.lacking(reserved(award.spec), ports, 1, instead).empty() ||
-        !against_sharing(facts_, ledger_, slot.job, ports).empty()) {
+        !against_ports(facts_, ledger_, slot.job, ports).empty()) {
         return because(Refusal::NoCapacity);
     }
     return std::nullopt;

@@ -118,6 +118,8 @@ public:
 
     void set_unwell(bool unwell) { unwell_ = unwell; }
 
+    void set_gateway(const GatewayPorts& gateway) { ledger_.set_gateway(gateway); }
+
     [[nodiscard]] ImageShelf& images() { return images_; }
 
     [[nodiscard]] Instant wakeup() const;

@@ -13,6 +13,7 @@
 #include "placement/model/container.h"
 #include "placement/model/copy_types.h"
 #include "placement/model/devices.h"
+#include "placement/model/gateway_ports.h"
 #include "placement/model/job_words.h"
 #include "placement/model/messages.h"
 #include "placement/model/node_facts.h"
@@ -301,6 +302,6 @@ using Input = Choice<
                  RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
                  ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
                  WebhookChanged, DrainChanged, AlertSent, SelfExcluded, SecretChanged, CopyFactSeen,
-                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined>>;
+                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined, GatewayPorts>>;
 
 }  // namespace shoal::placement

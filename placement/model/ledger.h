@@ -114,6 +114,10 @@ public:
         ports_.reserve(job, wishes);
     }
 
+    void set_gateway(const GatewayPorts& gateway) { ports_.set_gateway(gateway); }
+
+    [[nodiscard]] const GatewayPorts& gateway() const { return ports_.gateway(); }
+
     [[nodiscard]] std::set<ContainerId> displaced() const { return ports_.displaced(); }
 
     // Returns true if the promise has other ports now. The caller persists its row.

@@ -33,7 +33,8 @@ struct NodeFacts {
     bool privileged = false;            // runs jobs that need privileges (--allow-privileged)
     std::vector<std::string> binds{};   // folders that containers may mount, and all below them
     std::uint32_t level = kFirstLevel;  // see node/base/level.h
-    // How often a device came that a job had lacked here: then others ask this node again.
+    // How often a device came that a job had lacked here, or the gateway gave up its ports: then
+    // others ask this node again.
     std::uint64_t devices_came = 0;
     bool routes = false;  // its containers have networks of their own, so they can share a port
     Availability availability{};

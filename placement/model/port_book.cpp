@@ -115,9 +115,10 @@ std::vector<std::uint16_t> PortBook::free_within(const PortWish& wish,
     const auto last =
         std::min<std::uint32_t>(wish.host_port_last, wish.host_port + job::kPortRangeMax);
     for (std::uint32_t port = wish.host_port; port <= last; ++port) {
-        const PortWish one{.host_port = static_cast<std::uint16_t>(port),
+        const PortWish one{.host_ip = wish.host_ip,
+                           .host_port = static_cast<std::uint16_t>(port),
                            .protocol = wish.protocol};
-        if (obstacle(one, instead) != nullptr) continue;
+        if (obstacle(one, instead) != nullptr || gateway_.named_by(one) != 0) continue;
         const auto all = overlapping(span_at(one.host_port, one));
         const bool is_unused = std::all_of(
             all.begin(), all.end(), [&](const Entry* other) { return other->id == instead; });
@@ -148,6 +149,9 @@ FreePorts PortBook::free_beside(const std::vector<PortWish>& wishes) const {
     }
     for (const PortWish& wish : wishes) {
         if (wish.host_port != 0) taken.push_back(span_at(wish.host_port, wish));
+    }
+    for (const auto port : gateway_.ports) {
+        taken.push_back(job::span_of(Protocol::Tcp, port));
     }
     return {pool_, std::move(taken), next_};
 }

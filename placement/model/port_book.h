@@ -7,6 +7,7 @@
 
 #include "placement/model/container.h"
 #include "placement/model/free_ports.h"
+#include "placement/model/gateway_ports.h"
 #include "placement/model/messages.h"
 
 #include <cstdint>
@@ -27,6 +28,11 @@ public:
 
     // Ports can move only where containers have networks of their own.
     void allow_moves(bool allowed) { moves_ = allowed; }
+
+    // The node chooses none of these ports from now on. A replica that has one keeps it.
+    void set_gateway(const GatewayPorts& gateway) { gateway_ = gateway; }
+
+    [[nodiscard]] const GatewayPorts& gateway() const { return gateway_; }
 
     // Returns what keeps `count` more replicas from having these ports. The ports of `instead`
     // count as free.
@@ -87,6 +93,7 @@ private:
     [[nodiscard]] FreePorts free_beside(const std::vector<PortWish>& wishes) const;
 
     PortPool pool_;
+    GatewayPorts gateway_;
     bool moves_ = false;
     std::uint16_t next_ = 0;
     std::set<Entry> entries_;

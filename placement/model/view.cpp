@@ -1,5 +1,7 @@
 #include "placement/model/view.h"
 
+#include "node/base/ascii.h"
+
 namespace shoal::placement {
 namespace {
 
@@ -13,7 +15,10 @@ void take_out(std::map<std::string, std::set<std::string>>& lists, const std::st
 }
 
 void remove_from_indexes(View& view, const std::string& name, const job::Spec& spec) {
-    take_out(view.plain_names, job::plain_name_of(name, spec.container.labels), name);
+    for (const job::Spec* version : view.versions(name)) {
+        view.names.count(name, *version, -1);
+    }
+    take_out(view.plain_names, lower(job::plain_name_of(name, spec.container.labels)), name);
     for (const After& after : spec.after) {
         take_out(view.dependents, after.job, name);
     }
@@ -41,7 +46,10 @@ void View::see(const JobChanged& job) {
     known.spec = std::move(current.spec);
     known.release = std::move(current.release);
     if (!known.spec->routes.empty()) routed.insert(job.job);
-    plain_names[job::plain_name_of(job.job, known.spec->container.labels)].insert(job.job);
+    for (const job::Spec* version : versions(job.job)) {
+        names.count(job.job, *version, 1);
+    }
+    plain_names[lower(job::plain_name_of(job.job, known.spec->container.labels))].insert(job.job);
     for (const After& after : known.spec->after) {
         dependents[after.job].insert(job.job);
     }
@@ -54,6 +62,12 @@ void View::see(const JobChanged& job) {
     for (const auto& network : known.spec->naming.networks) {
         networks[network].insert(job.job);
     }
+}
+
+std::vector<const job::Spec*> View::versions(const std::string& job) const {
+    std::vector<const job::Spec*> out{spec(job), release(job).fallback.get()};
+    std::erase(out, nullptr);
+    return out;
 }
 
 bool View::apply_note(const std::string& job) {
@@ -88,7 +102,11 @@ void View::see(const ClaimSeen& seen) {
     if (seen.slot.index >= job::kReplicasMax && seen.slot.index != slot_of(seen.node)) return;
     changed_jobs.note(seen.slot.job);
     auto& of_slot = claims[seen.slot];
+    if (const auto old = of_slot.find({seen.node, seen.epoch}); old != of_slot.end()) {
+        names.count(seen.slot.job, old->second, -1);
+    }
     if (seen.claim) {
+        names.count(seen.slot.job, **seen.claim, 1);
         of_slot.set({seen.node, seen.epoch}, *seen.claim);
         // A claim of a job nobody knows costs its writer nothing: only so many are remembered.
         if (highest.size() >= kSlotsRememberedMax && !jobs.contains(seen.slot.job)) return;

@@ -9,6 +9,7 @@
 #include "placement/model/certificate.h"
 #include "placement/model/changed_jobs.h"
 #include "placement/model/in_force.h"
+#include "placement/model/name_index.h"
 #include "placement/model/secret_index.h"
 #include "placement/model/slot_claims.h"
 #include "placement/model/types.h"
@@ -60,7 +61,7 @@ struct View {
     std::map<std::string, std::set<std::string>> dependents{};   // -> the jobs that come after it
     std::map<std::string, std::set<std::string>> users{};        // volume -> the jobs that mount it
     std::map<std::string, std::set<std::string>> networks{};     // -> the jobs that name them
-    std::map<std::string, std::set<std::string>> plain_names{};  // -> the jobs called so
+    std::map<std::string, std::set<std::string>> plain_names{};  // in lower case -> the jobs
     std::map<NodeId, PeerView> peers{};                          // not ourselves
     std::size_t staying = 0;                                     // how many of them have not left
     std::map<NodeId, NodeFacts> facts{};
@@ -85,6 +86,7 @@ struct View {
     Instant minority_ended{};  // when this node last regained contact with half of the members
     // Since this node started, it has not ruled out that a standby took these volumes over.
     std::set<VolumeId> unconfirmed_volumes{};
+    NameIndex names{};  // of the claims, and of the versions() of all jobs
 
     void see(const JobChanged& job);
 
@@ -240,6 +242,9 @@ struct View {
         const auto found = jobs.find(job);
         return found == jobs.end() ? kNoRelease : found->second.release;
     }
+
+    // The job that is in force, and the one that an automatic rollback may still put in its place.
+    [[nodiscard]] std::vector<const job::Spec*> versions(const std::string& job) const;
 
     // With these devices, this node has all that some job had lacked here.
     [[nodiscard]] bool is_helped_by(const HostDevices& now) const;

@@ -132,6 +132,9 @@ TEST_F(Policy, GivesAJobOnlyTheSecretsOfItsProject) {
     EXPECT_FALSE(may_mount_secret_of(""));
     store_job(spec);  // as an administrator would
     EXPECT_TRUE(may_write(spec));
+    EXPECT_TRUE(may_mount_secret_of("blog")) << "the write adds nothing";
+    spec.name = "shop/second";
+    EXPECT_TRUE(may_mount_secret_of(""));
     EXPECT_FALSE(may_mount_secret_of("blog"));
 }
 

@@ -86,6 +86,20 @@ TEST(ServiceNames, OfNetworksComeAfterThoseOfSiblings) {
     EXPECT_THAT(names("shop/api", all), testing::Not(Contains("app=9"))) << "not in that network";
 }
 
+TEST(ServiceNames, OfAProjectAreNeverAliasesOfAnother) {
+    auto all = table();
+    all.projects[0].slots = {{.name = "0.api.shop", .aliases = {"shop-api-0"}}};
+    NamedProject web{.name = "~web", .containers = {kNamed}};
+    web.services = {{.name = "blog/x",
+                     .aliases = {"Shop_api", "shop-api-0", "0.api.shop", "tasks.api",
+                                 "api.shop.shoal.internal", "Wiki_App", "free"}},
+                    {.name = "wiki/app"}};
+    all.projects.insert(all.projects.begin(), web);
+    auto foreign = names("shop/web", all);
+    std::erase_if(foreign, [](const std::string& name) { return !name.ends_with("=9"); });
+    EXPECT_THAT(foreign, ElementsAre("free=9", "blog_x=9", "wiki_app=9"));
+}
+
 TEST(ServiceNames, OfTheOnlyReplicaAndOfItsSlotAreItsOwnAddress) {
     auto all = table();
     all.projects[0].slots = {{.name = "0.api.shop", .aliases = {"shop-api-0", "shop_api_1"}},

@@ -56,6 +56,8 @@ class Agent:
                               inside=[*callgrind(self.profile), self.pipes, "--vgdb-poll=100"])
         test.joined(self.node)
         self.jobs = self.port = self.dumps = 0
+        token = self.ask("POST", "/v1/access/ci", {"role": "deploy", "projects": ["team"]})["token"]
+        self.as_team = {"Authorization": "Bearer " + token}
 
     def ask(self, method, path, body=None):
         status, answer = self.node.api(method, path, body, timeout=30 + DEADLINE)
@@ -93,6 +95,13 @@ class Agent:
         self.port += 1
         self.ask("PUT", "/v1/services/outside", {"name": "outside", "port": self.port})
 
+    def admit(self, _):
+        """Its port, host and service name are compared with those of all jobs. The last check refuses it."""
+        job = {"name": "team/web", "image": "example/app", "ports": ["8080:80"], "labels": {"shoal.name": "pages"},
+               "routes": [{"host": "team.test", "port": 80}, {"host": "no_certificate.example.com", "port": 80}]}
+        status, answer = self.node.api("PUT", "/v1/jobs/team/web", job, self.as_team, timeout=30 + DEADLINE)
+        self.test.assertIn("no public CA", str(answer), status)
+
     def count(self, operation, label):
         """Returns the instructions of one operation, which is done twice for each kind of job in each round."""
         counts = []
@@ -110,7 +119,7 @@ class Agent:
             self.submit(None)
         self.tell_callgrind("instrumentation", "on")
         operations = {"a state change": self.stop_or_start, "a registration": self.register,
-                      "a submission": self.submit}
+                      "a submission": self.submit, "an admission": self.admit}
         counts = {name: self.count(operation, f"{name} {jobs}") for name, operation in operations.items()}
         self.tell_callgrind("instrumentation", "off")
         return counts

@@ -86,6 +86,8 @@ TEST_F(Routes, APublishedPortAndARouteRefuseEachOther) {
     submit(proxy);
     EXPECT_THAT(refusal(web), HasSubstr("job proxy publishes port 443"));
     submit(web);
+    EXPECT_EQ(refusal(web) + refusal(proxy), "") << "neither adds anything";
+    proxy.name = "second";
     EXPECT_THAT(refusal(proxy), HasSubstr("the routes of web"));
     ASSERT_TRUE(apply_setting(settings_, "ports", "8080,8443"));
     EXPECT_EQ(refusal(web) + refusal(proxy), "");

@@ -21,8 +21,8 @@ class GatewayAdmission(FacesTest):
         super().setUp()
         self.marathon = free_port()
 
-    def start(self, program=AGENT):
-        flags = ["--gateway", "off", "--face", f"marathon=127.0.0.1:{self.marathon},write"]
+    def start(self, program=AGENT, gateway="off"):
+        flags = ["--gateway", gateway, "--face", f"marathon=127.0.0.1:{self.marathon},write"]
         self.a, = self.joined(self.node("a", program=program, flags=flags))
 
     def shoal(self, words, code=0, stdin=""):
@@ -97,6 +97,60 @@ class GatewayAdmission(FacesTest):
                       "scale -d blog/web=2", "stop blog/web", "start -d blog/web", "stop shop/proxy"):
             self.shoal(words)
         self.refused("start -d shop/proxy")
+
+    def start_with_gateway(self, program=AGENT):
+        """Returns the HTTP port of the gateway."""
+        self.start(program, gateway="127.0.0.1")
+        port = free_port()
+        self.shoal(f"gateway set ports={port},{free_port()}")
+        return port
+
+    def await_proxy(self):
+        def slots():
+            return self.job(self.a, "shop/proxy")["slots"]
+        until(lambda: [(one["state"], bool(one.get("outdated"))) for one in slots()] == [("healthy", False)],
+              "the proxy runs", self.a)
+        return slots()[0]
+
+    def test_an_automatic_rollback_waits_for_a_port_of_the_gateway(self):
+        port = self.start_with_gateway()
+        self.apply(self.a, **proxy(ports=[f"{port}:9000"]))
+        self.await_proxy()
+        update = {"monitor_ms": 3_600_000, "order": "stop-first", "failure_action": "pause"}
+        self.apply(self.a, **proxy(ports=[], update=update))
+        self.await_proxy()
+        self.apply(self.a, **routed("blog/web"))
+        self.apply(self.a, **proxy(ports=[], image="fake/exit:1", update={**update, "failure_action": "rollback"}))
+        self.shows(self.a, ["explain", "shop/proxy"], f"host port {port} is taken by the gateway")
+        self.shows(self.a, ["status"], f"a conflict of shop/proxy: it publishes port {port}")
+        self.apply(self.a, **routed("blog/next"))
+        self.shoal("rm -y blog/web blog/next")
+        self.assertEqual(self.await_proxy()["ports"], [port])
+
+    def test_a_range_skips_the_ports_of_the_gateway(self):
+        port = self.start_with_gateway()
+        self.apply(self.a, **routed("blog/web"))
+        self.apply(self.a, **proxy(ports=[f"{port - 1}-{port + 2}:{inside}" for inside in (1, 2)]))
+        self.assertNotIn(port, self.await_proxy()["ports"])
+
+    def test_a_project_replaces_its_routes_by_a_proxy(self):
+        port = self.start_with_gateway()
+        for more in ({"x-shoal": {"routes": routed("")["routes"]}}, {"ports": [f"{port}:9000"]}):
+            self.shoal("up -y -p shop -f -", stdin=json.dumps({"services": {"proxy": {"image": "web", **more}}}))
+        self.assertEqual(self.await_proxy()["ports"], [port])
+
+    def test_a_replica_keeps_a_port_of_the_gateway_through_an_upgrade_and_a_restart(self):
+        port = self.start_with_gateway(releases.unpack("0.3.0", self.root))
+        self.apply(self.a, **routed("blog/web"))
+        self.apply(self.a, **proxy(replicas=0, ports=[f"{port}:9000"]))
+        self.shoal("scale -d shop/proxy=1")
+        epoch = self.await_proxy()["epoch"]
+        self.a.terminate()
+        self.a.program = AGENT
+        self.a.start()
+        self.assertEqual(self.await_proxy()["epoch"], epoch)
+        self.shoal("restart -d shop/proxy")
+        self.assertGreater(self.await_proxy()["epoch"], epoch)
 
 
 if __name__ == "__main__":

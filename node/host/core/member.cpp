@@ -352,18 +352,24 @@ Runtime* Member::runtime() const {
 }
 
 void Member::write(agent::ClientWrite write, Written done) {
+    if (write.body && job::is_key(write.key)) {
+        return done({.outcome = store::WriteOutcome::Failed,
+                     .key = write.key,
+                     .why = "a job cannot be written as a plain entry"});
+    }
     write.request = ++writes_.last_request;
     writes_.waiting[write.request] = std::move(done);
     machine_->feed(std::move(write));
 }
 
-void Member::submit(agent::ClientJob job, Written done) {
+void Member::submit(AdmissionPass /*pass*/, agent::ClientJob job, Written done) {
     job.request = ++writes_.last_request;
     writes_.waiting[job.request] = std::move(done);
     machine_->feed(std::move(job));
 }
 
 void Member::publish(agent::HostFacts facts) {
+    if (facts.gateway) containers_->services_changed();
     machine_->feed(std::move(facts));
 }
 

@@ -30,6 +30,10 @@ namespace copies {
 class Copies;
 }  // namespace copies
 
+namespace jobs {
+class Admission;
+}  // namespace jobs
+
 class Containers;
 class Machine;
 class MemberImages;
@@ -37,6 +41,12 @@ class Peers;
 class SpaceWatch;
 class VolumeMonitor;
 class VolumeTrash;
+
+// Only the admission of jobs can make one, so no other code can submit a job.
+class AdmissionPass {
+    friend class jobs::Admission;
+    AdmissionPass() = default;
+};
 
 class Member {
 public:
@@ -101,10 +111,10 @@ public:
     }
 
     // Only features call these four, after allow() has accepted the caller. The first two set the
-    // field `request`.
+    // field `request`. write() can delete a job, but refuses to store one.
     using Written = std::function<void(const store::WriteDone&)>;
     void write(agent::ClientWrite write, Written done);
-    void submit(agent::ClientJob job, Written done);
+    void submit(AdmissionPass pass, agent::ClientJob job, Written done);
     // Publishes facts of the host in this node's log.
     void publish(agent::HostFacts facts);
     void set_volume(agent::SetVolume change);

@@ -51,8 +51,9 @@ bool shows_volume(const FilterScope& scope, const json& item) {
 bool shows_warning(const FilterScope& scope, const json& item) {
     constexpr std::string_view kAboutVolume = "volume ";
     auto text = item.is_string() ? item.get<std::string>() : std::string{};
-    if (constexpr std::string_view kAboutRoute = "a route of "; text.starts_with(kAboutRoute)) {
-        return scope.grant.covers_job(text.substr(0, text.find(':')).substr(kAboutRoute.size()));
+    for (const std::string_view about : {"a route of ", "a conflict of "}) {
+        if (!text.starts_with(about)) continue;
+        return scope.grant.covers_job(text.substr(0, text.find(':')).substr(about.size()));
     }
     if (const auto end = text.find(" hides the registered "); end != std::string::npos) {
         return scope.grant.covers_job(

@@ -88,6 +88,8 @@ public:
                 one.why_not = "job " + *taken_by_ + " has that port on this node";
             } else if (one.port == kSsh && use.promised.empty()) {
                 one.why_not = "a node without a replica keeps port 22 for its SSH server";
+            } else if (is_of_gateway() && use.promised.empty()) {
+                one.why_not = "the gateway has that port on this node";
             }
             if (!taken_by_) taken_by_ = one.service.name;
             one.everywhere = one.ipv6 || !use.promised.empty();
@@ -97,6 +99,11 @@ public:
     }
 
 private:
+    [[nodiscard]] bool is_of_gateway() const {
+        const job::PortWish wish{.host_port = port_.number, .protocol = port_.protocol};
+        return from_.ledger.gateway().named_by(wish) != 0;
+    }
+
     // Whether the port is among the host ports of a wish, if these begin at `first`.
     [[nodiscard]] bool has_port(std::uint16_t first, const job::PortWish& wish) const {
         return first != 0 &&

@@ -141,6 +141,14 @@ TEST_F(OneNetworkTable, PortsOfSshAndOfOtherContainersAreLeftAlone) {
     EXPECT_EQ(table().shared.at(0).why_not, "");
 }
 
+TEST_F(OneNetworkTable, APortOfTheGatewayLeadsOnlyToAReplicaThatHasItHere) {
+    ledger_.set_gateway({.ports = {80, 443}});
+    publish("web", 80);
+    EXPECT_THAT(table().shared.at(0).why_not, HasSubstr("the gateway"));
+    promise("web");
+    EXPECT_EQ(table().shared.at(0).why_not, "");
+}
+
 TEST_F(OneNetworkTable, ASuccessorGetsThePortWhenItStands) {
     publish("web", 80);
     runs_there("web", 5, ClaimState::Healthy);

@@ -4,6 +4,7 @@
 #include "node/host/containerd/names/declared_names.h"
 #include "node/host/containerd/names/service_names.h"
 #include "node/host/runtime/host_name.h"
+#include "node/job/served_names.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -34,6 +35,28 @@ std::string job_of(const NamedProject& project, const NamedService& service) {
     return project.name.starts_with('~') ? service.name : project.name + "/" + service.name;
 }
 
+// Swarm calls a service "shop_db".
+std::string swarm_name_of(const NamedProject& project, const NamedService& service) {
+    auto name = job_of(project, service);
+    std::ranges::replace(name, '/', '_');
+    return name;
+}
+
+// A slot is called "0.db.shop".
+std::string project_of_slot(const NamedService& slot) {
+    return slot.name.substr(slot.name.rfind('.') + 1);
+}
+
+// Whether the slot is of a job whose name begins with `prefix`, which is empty or "PROJECT/".
+bool is_slot_within(const NamedService& slot, const std::string& prefix) {
+    return prefix.empty() || project_of_slot(slot) + "/" == prefix;
+}
+
+// A host name from a template follows the built-in aliases, of which slot 0 has one more.
+bool has_templated_name(const NamedService& slot) {
+    return slot.aliases.size() > (slot.name.starts_with("0.") ? 3U : 2U);
+}
+
 class NameList {
 public:
     NameList(const placement::ContainerId& asker, const LocalAddresses& addresses)
@@ -48,58 +71,122 @@ public:
         }
     }
 
-    // The names in `services` of those jobs whose own names begin with `prefix`.
-    void add_declared(const NamedProject& project, const std::string& prefix) {
-        DeclaredNames names{{asker_, addresses_, project.name}, taken_, out_};
-        for (const auto& [service, parts] : parts_by_name(project)) {
-            if (parts.front()->service.name.starts_with(prefix)) names.add(service, parts);
+    // Adds the names of the jobs that begin with `prefix`, which is empty or "PROJECT/".
+    void add_jobs(const std::vector<const NamedProject*>& projects, const std::string& prefix) {
+        const auto prefix_in = [&](const NamedProject* project) {
+            return project->name.starts_with('~') ? prefix : std::string{};
+        };
+        for (const auto* project : projects) {
+            add_declared(*project, prefix_in(project));
+        }
+        for (const auto* project : projects) {
+            add_services(*project, prefix_in(project));
+        }
+        for (const auto* project : projects) {
+            add_templated_names(*project, prefix_in(project));
+        }
+        for (const auto* project : projects) {
+            add_slots(*project, prefix_in(project));
+            add_swarm_names(*project, prefix_in(project));
         }
     }
 
-    // Their own names, then the aliases of those whose own begin with `prefix`.
-    void add_services(const NamedProject& project, const std::string& prefix) {
-        for (const auto& service : project.services) {
-            add(service.name, project, service);
+    // /etc/hosts precedes DNS, so other projects also get none of the names that DNS answers.
+    void add_other_projects(const std::vector<const NamedProject*>& networks) {
+        for (const auto& [name, records] : out_.tasks) {
+            taken_.insert(name);
         }
-        const auto by_alias = services_by_alias(project);
-        for (const auto& service : project.services) {
-            if (!service.name.starts_with(prefix)) continue;
-            for (const auto& alias : service.aliases) {
-                add_alias(alias, project, by_alias.at(shared_alias_name(service.name, alias)));
-            }
+        taken_.insert(out_.reserved.begin(), out_.reserved.end());
+        const auto own = taken_;
+        for (const auto* network : networks) {
+            note_derived_names(*network);
         }
-    }
-
-    // Swarm calls a service "shop_db".
-    void add_swarm_names(const NamedProject& project) {
-        for (const auto& service : project.services) {
-            auto name = job_of(project, service);
-            std::ranges::replace(name, '/', '_');
-            add(name, project, service);
+        add_jobs(networks, "");
+        const auto shadows = [&](const std::string& written) {
+            const auto name = lower(written);
+            return !own.contains(name) &&
+                   (name.ends_with(job::kDefaultHostSuffix) || name.ends_with(".service.consul"));
+        };
+        for (auto* list : {&out_.services, &out_.round_robin}) {
+            std::erase_if(*list, [&](const auto& one) { return shadows(one.name); });
         }
-    }
-
-    // A host name from a template follows the built-in aliases, of which slot 0 has one more.
-    void add_templated_names(const NamedProject& project) {
-        for (const auto& slot : project.slots) {
-            const std::size_t built_in = slot.name.starts_with("0.") ? 3 : 2;
-            if (slot.aliases.size() > built_in) add(slot.aliases.back(), address_of(project, slot));
-        }
-    }
-
-    void add_slots(const NamedProject& project) {
-        for (const auto& slot : project.slots) {
-            const auto address = address_of(project, slot);
-            add(slot.name, address);
-            for (const auto& alias : slot.aliases) {
-                add(alias, address);
-            }
-        }
+        std::erase_if(out_.tasks, [&](const auto& one) { return shadows(one.first); });
+        std::erase_if(out_.reserved, shadows);
     }
 
     [[nodiscard]] HostNames take() { return std::move(out_); }
 
 private:
+    // A proxy that serves two projects must find each by the names that contain the project.
+    void note_derived_names(const NamedProject& network) {
+        for (const auto& service : network.services) {
+            derived_.emplace(swarm_name_of(network, service), job::project_of(service.name));
+        }
+        for (const auto& slot : network.slots) {
+            derived_.emplace(slot.name, project_of_slot(slot));
+            const auto count = slot.aliases.size() - (has_templated_name(slot) ? 1 : 0);
+            for (std::size_t i = 0; i < count; ++i) {
+                derived_.emplace(slot.aliases[i], project_of_slot(slot));
+            }
+        }
+    }
+
+    [[nodiscard]] bool may_have(std::string_view project, const std::string& name) const {
+        const auto owner = derived_.find(lower(name));
+        return owner == derived_.end() || owner->second == project;
+    }
+
+    // The names in `services` of those jobs whose own names begin with `prefix`.
+    void add_declared(const NamedProject& project, const std::string& prefix) {
+        DeclaredNames names{{asker_, addresses_, project.name}, taken_, out_};
+        for (const auto& [service, parts] : parts_by_name(project)) {
+            const auto& name = parts.front()->service.name;
+            if (!may_have(job::project_of(name), parts.front()->declared.name)) continue;
+            if (name.starts_with(prefix)) names.add(service, parts);
+        }
+    }
+
+    // Their own names, then their aliases.
+    void add_services(const NamedProject& project, const std::string& prefix) {
+        for (const auto& service : project.services) {
+            if (service.name.starts_with(prefix)) add(service.name, project, service);
+        }
+        const auto by_alias = services_by_alias(project);
+        for (const auto& service : project.services) {
+            if (!service.name.starts_with(prefix)) continue;
+            for (const auto& alias : service.aliases) {
+                if (!may_have(job::project_of(service.name), alias)) continue;
+                add_alias(alias, project, by_alias.at(shared_alias_name(service.name, alias)));
+            }
+        }
+    }
+
+    void add_swarm_names(const NamedProject& project, const std::string& prefix) {
+        for (const auto& service : project.services) {
+            if (!service.name.starts_with(prefix)) continue;
+            add(swarm_name_of(project, service), project, service);
+        }
+    }
+
+    void add_templated_names(const NamedProject& project, const std::string& prefix) {
+        for (const auto& slot : project.slots) {
+            if (!is_slot_within(slot, prefix) || !has_templated_name(slot)) continue;
+            const auto& name = slot.aliases.back();
+            if (may_have(project_of_slot(slot), name)) add(name, address_of(project, slot));
+        }
+    }
+
+    void add_slots(const NamedProject& project, const std::string& prefix) {
+        for (const auto& slot : project.slots) {
+            if (!is_slot_within(slot, prefix)) continue;
+            const auto address = address_of(project, slot);
+            add(slot.name, address);
+            for (const auto& alias : slot.aliases) {
+                if (may_have(project_of_slot(slot), alias)) add(alias, address);
+            }
+        }
+    }
+
     [[nodiscard]] std::optional<network::Ipv4> address_of(const NamedProject& project,
                                                           const NamedService& slot) const {
         const bool is_own = !slot.aliases.empty() && slot.aliases.front() == own_name_;
@@ -164,6 +251,7 @@ private:
     std::optional<network::Ipv4> own_;
     std::string own_name_ = hostname_of(asker_.slot);
     std::set<std::string> taken_{"localhost"};
+    std::map<std::string, std::string> derived_;  // a name such as "shop_db", and its project
     HostNames out_;
 };
 
@@ -171,32 +259,15 @@ private:
 
 HostNames host_names(const ServiceTable& table, const placement::ContainerId& asker,
                      const LocalAddresses& addresses) {
-    const auto projects = projects_with(table, asker.slot.job);
+    auto projects = projects_with(table, asker.slot.job);
     NameList names{asker, addresses};
     for (const auto* project : projects) {
         names.add_links(*project);
     }
     // Siblings come first: a name of theirs is never somebody else's.
-    const auto siblings = std::string{job::project_of(asker.slot.job)} + "/";
-    for (const auto* project : projects) {
-        names.add_declared(*project, project->name.starts_with('~') ? siblings : "");
-    }
-    for (const auto* project : projects) {
-        names.add_services(*project, project->name.starts_with('~') ? siblings : "");
-    }
-    for (const auto* project : projects) {
-        if (project->name.starts_with('~')) names.add_declared(*project, "");
-    }
-    for (const auto* project : projects) {
-        names.add_services(*project, "");
-    }
-    for (const auto* project : projects) {
-        names.add_templated_names(*project);
-    }
-    for (const auto* project : projects) {
-        names.add_slots(*project);
-        names.add_swarm_names(*project);
-    }
+    names.add_jobs(projects, std::string{job::project_of(asker.slot.job)} + "/");
+    std::erase_if(projects, [](const auto* project) { return !project->name.starts_with('~'); });
+    if (!projects.empty()) names.add_other_projects(projects);
     return names.take();
 }
 

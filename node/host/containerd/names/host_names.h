@@ -24,9 +24,9 @@ struct LocalAddresses {
 
 struct HostNames {
     // For /etc/hosts: the container's links, then what its siblings list in `services`, then its
-    // siblings by their own names, then by their aliases, then their slots. A name stands once, for
-    // the first that has it. The names of its own slot, and of a service that has no other, are its
-    // own address: programs listen there.
+    // siblings by their own names, then by their aliases, then their slots, and last the other
+    // projects. A name stands once, for the first that has it. The names of its own slot, and of a
+    // service that has no other, are its own address: programs listen there.
     std::vector<network::HostName> services{};
     // For DNS alone: "tasks.NAME" has the address of each replica that runs, and the name of
     // a service that is headless or has `endpoint_mode: dnsrr` that of each one that takes

@@ -19,9 +19,8 @@ namespace {
 constexpr std::chrono::milliseconds kPause{100};  // changes often come together
 constexpr std::chrono::seconds kAnyway{30};
 
-// The keys of the parts that belong to no job. The nodes come first, see ZoneIndex::find().
+// The key of the part with the nodes. It comes first, see ZoneIndex::find().
 constexpr const char* kNodesPart = "";
-constexpr const char* kRegisteredPart = " registered";
 
 catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::Sources& sources,
                           const std::string& job, const catalog::SelfRegistered& registered) {
@@ -104,7 +103,9 @@ Names::Registered Names::read(const catalog::ZoneOptions& options, const placeme
     drop_hidden_by_jobs(view, services);
     auto by_job = catalog::self_registered(sources);
     add_virtual_services(view, by_job, services);
-    return {catalog::zone_of_services(options, services), std::move(by_job)};
+    auto limited = options;
+    limited.is_reserved = [&](const std::string& name) { return !jobs_named(view, name).empty(); };
+    return {catalog::zone_of_services(limited, services), std::move(by_job)};
 }
 
 void Names::begin_update() {
@@ -154,7 +155,7 @@ void Names::finish_update(Update update) {
 void Names::show(const placement::View& view, Update update) {
     dns::Server::Parts parts;
     if (update.registered) {
-        parts[kRegisteredPart] = std::move(update.registered->zone);
+        parts[catalog::kRegisteredPart] = std::move(update.registered->zone);
         keep(std::move(update.registered->by_job), update.jobs);
     }
     if (update.is_whole) {

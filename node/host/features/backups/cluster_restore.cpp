@@ -320,7 +320,7 @@ private:
             }
             job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
             jobs::restore(member, task_.caller,
-                          {spec, {.id = release_, .message = "restored from a backup"}},
+                          {spec, {.id = release_, .message = "restored from a backup"}, true},
                           {.if_absent = true}, [reply](const auto& done) {
                               reply(done ? Result<void>{} : fail(Errc::Io, done.error().detail));
                           });

@@ -1,11 +1,11 @@
 #include "node/host/features/gateway/stored.h"
 
 #include "node/agent/secret_content.h"
-#include "node/gateway/admission.h"
 #include "node/gateway/text.h"
 #include "node/host/features/gateway/keys.h"
 #include "node/job/cidr.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace shoal::host::gateway {
@@ -121,14 +121,18 @@ void write_entry(Member& member, const std::string& key, std::optional<Blob> bod
                  });
 }
 
-Result<void> admit_job(const Member& member, const job::Spec& spec) {
-    const auto settings = read_settings(member.cluster());
-    return shoal::gateway::admit_job({member.cluster().view(), settings}, spec);
-}
-
-Result<void> admit_change(const Member& member, const job::Spec& before, const job::Spec& after) {
-    const auto settings = read_settings(member.cluster());
-    return shoal::gateway::admit_change({member.cluster().view(), settings}, before, after);
+void end_orphaned_maintenance(Member& member, const job::Spec& spec) {
+    const ClusterView& cluster = member.cluster();
+    const auto keeps_host = [&](const std::string& name) {
+        return name == spec.name || !cluster.view().is_expired(*cluster.view().spec(name));
+    };
+    for (const job::Route& route : spec.routes) {
+        const auto host = job::served_host(spec.name, route);
+        const auto* page = cluster.store().find(kMaintenancePrefix + host);
+        if (page == nullptr || page->tombstone) continue;
+        if (std::ranges::any_of(cluster.view().names.at_host(host), keeps_host)) continue;
+        write_entry(member, kMaintenancePrefix + host, std::nullopt);
+    }
 }
 
 }  // namespace shoal::host::gateway

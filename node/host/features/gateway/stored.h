@@ -70,9 +70,7 @@ struct OwnSecret {
 void write_entry(Member& member, const std::string& key, std::optional<Blob> body,
                  std::function<void()> done = {});
 
-// See node/gateway/admission.h.
-[[nodiscard]] Result<void> admit_job(const Member& member, const job::Spec& spec);
-[[nodiscard]] Result<void> admit_change(const Member& member, const job::Spec& before,
-                                        const job::Spec& after);
+// Ends the maintenance of those hosts of the job for which no stored job has a route.
+void end_orphaned_maintenance(Member& member, const job::Spec& spec);
 
 }  // namespace shoal::host::gateway

@@ -1,6 +1,7 @@
 #include "node/host/features/gateway/supervisor.h"
 
 #include "node/agent/facts.h"
+#include "node/gateway/admission.h"
 
 #include <spdlog/spdlog.h>
 
@@ -91,6 +92,19 @@ void Supervisor::watch() {
                               if (const auto self = weak.lock()) self->watch();
                           });
     if (read_changes()) refresh_soon();
+    reserve_ports();
+}
+
+// Admission cannot see an automatic rollback, or a write through another node at the same time.
+void Supervisor::reserve_ports() {
+    Member& member = *node_.member();
+    const auto settings = read_settings(member.cluster());
+    placement::GatewayPorts wanted;
+    if (!is_off() && shoal::gateway::is_in_use({member.cluster().view(), settings})) {
+        const auto& option = node_.options().gateway;
+        wanted = {{settings.http_port, settings.https_port}, option == "on" ? "" : option};
+    }
+    if (std::exchange(progress_.reserved, wanted) != wanted) member.publish({.gateway = wanted});
 }
 
 // Returns true if a change concerns the gateway.

@@ -52,12 +52,14 @@ private:
         std::uint64_t job_position = 0;  // in View::changed_jobs
         std::set<std::string> jobs{};    // that the last snapshot depends on
         std::map<NodeId, std::string> detours{};
+        placement::GatewayPorts reserved{};
         bool is_dirty = true;
         bool is_busy = false;
         bool is_active = false;  // There are routes, or something is left to clean up.
     };
 
     [[nodiscard]] bool read_changes();
+    void reserve_ports();
     void refresh_soon();
     void refresh();
     void finish(Report report);

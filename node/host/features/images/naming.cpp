@@ -1,5 +1,6 @@
 #include "node/host/features/images/naming.h"
 
+#include "node/access/shared_names.h"
 #include "node/host/sys/secret.h"
 
 #include <memory>
@@ -49,7 +50,7 @@ Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
                               const std::string& name) {
     if (caller.grant.is_admin()) return {};
     const auto record = images::named(cluster, name);
-    if (!record) return {};
+    if (!record) return access::check_new_image_name(caller.grant, cluster.view(), name);
     return access::check_image_change(caller.grant,
                                       {.name = name,
                                        .from_registry = record->pulled,

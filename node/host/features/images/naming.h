@@ -16,7 +16,7 @@ struct ImageMeaning {
     images::ImageRecord record{};
 };
 
-// Denied: the name exists, and is not one of the caller's projects.
+// Denied: the name belongs to other projects than the caller's.
 [[nodiscard]] Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
                                             const std::string& name);
 

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/feature.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
@@ -80,6 +81,9 @@ std::vector<std::string> JobsFeature::warnings(const Member& member) const {
         out.push_back(std::move(warning));
     }
     for (auto& warning : unknown_job_warnings(sight.cluster.view(), member.clock().wall())) {
+        out.push_back(std::move(warning));
+    }
+    for (auto& warning : jobs::conflict_warnings(sight.cluster)) {
         out.push_back(std::move(warning));
     }
     const auto level = placement::common_level(sight.cluster.view(), sight.now);

@@ -74,7 +74,8 @@ OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
         const auto owner = inventory.volume_owner(mount.source);
         if (owner == project || !job::is_volume_name(mount.source)) continue;
         if (access::is_unused_volume(inventory.view, mount.source) ||
-            (owner.empty() && is_used_only_by(inventory.view, mount.source, project))) {
+            (owner.empty() && is_used_only_by(inventory.view, mount.source, project) &&
+             access::may_write_volume(caller.grant, inventory, mount.source))) {
             out[mount.source] = project;
         }
     }
@@ -104,7 +105,9 @@ OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller
 void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec) {
     auto changes = owner_changes(member.cluster(), caller, spec);
     if (changes.empty()) return;
-    add_obsolete_owners(member, changes);
+    // The search reads all entries, so it becomes rarer as the cluster grows.
+    const auto interval = 1 + member.cluster().view().users.size() / 16;
+    if (random_u64() % interval == 0) add_obsolete_owners(member, changes);
     for (const auto& [volume, project] : changes) {
         std::optional<Blob> body;
         if (!project.empty()) body = to_blob(project);

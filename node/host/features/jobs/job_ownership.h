@@ -11,7 +11,8 @@ namespace shoal::host::jobs {
 void limit_docker_sockets(const Caller& caller, job::Spec& spec);
 
 // Denied: the caller may not write this version of the job. Conflict: the job's image name belongs
-// to other projects, which holds for an administrator too.
+// to other projects, which holds for an administrator too. This refuses a request before it pulls
+// an image; the final decision is that of admission.h.
 [[nodiscard]] OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,
                                               const job::Spec& spec);
 

@@ -7,6 +7,7 @@
 #include "node/base/ascii.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/images/pulls.h"
+#include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/job_platforms.h"
 #include "node/host/features/jobs/meant_job.h"
@@ -38,10 +39,6 @@ namespace {
 OperationError no_ttl_error(const std::string& name) {
     return {Errc::Conflict, "ttl_ms: job '" + name + "' exists without a time to live",
             "use another name, or remove the job first"};
-}
-
-std::string subject_of(const std::string& name) {
-    return "name '" + name + "'";
 }
 
 agent::ClientJob client_job(const Member& member, job::Spec spec, const WriteOptions& options) {
@@ -101,12 +98,10 @@ std::optional<OperationError> refuse_canary(const placement::View& view, const j
                           "release this job without canaries"};
 }
 
-void write_job(Member& member, agent::ClientJob job, bool trusted, const WriteCallback& done) {
+void write_job(Member& member, const Caller& caller, agent::ClientJob job, WriteKind kind,
+               const WriteCallback& done) {
     auto& spec = job.spec;
     const auto& view = member.cluster().view();
-    if (const auto good = gateway::admit_job(member, spec); !good) {
-        return done(reject(good.error().code, good.error().detail, "shoal route ls"));
-    }
     // A job from the backup of another cluster brings its own weights.
     const auto* before = view.spec(spec.name);
     job::carry_route_state(spec, before != nullptr ? before : &spec, job.wall);
@@ -116,20 +111,20 @@ void write_job(Member& member, agent::ClientJob job, bool trusted, const WriteCa
     if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
         return done(reject(std::move(*refused)));
     }
-    const auto finish = [&member, done, trusted,
+    const auto finish = [&member, done, trusted = caller.is_trusted(),
                          spec](const OperationResult<WriteReceipt>& written) {
         // A write that too few other nodes have confirmed in time is still in effect.
         const bool stands = written || written.error().code == Errc::TimedOut;
         if (trusted && stands) permit(member, spec);
         done(written);
     };
-    auto completion = completing(member.cluster(), job.submission, subject_of(spec.name), finish);
-    member.submit(std::move(job), std::move(completion));
+    Admission::write(member, caller.grant, std::move(job), kind, finish);
 }
 
 // While the image is known: the node that runs a replica chooses ports of its host for it before it
 // has the image, and who submits the job can still be told what it would lose.
-void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const SubmitCallback& done) {
+void submit_pinned(Member& member, const Caller& caller, agent::ClientJob job,
+                   const SubmitCallback& done) {
     auto& spec = job.spec;
     // From here on the job is compared with the stored one, so it must have the same form.
     job.pieces = job::store_files(spec, member.sight().signer);
@@ -157,7 +152,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     std::vector<std::string> unkept;
     if (image) unkept = images::unkept(image->volumes, spec.container);
     write_job(
-        member, std::move(job), trusted,
+        member, caller, std::move(job), WriteKind::Whole,
         [done, unkept](const OperationResult<WriteReceipt>& written) { done(written, unkept); });
 }
 
@@ -355,13 +350,13 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
     auto request = client_job(member, std::move(spec), options);
     // A hook job, or a job that is removed after it has run, is no release of its project.
     if (request.spec.remove_after_ms == 0 && !job::is_hook(request.spec)) request.release = release;
-    pin_images(member, std::move(unpinned),
-               [&member, job = std::move(request), trusted = caller.is_trusted(),
-                done](Result<job::Template> pinned) mutable {
-                   if (!pinned) return done(reject(pinned.error()), {});
-                   job.spec.container = std::move(*pinned);
-                   submit_pinned(member, std::move(job), trusted, done);
-               });
+    pin_images(
+        member, std::move(unpinned),
+        [&member, job = std::move(request), caller, done](Result<job::Template> pinned) mutable {
+            if (!pinned) return done(reject(pinned.error()), {});
+            job.spec.container = std::move(*pinned);
+            submit_pinned(member, caller, std::move(job), done);
+        });
 }
 
 void restore(Member& member, const Caller& caller, RestoredJob restored,
@@ -371,7 +366,8 @@ void restore(Member& member, const Caller& caller, RestoredJob restored,
     record_volume_owners(member, caller, restored.spec);
     auto request = client_job(member, std::move(restored.spec), options);
     request.release = restored.release;
-    write_job(member, std::move(request), caller.is_trusted(), done);
+    write_job(member, caller, std::move(request),
+              restored.is_from_backup ? WriteKind::Backup : WriteKind::Whole, done);
 }
 
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
@@ -389,14 +385,9 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
                             : spec_to_change(member.sight(), *known, request.action);
     if (spec) spec = changed_spec(std::move(*spec), request, member.clock().wall());
     if (!spec) return done(reject(spec.error()));
-    if (!is_repeated && !keeps_release(request.action)) {
-        if (const auto good = gateway::admit_change(member, *known, *spec); !good) {
-            return done(reject(good.error().code, good.error().detail, "shoal route ls"));
-        }
-    }
     spec->release = agent::release_of(cluster.store(), *spec);
-    member.submit(client_job(member, std::move(*spec), options),
-                  completing(cluster, options.submission, subject_of(request.name), done));
+    Admission::write(member, caller.grant, client_job(member, std::move(*spec), options),
+                     keeps_release(request.action) ? WriteKind::Renewal : WriteKind::Change, done);
 }
 
 void remove(Member& member, const Caller& caller, const std::string& name,
@@ -409,12 +400,18 @@ void remove(Member& member, const Caller& caller, const std::string& name,
     if (cluster.view().spec(name) == nullptr && !was_written(cluster, key, options.submission)) {
         return done(reject(no_such_job(cluster, name, Guess::Sure)));
     }
-    if (const auto* spec = cluster.view().spec(name)) record_volume_owners(member, caller, *spec);
+    const auto* known = cluster.view().spec(name);
+    const auto removed = known == nullptr ? job::Spec{} : *known;
+    record_volume_owners(member, caller, removed);
+    const auto finish = [&member, removed, done](const OperationResult<WriteReceipt>& written) {
+        if (written) gateway::end_orphaned_maintenance(member, removed);
+        done(written);
+    };
     member.write({.key = key,
                   .submission = options.submission,
                   .wall = member.clock().wall(),
                   .acks = options.acks},
-                 completing(cluster, options.submission, subject_of(name), done));
+                 completing(cluster, options.submission, "name '" + name + "'", finish));
 }
 
 }  // namespace shoal::host::jobs

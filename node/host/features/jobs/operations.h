@@ -26,6 +26,7 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
 struct RestoredJob {
     job::Spec spec{};
     job::ReleaseInfo release{};  // the release that restores it
+    bool is_from_backup = false;
 };
 
 // Writes a job that was accepted before, with the image, ports and volumes that it got then.

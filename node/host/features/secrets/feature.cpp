@@ -1,6 +1,7 @@
 // The routes below /v1/secrets. No response contains a value, its size or a digest of it.
 #include "node/host/features/secrets/feature.h"
 
+#include "node/access/shared_names.h"
 #include "node/agent/secret_content.h"
 #include "node/api/content.h"
 #include "node/base/ascii.h"
@@ -155,9 +156,12 @@ OperationResult<SecretRecord> secret_of_call(const Call& call, const std::string
     return out;
 }
 
-// An older node would store the entry without encryption, and could not run the jobs that use it.
 OperationResult<void> check_new_secret(const Call& call) {
     const auto& cluster = call.member().cluster();
+    const auto owned = access::check_new_secret_name(call.caller.grant, cluster.view(), call.name);
+    if (!owned) return reject(owned.error());
+    // An older node would store the entry without encryption, and could not run the jobs that use
+    // it.
     const auto common = placement::common_level(cluster.view(), call.clock().now());
     if (!common.held_by || common.level >= placement::kSecretLevel) return {};
     const auto name = display_name(cluster, *common.held_by);

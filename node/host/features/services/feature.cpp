@@ -31,7 +31,7 @@ constexpr auto kServiceRoutes = std::to_array<Route>({
 ServicesFeature::Names names_in(const catalog::ServiceFacts& all) {
     ServicesFeature::Names out;
     for (const auto& lease : catalog::leases_in(all)) {
-        out.emplace(lease.what.name, lease.what.job);
+        out.emplace(lease.what.client_name(), lease.what.job);
     }
     return out;
 }

@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 
 namespace shoal::host {
@@ -50,16 +49,6 @@ Services virtual_services(const placement::View& view, const Services& services)
         out.push_back({.name = name, .registered = true, .instances = std::move(instances)});
     }
     drop_hidden_by_jobs(view, out);
-    return out;
-}
-
-std::set<std::string> jobs_named(const placement::View& view, const std::string& name) {
-    std::set<std::string> out;
-    for (const auto& spelling : {name, lower(name)}) {
-        if (view.spec(spelling) != nullptr) out.insert(spelling);
-        const auto found = view.plain_names.find(spelling);
-        if (found != view.plain_names.end()) out.insert(found->second.begin(), found->second.end());
-    }
     return out;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/catalog/services.h"
+#include "node/catalog/zone.h"
 #include "node/host/core/node.h"
 
 #include <set>
@@ -11,6 +12,7 @@
 
 namespace shoal::host {
 
+using catalog::jobs_named;
 using Services = std::vector<catalog::Service>;
 
 // Below these, a change may be one of services.
@@ -26,10 +28,6 @@ void drop_hidden_by_jobs(const placement::View& view, Services& services);
 // The instances of Eureka's clients under their first virtual address, where that is neither the
 // name of their application nor that of a job. A request by name finds these, and lists omit them.
 [[nodiscard]] Services virtual_services(const placement::View& view, const Services& services);
-
-// The jobs that are called so, here or by clients that know no projects.
-[[nodiscard]] std::set<std::string> jobs_named(const placement::View& view,
-                                               const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.

@@ -101,9 +101,11 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (const auto good = validate(wish); !good) return fail(good.error());
     if (const auto good = validate_targets(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->cluster();
-    const auto jobs = jobs_named(agent.view(), wish.name);
+    auto jobs = jobs_named(agent.view(), wish.name);
+    jobs.merge(jobs_named(agent.view(), wish.client_name()));
     if (!jobs.empty() && !jobs.contains(wish.job)) {
-        return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
+        return fail(Errc::Conflict,
+                    "a job has the name '" + wish.client_name() + "'; choose another");
     }
     const auto known = all_.find(wish.id);
     if (!has_room(wish)) {

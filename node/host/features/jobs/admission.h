@@ -1,0 +1,31 @@
+// The only way from a request to a stored job: Member lets no other class submit one.
+#pragma once
+
+#include "node/host/core/access.h"
+#include "node/host/core/member.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace shoal::host::jobs {
+
+enum class WriteKind : std::uint8_t {
+    Whole,    // a submission or a rollback
+    Backup,   // a restore, which also brings back the maintenance pages of the job's hosts
+    Change,   // an action on the stored job, such as `scale`
+    Renewal,  // a new expiry or weight, which keeps the version that is in force
+};
+
+class Admission {
+public:
+    // Stores the job unless it adds something that the caller may not have (Denied), or that
+    // conflicts with the gateway (Conflict, Malformed).
+    static void write(Member& member, const access::Grant& grant, agent::ClientJob job,
+                      WriteKind kind, const WriteCallback& done);
+};
+
+// The conflicts among stored jobs, for the status. Each begins with "a conflict of JOB: ".
+[[nodiscard]] std::vector<std::string> conflict_warnings(const ClusterView& cluster);
+
+}  // namespace shoal::host::jobs
