@@ -29,12 +29,14 @@ def positive(text):
 def action_names():
     sys.path += HELPERS
     from data.scenario import ACTIONS
-    return sorted(ACTIONS)
+    from teams.actions import ACTIONS as TEAM_ACTIONS
+    return sorted(ACTIONS), sorted(TEAM_ACTIONS)
 
 
 def parse_options():
-    names = action_names()
-    parser = argparse.ArgumentParser(prog="./dev chaos", description=__doc__, epilog=f"actions: {', '.join(names)}")
+    names, team_names = action_names()
+    parser = argparse.ArgumentParser(prog="./dev chaos", description=__doc__,
+                                     epilog=f"actions: {', '.join(names)}; with --teams: {', '.join(team_names)}")
     parser.add_argument("--seed", type=positive, default=int(time.time()), help="the first seed (default: a new one)")
     length, steps = parser.add_mutually_exclusive_group(), parser.add_mutually_exclusive_group()
     length.add_argument("--seeds", type=positive, default=1, help="how many seeds to play (default: 1)")
@@ -42,12 +44,14 @@ def parse_options():
     steps.add_argument("--actions", type=positive, default=20, help="how many actions a seed has (default: 20)")
     steps.add_argument("--play", type=lambda text: text.split(","), default=[], metavar="ACTION,..",
                        help="play these actions instead of random ones")
-    parser.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
-                        help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
+    kind = parser.add_mutually_exclusive_group()
+    kind.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
+                      help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
+    kind.add_argument("--teams", action="store_true", help="a second team tries to take the names of the first")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if unknown := set(options.play) - set(names):
+    if unknown := set(options.play) - set(team_names if options.teams else names):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
     if options.play and options.nodes == 5:
         parser.error("--play needs one to three nodes")
@@ -75,6 +79,8 @@ def play(options, seed):
 
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
+    if options.teams:
+        flags += " --teams"
     if options.nodes == 5:
         flags += f" --actions {options.actions}"
     elif result["actions"]:

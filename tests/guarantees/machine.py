@@ -21,9 +21,10 @@ class Machine(Member):
         self.system_disk, self.volume_disk = self.disks = Disk(self.data), Disk(self.data / "volumes")
         self.mount()
 
-    def attempt(self, *words, stdin=b""):
+    def attempt(self, *words, stdin=b"", token=""):
         """Runs a command with the version of shoal that this machine has."""
-        return self.agent.cli(*words, stdin=stdin, timeout=DEADLINE, program=self.agent.program)
+        return self.agent.cli(*words, stdin=stdin, timeout=DEADLINE, program=self.agent.program,
+                              env={"SHOAL_API_TOKEN": token})
 
     def shoal(self, *words, stdin=b""):
         ran = self.attempt(*words, stdin=stdin)

@@ -11,12 +11,13 @@ from types import SimpleNamespace
 import scratch_disks
 from data.scenario import Data
 from services.scenario import Services
+from teams.scenario import Teams
 from violations import known_fault
 
 
 def play(options):
     counts, played, name, failure = Counter(), [], "start", ""
-    scenario = (Services if options.nodes == 5 else Data)(options, counts)
+    scenario = (Teams if options.teams else Services if options.nodes == 5 else Data)(options, counts)
     fleet, logs = scenario.fleet, pathlib.Path(options.logs)
     try:
         scenario.start()
