@@ -115,7 +115,7 @@ class GatewayAdmission(FacesTest):
     def test_an_automatic_rollback_waits_for_a_port_of_the_gateway(self):
         port = self.start_with_gateway()
         self.apply(self.a, **proxy(ports=[f"{port}:9000"]))
-        self.await_proxy()
+        until(lambda: self.job(self.a, "shop/proxy")["release"]["steady"], "the first release is steady", self.a)
         update = {"monitor_ms": 3_600_000, "order": "stop-first", "failure_action": "pause"}
         self.apply(self.a, **proxy(ports=[], update=update))
         self.await_proxy()
