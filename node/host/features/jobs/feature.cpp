@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/feature.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
@@ -78,6 +79,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     auto out = upgrade_warnings(sight);
     append(out, time_zone_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, unknown_job_warnings(sight.cluster.view(), member.clock().wall()));
+    append(out, jobs::conflict_warnings(sight.cluster));
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {
         out.push_back(
