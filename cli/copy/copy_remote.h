@@ -60,7 +60,7 @@ void explain_mounted_file(Failure& failure);
 // Runs commands in a replica's container, as `user` or, if that is empty, as the container's user.
 struct RemoteShell {
     Context& context;
-    Json replica{};
+    Replica replica{};
     std::string wanted{};
     std::string user{};
     std::string container{};     // empty: the main container

@@ -79,37 +79,36 @@ Outcome<Exit> run_cluster_restore(Context& context, BackupArguments arguments) {
 }
 
 // `before` are the rows of all volumes from before the restore.
-Outcome<void> await_restored(Context& context, const std::vector<Json>& before,
+Outcome<void> await_restored(Context& context, const std::vector<Volume>& before,
                              const std::vector<std::string>& restored) {
-    std::map<std::string, Json> previous;
+    std::map<std::string, Volume> previous;
     for (const auto& volume : before) {
-        previous[text_at(volume, "name")] = volume;
+        previous[volume.name] = volume;
     }
     for (const auto& name : restored) {
         const auto& old = previous[name];
-        if (!old.contains("path")) continue;
+        if (old.path.empty()) continue;
         context.world.err
             << printable(fmt::format(
                    "note: the host directory {0} on {1} is unchanged, and the service now uses "
                    "volume "
                    "{2} instead; 'shoal volume use {2} --node {1}' returns to the directory",
-                   text_at(old, "path"), text_at(old, "node"), name))
+                   old.path, old.node, name))
             << '\n';
     }
     for (const auto& name : restored) {
         const auto wanted = "start the replicas of the restored volume " + name;
         // The node that answers may still see the previous volume and its healthy replicas.
-        auto volume = await_volume(context, wanted, name, [&](const Json& now) {
-            return is_set(now, "holder") && member(now, "since") != member(previous[name], "since");
+        auto volume = await_volume(context, wanted, name, [&](const Volume& now) {
+            return now.holder && now.since != previous[name].since;
         });
-        if (volume)
-            volume = await_installed(context, wanted, name, text_at(*volume, "node_id"), {});
+        if (volume) volume = await_installed(context, wanted, name, volume->node_id, {});
         if (!volume) return failed(volume.error());
     }
     return {};
 }
 
-std::string restore_consequence(const Context& context, const std::vector<Json>& volumes,
+std::string restore_consequence(const Context& context, const std::vector<Volume>& volumes,
                                 const Json& backups) {
     const auto names = texts_of(backups, "volume");
     const auto time = text_at(backups.front(), "time");
@@ -120,11 +119,11 @@ std::string restore_consequence(const Context& context, const std::vector<Json>&
         text_at(backups.front(), "id"), join(names, ", "), time,
         age_of(time, context.world.wall()));
     for (const auto& volume : volumes) {
-        if (std::ranges::count(names, text_at(volume, "name")) == 0) continue;
-        if (volume.contains("path")) {
-            out += fmt::format("; they stop using the host directory {}", text_at(volume, "path"));
+        if (std::ranges::count(names, volume.name) == 0) continue;
+        if (!volume.path.empty()) {
+            out += fmt::format("; they stop using the host directory {}", volume.path);
         }
-        if (text_at(volume, "name") == names.front() && !is_on_present_node(volume) &&
+        if (volume.name == names.front() && !is_on_present_node(volume) &&
             has_usable_standby(volume)) {
             out += fmt::format("; a standby ({}) may be newer, see 'shoal volume use'",
                                standby_cell(volume).text);
@@ -136,7 +135,7 @@ std::string restore_consequence(const Context& context, const std::vector<Json>&
 // Returns the ID of the backup to which the user has agreed.
 Outcome<std::string> confirm_restore(Context& context, const BackupTask& task,
                                      const BackupArguments& arguments,
-                                     const std::vector<Json>& volumes) {
+                                     const std::vector<Volume>& volumes) {
     const auto started = start_backup_task(
         context, task, arguments, {{"here", !context.flags.node.empty()}, {"dry_run", true}});
     if (!started) return failed(started.error());

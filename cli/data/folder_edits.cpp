@@ -24,18 +24,18 @@ struct Originals {
 
 // Only the node of an original knows of it, so all nodes are asked. An older agent has none.
 Originals find_originals(Context& context, const std::string& wanted, const std::string& name) {
-    const auto nodes = context.client.call({.wanted = wanted, .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client, wanted);
     if (!nodes) return {.failure = nodes.error()};
     const Request request{.wanted = wanted, .path = "/v1/originals/" + url_escaped(name)};
     Originals out;
-    for (const auto& node : nodes->body) {
-        if (!is_on_present_node(node)) continue;
-        auto answer = context.client.call_at(text_at(node, "id"), request);
+    for (const auto& node : *nodes) {
+        if (!api::is_present(node.standing)) continue;
+        auto answer = context.client.call_at(node.id, request);
         if (!answer && naming_older_agent(answer.error()) == answer.error())
             out.failure = answer.error();
         if (!answer || text_at(answer->body, "path").empty()) continue;
-        answer->body["node"] = text_at(node, "name");
-        answer->body["node_id"] = text_at(node, "id");
+        answer->body["node"] = node.name;
+        answer->body["node_id"] = node.id;
         out.found.push_back(std::move(answer->body));
     }
     return out;
@@ -68,13 +68,12 @@ struct VolumeEditsArguments {
 
 // Returns what has happened, as the end of a sentence about the original.
 Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
-                                   const VolumeEditsArguments& arguments, const Json& volume,
+                                   const VolumeEditsArguments& arguments, const Volume& volume,
                                    const Json& original) {
-    const auto name = text_at(volume, "name");
     const auto ask = [&](const std::string& verb, Json body) {
         Request request{.wanted = wanted,
                         .method = "POST",
-                        .path = "/v1/originals/" + url_escaped(name) + verb};
+                        .path = "/v1/originals/" + url_escaped(volume.name) + verb};
         request.body.emplace(std::move(body));
         return context.client.call_at(text_at(original, "node_id"), request);
     };
@@ -86,7 +85,8 @@ Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
     const auto lines = edit_lines(original, items_at(original, "edits").size());
     if (arguments.dismiss)
         return dismiss(Json::object(), "has edits that are now dismissed:" + lines);
-    if (!arguments.apply) return fmt::format("has edits that volume {} lacks:{}", name, lines);
+    if (!arguments.apply)
+        return fmt::format("has edits that volume {} lacks:{}", volume.name, lines);
     const auto exported = ask("/export", Json::object());
     if (!exported) return failed(exported.error());
     const auto patch = text_at(exported->body, "patch");
@@ -97,7 +97,7 @@ Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
         {{"patch", patch}},
         fmt::format("has edits that are now in volume {}:{}\nuse 'shoal restart' to make "
                     "its services read them",
-                    name, lines));
+                    volume.name, lines));
 }
 
 Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arguments) {
@@ -107,7 +107,7 @@ Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arg
         return failed({Exit::Usage, wanted, "--force requires --apply", {}});
     const auto volume = find_one_volume(context, wanted, arguments.volume);
     if (!volume) return failed(volume.error());
-    const auto originals = find_originals(context, wanted, text_at(*volume, "name"));
+    const auto originals = find_originals(context, wanted, volume->name);
     if (originals.found.empty()) {
         return failed(originals.failure.value_or(
             Failure{Exit::Failed, wanted,
@@ -152,22 +152,21 @@ Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
     return {};
 }
 
-std::string await_original(Context& context, const Json& old) {
-    const auto is_in_use = [&](const Json& row) {
-        return member(row, "name") == member(old, "name") && row.contains("path") &&
-               is_on_present_node(row) && member(row, "node_id") == member(old, "node_id");
+std::string await_original(Context& context, const Volume& old) {
+    const auto is_in_use = [&](const Volume& row) {
+        return row.name == old.name && !row.path.empty() && is_on_present_node(row) &&
+               row.node_id == old.node_id;
     };
     Request request{.path = "/v1/volumes"};
     request.query.emplace_back("sizes", "0");
     const auto end = context.world.now() + kOriginalPatience;
     do {
-        const auto rows = context.client.call(request);
-        if (!rows || std::none_of(rows->body.begin(), rows->body.end(), is_in_use)) break;
+        const auto rows = received_list<Volume>(context.client.call(request));
+        if (!rows || std::ranges::none_of(*rows, is_in_use)) break;
     } while (context.world.now() < end && context.world.pause(kOriginalPollEvery));
     return printable(fmt::format("the host directory {} stays untouched on {}, and is no longer "
                                  "used; after editing it, run 'shoal volume edits {} --apply'",
-                                 text_at(old, "path"), text_at(old, "node"),
-                                 text_at(old, "volume"))) +
+                                 old.path, old.node, old.volume)) +
            "\n";
 }
 

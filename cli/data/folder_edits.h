@@ -13,7 +13,7 @@ Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
 // Waits until the node of a moved host directory has recorded its files, so that it notices an edit
 // that follows the command at once. `old` is the volume's row from before the move. Returns a line
 // that says what has become of the directory.
-[[nodiscard]] std::string await_original(Context& context, const Json& old);
+[[nodiscard]] std::string await_original(Context& context, const Volume& old);
 
 void add_volume_edits_command(Program& program, CLI::App& group);
 

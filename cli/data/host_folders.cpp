@@ -32,32 +32,31 @@ std::string below(const std::string& base, const std::string& path) {
 }
 
 // Whether some node lets every job have the folder.
-bool is_allowed(const Json& nodes, const std::string& path, bool read_only) {
+bool is_allowed(const std::vector<ClusterNode>& nodes, const std::string& path, bool read_only) {
     const std::vector<job::Mount> wish{
         {.kind = job::MountKind::Bind, .source = path, .read_only = read_only}};
-    return std::any_of(nodes.begin(), nodes.end(), [&](const Json& node) {
-        return job::forbidden_bind(wish, texts_at(node, "binds")).empty();
+    return std::ranges::any_of(nodes, [&](const api::Node& node) {
+        return job::forbidden_bind(wish, node.binds).empty();
     });
 }
 
 // The row of the volume's holder, or that of its copies if it has no holder; otherwise null.
-const Json* folder_row(const std::vector<Json>& volumes, const std::string& name) {
-    const auto found = std::find_if(volumes.begin(), volumes.end(), [&](const Json& one) {
-        return text_at(one, "volume") == name &&
-               (is_set(one, "holder") || text_at(one, "state") == "copies-only");
+const Volume* folder_row(const std::vector<Volume>& volumes, const std::string& name) {
+    const auto found = std::ranges::find_if(volumes, [&](const Volume& one) {
+        return one.volume == name && (one.holder || one.state == "copies-only");
     });
     return found == volumes.end() ? nullptr : &*found;
 }
 
 // `run` names a directory after the node that it asks. Returns the volumes that this path of any
 // node has become by a move or a takeover.
-std::vector<const Json*> moved_run_folders(const std::vector<Json>& volumes,
-                                           const std::string& path) {
-    std::vector<const Json*> out;
+std::vector<const Volume*> moved_run_folders(const std::vector<Volume>& volumes,
+                                             const std::string& path) {
+    std::vector<const Volume*> out;
     for (const auto& row : volumes) {
-        const auto name = text_at(row, "volume");
+        const auto& name = row.volume;
         const auto dots = name.find("..");
-        if (dots == std::string::npos || row.contains("path")) continue;
+        if (dots == std::string::npos || !row.path.empty()) continue;
         if (folder_volume({name.substr(0, dots + 1)}, path) != name) continue;
         if (folder_row(volumes, name) == &row) out.push_back(&row);
     }
@@ -101,10 +100,9 @@ Outcome<void> refuse_local_folders(const Context& context, const std::vector<Hos
     return {};
 }
 
-bool is_idle_folder(const Json& row) {
-    const auto condition = text_at(row, "condition");
-    return row.contains("path") && items_at(row, "slots").empty() && is_on_present_node(row) &&
-           (condition == "sound" || condition == "lost" || condition == "changed");
+bool is_idle_folder(const Volume& row) {
+    return !row.path.empty() && row.slots.empty() && is_on_present_node(row) &&
+           (row.condition == "sound" || row.condition == "lost" || row.condition == "changed");
 }
 
 // If the node refuses, the replica waits with the reason.
@@ -122,7 +120,8 @@ void accept_idle_folder(Context& context, const HostFolder& folder) {
 
 class Settler {
 public:
-    Settler(FolderOwner owner, const Json& nodes, const std::vector<Json>& volumes)
+    Settler(FolderOwner owner, const std::vector<ClusterNode>& nodes,
+            const std::vector<Volume>& volumes)
         : owner_(std::move(owner)), nodes_(nodes), volumes_(volumes) {}
 
     void settle(Json& job) {
@@ -143,12 +142,12 @@ public:
 
 private:
     // The same path on another node may be unrelated, so its volume never gets a second writer.
-    const Json* moved_from_another_node(const std::string& path) {
+    const Volume* moved_from_another_node(const std::string& path) {
         if (!owner_.project.ends_with('.')) return nullptr;
         const auto rows = moved_run_folders(volumes_, path);
         if (rows.empty()) return nullptr;
-        const auto name = text_at(*rows.front(), "volume");
-        if (rows.size() > 1 || !items_at(*rows.front(), "slots").empty()) {
+        const auto name = rows.front()->volume;
+        if (rows.size() > 1 || !rows.front()->slots.empty()) {
             failure_ = Failure{
                 Exit::Conflict, "mount " + path,
                 "this directory of another node has become volume " + name +
@@ -160,28 +159,28 @@ private:
 
     void settle_mount(Json& mount) {
         const auto path = text_at(mount, "source");
-        const Json* holder = folder_row(volumes_, folder_volume(owner_, path));
+        const Volume* holder = folder_row(volumes_, folder_volume(owner_, path));
         if (holder == nullptr && is_allowed(nodes_, path, is_set(mount, "read_only"))) return;
         if (holder == nullptr) holder = moved_from_another_node(path);
         const bool is_held = holder != nullptr;
-        const auto volume = is_held ? text_at(*holder, "volume") : folder_volume(owner_, path);
+        const auto volume = is_held ? holder->volume : folder_volume(owner_, path);
         mount["type"] = "volume";
         mount["source"] = volume;
         mount["shared"] = true;
         mount["external"] = true;
         mount["copy"] = true;  // as a node shows it: else each 'up' would find a change
-        const bool is_known = std::any_of(
-            out_.begin(), out_.end(), [&](const HostFolder& one) { return one.volume == volume; });
+        const bool is_known =
+            std::ranges::any_of(out_, [&](const HostFolder& one) { return one.volume == volume; });
         if (is_known) return;
-        const auto there = is_held ? text_at(*holder, "path") : std::string{};
+        const auto there = is_held ? holder->path : std::string{};
         out_.push_back({volume, there.empty() ? path : there,
-                        is_held ? text_at(*holder, "node") : std::string{},
-                        is_held && !holder->contains("path"), is_held && is_idle_folder(*holder)});
+                        is_held ? holder->node : std::string{}, is_held && holder->path.empty(),
+                        is_held && is_idle_folder(*holder)});
     }
 
     FolderOwner owner_;
-    const Json& nodes_;
-    const std::vector<Json>& volumes_;
+    const std::vector<ClusterNode>& nodes_;
+    const std::vector<Volume>& volumes_;
     std::vector<HostFolder> out_{};
     std::optional<Failure> failure_{};
 };
@@ -220,8 +219,8 @@ Outcome<std::vector<std::string>> keep_written_files(Context& context,
                                                      const std::vector<job::Mount>& travelling,
                                                      const FolderOwner& owner, Json& job) {
     const auto volumes = std::ranges::all_of(travelling, &job::Mount::read_only)
-                             ? std::vector<Json>{}
-                             : all_volumes(context, "look up the host directories");
+                             ? std::vector<Volume>{}
+                             : fetch_volumes(context.client, "look up the host directories");
     if (!volumes) return failed(volumes.error());
     std::vector<std::string> copied;
     for (const auto& file : travelling) {
@@ -247,22 +246,22 @@ Outcome<std::vector<std::string>> keep_written_files(Context& context,
 
 Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Json>& jobs,
                                                 FolderOwner owner) {
-    const bool has_any = std::any_of(jobs.begin(), jobs.end(), [](const Json& job) {
+    const bool has_any = std::ranges::any_of(jobs, [](const Json& job) {
         const auto& mounts = items_at(job, "mounts");
-        return std::any_of(mounts.begin(), mounts.end(), is_bind);
+        return std::ranges::any_of(mounts, is_bind);
     });
     if (!has_any) return std::vector<HostFolder>{};
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     // An older agent says nothing of that, and knows no volumes that are folders.
-    if (nodes->body.empty() || !nodes->body.front().contains("binds")) {
+    if (nodes->empty() || !nodes->front().json.contains("binds")) {
         return std::vector<HostFolder>{};
     }
-    const auto volumes = all_volumes(context, "look up the host directories");
+    const auto volumes = fetch_volumes(context.client, "look up the host directories");
     if (!volumes) return failed(volumes.error());
-    if (owner.project.empty()) owner.project = text_at(nodes->body.front(), "name") + ".";
+    if (owner.project.empty()) owner.project = nodes->front().name + ".";
     const auto base = owner.base;
-    Settler settler{std::move(owner), nodes->body, *volumes};
+    Settler settler{std::move(owner), *nodes, *volumes};
     for (auto& job : jobs) {
         settler.settle(job);
     }

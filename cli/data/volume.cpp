@@ -26,50 +26,50 @@ using std::chrono::milliseconds;
 constexpr milliseconds kVolumePoll{300};
 
 // Only the node that has a volume knows its size.
-std::map<std::string, Json> measured_volumes(Context& context, const std::string& node) {
-    std::map<std::string, Json> out;
+std::map<std::string, Volume> measured_volumes(Context& context, const std::string& node) {
+    std::map<std::string, Volume> out;
     const auto answer = context.client.call_at(
         node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
     if (!answer) return out;
-    for (const auto& one : answer->body) {
-        if (one.contains("size")) out[text_at(one, "name")] = one;
+    for (const auto& one : read_list<Volume>(answer->body)) {
+        if (one.size) out[one.name] = one;
     }
     return out;
 }
 
 Outcome<View> volume_list(Context& context, bool only_deleted) {
-    auto volumes =
-        only_deleted ? deleted_volumes(context) : all_volumes(context, "list the volumes");
+    auto volumes = only_deleted ? deleted_volumes(context) : fetch_volumes(context.client);
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
     Table table{{"VOLUME", "NODE", "SIZE", "SLOTS", "STANDBY", "BACKUP", "NOTE"}};
     table.wrap_last_column(context.width());
     // Programs that read the JSON or the names expect only volumes that exist.
     auto rows = *volumes;
-    if (const auto deleted = only_deleted ? std::vector<Json>{} : deleted_volumes(context))
+    if (const auto deleted = only_deleted ? std::vector<Volume>{} : deleted_volumes(context))
         rows.insert(rows.end(), deleted->begin(), deleted->end());
     for (const auto& volume : rows) {
-        const auto size = volume.contains("size") ? human_size(count_at(volume, "size")) : "";
-        const bool whole = member(volume, "size_is_whole") != false;
-        table.row({{text_at(volume, "name")},
-                   {text_at(volume, "node")},
+        const auto size = volume.size ? human_size(*volume.size) : "";
+        const bool whole = volume.size_is_whole != false;
+        table.row({{volume.name},
+                   {volume.node},
                    {whole ? size : ">" + size},
-                   {join(texts_at(volume, "slots"), ",")},
+                   {join(volume.slots, ",")},
                    standby_cell(volume),
                    backup_cell(volume),
                    {volume_note(volume), Tone::Warning}});
     }
-    return View{Json(*volumes), texts_of(Json(*volumes), "name"), context.printed(table), {}};
+    return View{json_of(*volumes), column(*volumes, &Volume::name), context.printed(table), {}};
 }
 
-Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wanted,
-                                         const std::string& name) {
-    auto volumes = all_volumes(context, wanted);
+Outcome<std::vector<Volume>> volumes_named(Context& context, const std::string& wanted,
+                                           const std::string& name) {
+    auto volumes = fetch_volumes(context.client, wanted);
     if (!volumes) return failed(volumes.error());
-    std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
+    std::erase_if(*volumes, [&](const Volume& volume) { return !is_volume_named(volume, name); });
     if (volumes->empty()) {
-        volumes = deleted_volumes(context).value_or(std::vector<Json>{});
-        std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
+        volumes = deleted_volumes(context).value_or(std::vector<Volume>{});
+        std::erase_if(*volumes,
+                      [&](const Volume& volume) { return !is_volume_named(volume, name); });
     }
     if (volumes->empty()) {
         return failed(
@@ -82,32 +82,32 @@ Outcome<View> inspect_view(Context& context, const std::string& name) {
     auto volumes = volumes_named(context, "inspect volume '" + name + "'", name);
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
-    return View{Json(*volumes), {}, dump(Json(*volumes), 2) + "\n", {}};
+    return View{json_of(*volumes), {}, dump(json_of(*volumes), 2) + "\n", {}};
 }
 
-std::string copy_line(const Json& volume) {
-    auto out = fmt::format("{} on {}: {}", text_at(volume, "name"), text_at(volume, "node"),
-                           is_set(volume, "holder") ? "current" : "stale");
-    if (volume.contains("size")) out += ", " + human_size(count_at(volume, "size"));
-    const auto since = text_at(volume, "since");
-    return since.empty() ? out : out + ", since " + since;
+std::string copy_line(const Volume& volume) {
+    auto out =
+        fmt::format("{} on {}: {}", volume.name, volume.node, volume.holder ? "current" : "stale");
+    if (volume.size) out += ", " + human_size(*volume.size);
+    return volume.since.empty() ? out : out + ", since " + volume.since;
 }
 
 // One volume, two nodes: the first was given up with its copy, and came back. Which of them holds
 // what is missed only its owner knows.
-Outcome<void> check_single(Context& context, const std::string& wanted, std::vector<Json> volumes) {
+Outcome<void> check_single(Context& context, const std::string& wanted,
+                           std::vector<Volume> volumes) {
     std::map<std::string, std::vector<std::string>> nodes;
     for (const auto& volume : volumes) {
-        nodes[text_at(volume, "name")].push_back(text_at(volume, "node"));
+        nodes[volume.name].push_back(volume.node);
     }
-    std::erase_if(volumes, [&](const Json& one) { return nodes[text_at(one, "name")].size() < 2; });
+    std::erase_if(volumes, [&](const Volume& one) { return nodes[one.name].size() < 2; });
     if (volumes.empty()) return {};
     add_sizes(context, volumes);
     std::vector<std::string> lines;
     for (const auto& volume : volumes) {
         lines.push_back(copy_line(volume));
     }
-    const auto& name = text_at(volumes.front(), "name");
+    const auto& name = volumes.front().name;
     return failed({Exit::Usage, wanted,
                    "there is more than one copy, and a stale copy may hold data that the current "
                    "one lacks\n" +
@@ -118,8 +118,8 @@ Outcome<void> check_single(Context& context, const std::string& wanted, std::vec
 
 // The volumes of this name on the node that `--node` names. Without it, there must be one copy
 // only.
-Outcome<std::vector<Json>> volumes_to_remove(Context& context, const std::string& wanted,
-                                             const std::string& name) {
+Outcome<std::vector<Volume>> volumes_to_remove(Context& context, const std::string& wanted,
+                                               const std::string& name) {
     auto volumes = volumes_named(context, wanted, name);
     if (!volumes) return volumes;
     std::erase_if(*volumes, has_only_copies);
@@ -127,8 +127,8 @@ Outcome<std::vector<Json>> volumes_to_remove(Context& context, const std::string
         return failed({Exit::Failed, wanted, "only copies of it are left",
                        "shoal volume rm " + name + " --node NODE --kept"});
     }
-    const auto is_moving = [](const Json& one) {
-        return text_at(one, "state") == "moving" && is_on_present_node(one);
+    const auto is_moving = [](const Volume& one) {
+        return one.state == "moving" && is_on_present_node(one);
     };
     if (std::ranges::any_of(*volumes, is_moving)) {
         return failed({Exit::Conflict, wanted, "it is being moved",
@@ -143,26 +143,23 @@ Outcome<std::vector<Json>> volumes_to_remove(Context& context, const std::string
     }
     std::vector<std::string> others;
     for (const auto& volume : *volumes) {
-        others.push_back(text_at(volume, "node"));
+        others.push_back(volume.node);
     }
-    std::erase_if(*volumes, [&](const Json& one) { return text_at(one, "node") != node; });
+    std::erase_if(*volumes, [&](const Volume& one) { return one.node != node; });
     if (!volumes->empty()) return volumes;
     return failed({Exit::Failed, wanted, "it is not on " + node + ", but on " + join(others, ", "),
                    "shoal volume ls; --kept removes a copy"});
 }
 
 // What is gone for good when these volumes are removed. A folder of the host stays.
-std::string loss_of(const std::vector<Json>& volumes) {
+std::string loss_of(const std::vector<Volume>& volumes) {
     std::vector<std::string> lost;
     std::vector<std::string> kept;
     for (const auto& volume : volumes) {
-        const auto node = text_at(volume, "node");
-        const bool stays = volume.contains("path");
-        (stays ? kept : lost)
-            .push_back((stays ? text_at(volume, "path") : text_at(volume, "name")) + " on " + node);
-        for (const auto& standby : texts_of(items_at(volume, "standbys"), "node")) {
-            lost.push_back(
-                fmt::format("the standby of {} on {}", text_at(volume, "name"), standby));
+        const bool stays = !volume.path.empty();
+        (stays ? kept : lost).push_back((stays ? volume.path : volume.name) + " on " + volume.node);
+        for (const auto& standby : column(volume.standbys, &api::VolumeCopy::node)) {
+            lost.push_back(fmt::format("the standby of {} on {}", volume.name, standby));
         }
     }
     std::vector<std::string> out;
@@ -174,22 +171,22 @@ std::string loss_of(const std::vector<Json>& volumes) {
     return join(out, "; ");
 }
 
-void warn_of_remaining_copies(Context& context, const Json& volume) {
+void warn_of_remaining_copies(Context& context, const Volume& volume) {
     for (const auto& copy : all_copies_of(volume)) {
-        const bool stays = text_at(copy, "state") == "kept" || has_only_copies(volume);
-        if (!stays || !is_set(copy, "usable")) continue;
+        const bool stays = copy.state == "kept" || has_only_copies(volume);
+        if (!stays || !copy.usable) continue;
         warn(context,
              fmt::format(
                  "a copy of volume {0} stays on {1}, so no empty volume of that name "
                  "is created; to remove it: shoal volume rm {0} --node {1} --kept --copy {2}",
-                 text_at(volume, "name"), text_at(copy, "node"), text_at(copy, "id")));
+                 volume.name, copy.node, copy.id));
     }
 }
 
 Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& names) {
     const auto wanted = "remove volume " + join(names, ", ");
     View view;
-    std::vector<Json> volumes;
+    std::vector<Volume> volumes;
     for (const auto& name : names) {
         auto found = volumes_to_remove(context, wanted, name);
         if (!found) return failed(found.error());
@@ -201,9 +198,9 @@ Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& nam
         const auto done = remove_volume(context, volume, milliseconds{0});
         if (!done) return failed(done.error());
         warn_of_remaining_copies(context, volume);
-        view.names.push_back(text_at(volume, "name"));
-        view.text += fmt::format("{} on {} removed\n", printable(text_at(volume, "name")),
-                                 printable(text_at(volume, "node")));
+        view.names.push_back(volume.name);
+        view.text +=
+            fmt::format("{} on {} removed\n", printable(volume.name), printable(volume.node));
     }
     view.document = Json(view.names);
     print(view, context.flags.shape, context.world.out);
@@ -227,42 +224,38 @@ Outcome<Exit> run_volume_removal(Context& context, const VolumeRemoval& removal)
     });
 }
 
-void warn_of_stale_copy(Context& context, const Json& volume, const std::string& reason) {
+void warn_of_stale_copy(Context& context, const Volume& volume, const std::string& reason) {
     warn(context, printable(fmt::format(
                       "the stale copy of volume {0} on {1} was not removed: {2}. A later 'up' may "
                       "use its data; to remove it: shoal volume rm {0} --node {1}",
-                      text_at(volume, "name"), text_at(volume, "node"), reason)));
+                      volume.name, volume.node, reason)));
 }
 
 }  // namespace
 
-Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& wanted) {
-    const auto answer = context.client.call({.wanted = wanted, .path = "/v1/volumes"});
-    if (!answer) return failed(answer.error());
-    return std::vector<Json>(answer->body.begin(), answer->body.end());
-}
-
-void add_sizes(Context& context, std::vector<Json>& volumes) {
-    std::map<std::string, std::map<std::string, Json>> of_node;
+void add_sizes(Context& context, std::vector<Volume>& volumes) {
+    std::map<std::string, std::map<std::string, Volume>> of_node;
     for (auto& volume : volumes) {
-        const auto node = text_at(volume, "node");
-        if (volume.contains("size") || !is_on_present_node(volume)) continue;
-        if (!of_node.contains(node)) of_node[node] = measured_volumes(context, node);
-        const auto found = of_node[node].find(text_at(volume, "name"));
-        if (found == of_node[node].end()) continue;
-        volume["size"] = found->second["size"];
-        volume["size_is_whole"] = found->second["size_is_whole"];
+        if (volume.size || !is_on_present_node(volume)) continue;
+        if (!of_node.contains(volume.node))
+            of_node[volume.node] = measured_volumes(context, volume.node);
+        const auto found = of_node[volume.node].find(volume.name);
+        if (found == of_node[volume.node].end()) continue;
+        volume.size = found->second.size;
+        volume.size_is_whole = found->second.size_is_whole;
+        for (const char* field : {"size", "size_is_whole"}) {
+            volume.json[field] = found->second.json[field];
+        }
     }
 }
 
-Outcome<void> remove_volume(Context& context, const Json& volume, milliseconds patience) {
-    const auto name = text_at(volume, "name");
-    const auto node = text_at(volume, "node");
+Outcome<void> remove_volume(Context& context, const Volume& volume, milliseconds patience) {
     const auto end = context.world.now() + patience;
     for (;;) {
-        const auto answer = context.client.call_at(node, {.wanted = "remove volume '" + name + "'",
-                                                          .method = "DELETE",
-                                                          .path = "/v1/volumes/" + name});
+        const auto answer =
+            context.client.call_at(volume.node, {.wanted = "remove volume '" + volume.name + "'",
+                                                 .method = "DELETE",
+                                                 .path = "/v1/volumes/" + volume.name});
         if (answer) return {};
         const bool in_use = answer.error().exit == Exit::Conflict;
         if (!in_use || context.world.now() >= end) return failed(answer.error());
@@ -270,12 +263,12 @@ Outcome<void> remove_volume(Context& context, const Json& volume, milliseconds p
     }
 }
 
-std::vector<std::string> volumes_of_jobs(const std::vector<Json>& jobs) {
+std::vector<std::string> volumes_of_jobs(const std::vector<Job>& jobs) {
     std::set<std::string> out;
     for (const auto& job : jobs) {
-        for (const auto& mount : items_at(job, "mounts")) {
-            if (text_at(mount, "type") == "volume" && !is_set(mount, "external")) {
-                out.insert(text_at(mount, "source"));
+        for (const auto& mount : job.mounts) {
+            if (mount.type == "volume" && !mount.external) {
+                out.insert(mount.source);
             }
         }
     }
@@ -284,29 +277,27 @@ std::vector<std::string> volumes_of_jobs(const std::vector<Json>& jobs) {
 
 Outcome<std::vector<std::string>> removable_stale_copies(Context& context,
                                                          const std::vector<std::string>& names) {
-    const auto all = all_volumes(context, "find the volumes of the project");
+    const auto all = fetch_volumes(context.client, "find the volumes of the project");
     if (!all) return failed(all.error());
     std::vector<std::string> out;
     for (const auto& volume : *all) {
-        if (is_set(volume, "holder") || !is_on_present_node(volume)) continue;
-        if (std::find(names.begin(), names.end(), text_at(volume, "volume")) == names.end())
-            continue;
-        out.push_back(fmt::format("{} on {}", text_at(volume, "name"), text_at(volume, "node")));
+        if (volume.holder || !is_on_present_node(volume)) continue;
+        if (std::ranges::find(names, volume.volume) == names.end()) continue;
+        out.push_back(fmt::format("{} on {}", volume.name, volume.node));
     }
     return out;
 }
 
 Outcome<std::string> remove_volumes(Context& context, const std::vector<std::string>& names,
                                     milliseconds patience) {
-    const auto all = all_volumes(context, "remove the volumes of the project");
+    const auto all = fetch_volumes(context.client, "remove the volumes of the project");
     if (!all) return failed(all.error());
     std::string text;
     for (const auto& volume : *all) {
-        const auto of = text_at(volume, "volume");
-        if (std::find(names.begin(), names.end(), of) == names.end()) continue;
+        if (std::ranges::find(names, volume.volume) == names.end()) continue;
         warn_of_remaining_copies(context, volume);
         if (has_only_copies(volume)) continue;
-        const bool stale = !is_set(volume, "holder");
+        const bool stale = !volume.holder;
         if (stale && !is_on_present_node(volume)) {
             warn_of_stale_copy(context, volume, "its node cannot be reached");
             continue;
@@ -317,8 +308,8 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
             continue;
         }
         if (!done) return failed(done.error());
-        text += fmt::format("volume '{}' on {} removed\n", printable(text_at(volume, "name")),
-                            printable(text_at(volume, "node")));
+        text += fmt::format("volume '{}' on {} removed\n", printable(volume.name),
+                            printable(volume.node));
     }
     return text;
 }

@@ -9,19 +9,16 @@
 
 namespace shoal::cli {
 
-// All volumes that one node knows of.
-Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& wanted);
-
 // Asks the nodes that have these volumes for their sizes.
-void add_sizes(Context& context, std::vector<Json>& volumes);
+void add_sizes(Context& context, std::vector<Volume>& volumes);
 
 // Removes a volume. While a replica that is about to end still has it, the node is asked again, for
 // at most `patience`.
-Outcome<void> remove_volume(Context& context, const Json& volume,
+Outcome<void> remove_volume(Context& context, const Volume& volume,
                             std::chrono::milliseconds patience);
 
 // The names of the volumes these jobs brought with them: not of external ones.
-[[nodiscard]] std::vector<std::string> volumes_of_jobs(const std::vector<Json>& jobs);
+[[nodiscard]] std::vector<std::string> volumes_of_jobs(const std::vector<Job>& jobs);
 
 // The stale copies of these volumes on nodes that are present, each as "shop_data.0 on b".
 Outcome<std::vector<std::string>> removable_stale_copies(Context& context,

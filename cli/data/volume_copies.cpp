@@ -17,37 +17,36 @@ namespace {
 // Verifying a copy may have to finish a large round first.
 constexpr std::chrono::milliseconds kUseAnswerTimeout{600'000};
 
-std::string describe_volume_copy(const Json& copy) {
-    auto content = texts_at(copy, "host_directories");
-    if (content.empty() || count_at(copy, "size") != 0)
-        content.push_back(human_size(count_at(copy, "size")));
-    auto out = fmt::format("copy {} on {} ({}, {}", text_at(copy, "id"), text_at(copy, "node"),
-                           text_at(copy, "state"), join(content, " and "));
-    const auto origin = text_at(copy, "origin");
+std::string describe_volume_copy(const api::VolumeCopy& copy) {
+    auto content = copy.host_directories;
+    if (content.empty() || copy.size != 0) content.push_back(human_size(copy.size));
+    auto out = fmt::format("copy {} on {} ({}, {}", copy.id, copy.node, copy.state,
+                           join(content, " and "));
     // Its last write may be much older, if its node was off.
-    if (origin == "volume") return out + ", once current, set aside " + copy_age(copy) + " ago)";
-    if (origin == "standby") out += ", a former standby";
-    if (copy.contains("age_s")) out += ", " + copy_age(copy) + " old";
+    if (copy.origin == "volume")
+        return out + ", once current, set aside " + copy_age(copy.age_s) + " ago)";
+    if (copy.origin == "standby") out += ", a former standby";
+    if (copy.age_s) out += ", " + copy_age(copy.age_s) + " old";
     return out + ")";
 }
 
-Outcome<Json> volume_for_copy(Context& context, const std::string& wanted,
-                              const std::string& name) {
+Outcome<Volume> volume_for_copy(Context& context, const std::string& wanted,
+                                const std::string& name) {
     if (!context.flags.node.empty()) return find_one_volume(context, wanted, name);
     return failed(
         {Exit::Usage, wanted, "--node must name the node that has the copy", "shoal volume ls"});
 }
 
 // The node's copy with that ID, or without an ID its only one that `fits`.
-Outcome<Json> choose_volume_copy(const Context& context, const std::string& wanted,
-                                 const Json& volume, const std::string& id,
-                                 const std::function<bool(const Json&)>& fits) {
+Outcome<api::VolumeCopy> choose_volume_copy(
+    const Context& context, const std::string& wanted, const Volume& volume, const std::string& id,
+    const std::function<bool(const api::VolumeCopy&)>& fits) {
     const auto& node = context.flags.node;
-    std::vector<Json> found;
+    std::vector<api::VolumeCopy> found;
     std::string known;
     for (const auto& copy : all_copies_of(volume)) {
         known.append("\n").append(describe_volume_copy(copy));
-        const bool is_meant = id.empty() ? fits(copy) : text_at(copy, "id") == id;
+        const bool is_meant = id.empty() ? fits(copy) : copy.id == id;
         if (is_meant && is_on_node(copy, node)) found.push_back(copy);
     }
     if (found.size() == 1) return found.front();
@@ -60,29 +59,27 @@ Outcome<Json> choose_volume_copy(const Context& context, const std::string& want
 }
 
 // `copy` is null if a transferred group is reopened.
-std::string loss_by_use(const Json& volume, const Json& copy) {
-    if (copy.is_null()) {
-        const auto& move = member(volume, "move");
+std::string loss_by_use(const Volume& volume, const api::VolumeCopy& copy) {
+    if (copy.node.empty()) {
         return fmt::format(
             "the volume was transferred to {0}, which is {1}; anything written there is "
             "missing afterwards, and stays on {0} as a kept copy",
-            text_at(move, "to"), text_at(move, "to_standing"));
+            volume.move.to, volume.move.to_standing);
     }
-    if (!copy.contains("id")) {
+    if (copy.id.empty()) {
         return fmt::format(
             "the replicas restart with the stale copy on {}, and the data on {} stays there as a "
             "kept copy",
-            text_at(copy, "node"), text_at(volume, "node"));
+            copy.node, volume.node);
     }
     auto out = fmt::format("the replicas restart with {} of {}, which lacks all later writes",
-                           describe_volume_copy(copy), join(texts_at(copy, "volumes"), ", "));
-    const auto excluded = texts_at(member(volume, "group"), "excluded");
-    if (!excluded.empty() && text_at(copy, "state") != "kept") {
-        out += " and the content of " + join(excluded, ", ");
+                           describe_volume_copy(copy), join(copy.volumes, ", "));
+    if (!volume.group.excluded.empty() && copy.state != "kept") {
+        out += " and the content of " + join(volume.group.excluded, ", ");
     }
     if (has_only_copies(volume)) return out;
-    return out + fmt::format("; {} is {}, and its data stays there as a kept copy",
-                             text_at(volume, "node"), text_at(volume, "standing"));
+    return out + fmt::format("; {} is {}, and its data stays there as a kept copy", volume.node,
+                             volume.standing);
 }
 
 struct VolumeUseArguments {
@@ -93,21 +90,21 @@ struct VolumeUseArguments {
 };
 
 // A stale copy is a row of the volume, and has no ID.
-Outcome<Json> copy_to_use(Context& context, const std::string& wanted, const Json& volume,
-                          const VolumeUseArguments& arguments) {
+Outcome<api::VolumeCopy> copy_to_use(Context& context, const std::string& wanted,
+                                     const Volume& volume, const VolumeUseArguments& arguments) {
     if (!arguments.stale) {
         return choose_volume_copy(context, wanted, volume, arguments.copy,
-                                  [](const Json& one) { return is_set(one, "usable"); });
+                                  [](const api::VolumeCopy& one) { return one.usable; });
     }
     if (!arguments.copy.empty())
         return failed({Exit::Usage, wanted, "--stale and --copy exclude each other", {}});
-    const auto rows = all_volumes(context, wanted);
+    const auto rows = fetch_volumes(context.client, wanted);
     if (!rows) return failed(rows.error());
-    const auto stale = std::ranges::find_if(*rows, [&](const Json& row) {
-        return text_at(row, "name") == text_at(volume, "name") && !is_main_row(row) &&
-               is_on_node(row, context.flags.node);
+    const auto stale = std::ranges::find_if(*rows, [&](const Volume& row) {
+        return row.name == volume.name && !is_main_row(row) && is_on_node(row, context.flags.node);
     });
-    if (stale != rows->end()) return *stale;
+    if (stale != rows->end())
+        return api::VolumeCopy{{stale->node, stale->node_id, stale->standing}};
     return failed(
         {Exit::Failed, wanted, context.flags.node + " has no stale copy", "shoal volume ls"});
 }
@@ -116,11 +113,10 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
     const auto wanted = "use a copy of volume " + arguments.volume;
     const auto volume = volume_for_copy(context, wanted, arguments.volume);
     if (!volume) return failed(volume.error());
-    const auto name = text_at(*volume, "name");
     const bool reopens = arguments.copy.empty() && !arguments.stale &&
                          is_on_node(*volume, context.flags.node) &&
-                         text_at(member(*volume, "group"), "phase") == "transferred";
-    Json copy;
+                         volume->group.phase == "transferred";
+    api::VolumeCopy copy;
     if (!reopens) {
         const auto chosen = copy_to_use(context, wanted, *volume, arguments);
         if (!chosen) return failed(chosen.error());
@@ -129,25 +125,26 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
         if (!arguments.force && is_on_present_node(*volume) &&
             !is_on_node(*volume, context.flags.node)) {
             return failed(
-                {Exit::Conflict, wanted, "its node " + text_at(*volume, "node") + " is alive",
+                {Exit::Conflict, wanted, "its node " + volume->node + " is alive",
                  fmt::format(
                      "'shoal volume mv {} {}' loses no writes, and --force uses the copy anyway",
-                     name, context.flags.node)});
+                     volume->name, context.flags.node)});
         }
     }
     const auto sure = confirm(context, wanted, printable(loss_by_use(*volume, copy)));
     if (!sure) return failed(sure.error());
-    const auto node = text_at(reopens ? *volume : copy, "node_id");
-    Request request{
-        .wanted = wanted, .method = "POST", .path = "/v1/volumes/" + url_escaped(name) + "/use"};
-    request.body.emplace(Json{{"copy", text_at(copy, "id")}, {"force", arguments.force}});
+    const auto node = reopens ? volume->node_id : copy.node_id;
+    Request request{.wanted = wanted,
+                    .method = "POST",
+                    .path = "/v1/volumes/" + url_escaped(volume->name) + "/use"};
+    request.body.emplace(Json{{"copy", copy.id}, {"force", arguments.force}});
     request.timeout = context.flags.timeout.value_or(kUseAnswerTimeout);
     if (const auto done = context.client.call_at(node, request); !done) return failed(done.error());
-    const auto now = await_installed(context, wanted, name, node, text_at(copy, "id"));
+    const auto now = await_installed(context, wanted, volume->name, node, copy.id);
     if (!now) return failed(now.error());
-    auto text = name + " is now current on " + text_at(*now, "node");
-    if (now->contains("path")) text += ", in the host directory " + text_at(*now, "path");
-    return View{*now, {name}, printable(text) + "\n", {}};
+    auto text = volume->name + " is now current on " + now->node;
+    if (!now->path.empty()) text += ", in the host directory " + now->path;
+    return View{now->json, {volume->name}, printable(text) + "\n", {}};
 }
 
 }  // namespace
@@ -157,26 +154,24 @@ Outcome<View> remove_volume_copy(Context& context, const std::string& name,
     const auto wanted = "remove a kept copy of volume " + name;
     const auto volume = volume_for_copy(context, wanted, name);
     if (!volume) return failed(volume.error());
-    const auto copy = choose_volume_copy(context, wanted, *volume, copy_id, [&](const Json& one) {
-        const auto state = text_at(one, "state");
-        return state == "kept" || (has_only_copies(*volume) && state != "deleting");
-    });
+    const auto copy =
+        choose_volume_copy(context, wanted, *volume, copy_id, [&](const api::VolumeCopy& one) {
+            return one.state == "kept" || (has_only_copies(*volume) && one.state != "deleting");
+        });
     if (!copy) return failed(copy.error());
-    const auto id = text_at(*copy, "id");
-    const auto what =
-        printable(describe_volume_copy(*copy) + " of " + join(texts_at(*copy, "volumes"), ", "));
-    const char* loss = items_at(*copy, "host_directories").empty()
+    const auto what = printable(describe_volume_copy(*copy) + " of " + join(copy->volumes, ", "));
+    const char* loss = copy->host_directories.empty()
                            ? " is lost"
                            : " is lost, except that host directories stay untouched";
     const auto sure = confirm(context, wanted, "all data in " + what + loss);
     if (!sure) return failed(sure.error());
     const auto begun = context.client.call_at(
-        text_at(*copy, "node_id"),
-        {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(id)});
+        copy->node_id,
+        {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(copy->id)});
     if (!begun) return failed(begun.error());
-    const auto gone = await_copy_gone(context, wanted, text_at(*volume, "name"), id);
+    const auto gone = await_copy_gone(context, wanted, volume->name, copy->id);
     if (!gone) return failed(gone.error());
-    return View{Json::array({id}), {id}, what + " removed\n", {}};
+    return View{Json::array({copy->id}), {copy->id}, what + " removed\n", {}};
 }
 
 void add_volume_use_command(Program& program, CLI::App& group) {

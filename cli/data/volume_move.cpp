@@ -22,24 +22,20 @@ namespace {
 // How long the answering node may lack the record of a request that the holder has accepted.
 constexpr std::chrono::milliseconds kGroupRecordPatience{30'000};
 
-Failure holder_lost(const std::string& wanted, const Json& volume) {
+Failure holder_lost(const std::string& wanted, const Volume& volume) {
     return {Exit::Unreachable, wanted,
-            fmt::format("its node {} is {}", text_at(volume, "node"), text_at(volume, "standing")),
-            "shoal volume ls"};
+            fmt::format("its node {} is {}", volume.node, volume.standing), "shoal volume ls"};
 }
 
 // Fails if the move that the row shows has failed, or cannot go on.
-Outcome<void> check_volume_move(const std::string& wanted, const Json& volume,
+Outcome<void> check_volume_move(const std::string& wanted, const Volume& volume,
                                 CopyTaskWatch& tasks) {
-    const auto& move = member(volume, "move");
-    if (!is_set(move, "active")) {
-        return failed({Exit::Failed,
-                       wanted,
-                       text_at(move, "error") + "; the volume stays on " + text_at(volume, "node"),
-                       {}});
+    if (!volume.move.active) {
+        return failed(
+            {Exit::Failed, wanted, volume.move.error + "; the volume stays on " + volume.node, {}});
     }
-    if (text_at(member(volume, "group"), "phase") == "transferred") {
-        if (auto going = tasks.check(volume, text_at(move, "to_id")); !going) return going;
+    if (volume.group.phase == "transferred") {
+        if (auto going = tasks.check(volume, volume.move.to_id); !going) return going;
     }
     if (is_on_present_node(volume)) return {};
     auto lost = holder_lost(wanted, volume);
@@ -48,16 +44,14 @@ Outcome<void> check_volume_move(const std::string& wanted, const Json& volume,
 }
 
 // `begun` has the group, the first round and the target of the move.
-Outcome<Json> await_volume_move(Context& context, const std::string& wanted,
-                                const std::string& name, const Json& begun) {
-    const auto target = text_at(begun, "to_id");
+Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
+                                  const std::string& name, const api::VolumeMove& begun) {
+    const auto& target = begun.to_id;
     CopyTaskWatch tasks{context, wanted};
     auto last_seen = context.world.now();
-    auto arrived = await_volume(context, wanted, name, [&](const Json& volume) -> Outcome<bool> {
-        if (text_at(volume, "node_id") == target) return true;
-        const auto& move = member(volume, "move");
-        if (text_at(move, "group") == text_at(begun, "group") &&
-            count_at(move, "round") == count_at(begun, "round")) {
+    auto arrived = await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
+        if (volume.node_id == target) return true;
+        if (volume.move.group == begun.group && volume.move.round == begun.round) {
             last_seen = context.world.now();
             return check_volume_move(wanted, volume, tasks).map([] { return false; });
         }
@@ -67,7 +61,7 @@ Outcome<Json> await_volume_move(Context& context, const std::string& wanted,
     });
     if (!arrived) return arrived;
     auto running = await_installed(context, wanted, name, target, {});
-    if (running && text_at(member(*running, "move"), "group") != text_at(begun, "group")) {
+    if (running && running->move.group != begun.group) {
         return failed(
             {Exit::Conflict, wanted,
              "the target has taken over from a copy instead, which may lack the last writes",
@@ -76,30 +70,30 @@ Outcome<Json> await_volume_move(Context& context, const std::string& wanted,
     return running;
 }
 
-std::string move_report(const Json& volume) {
-    const auto& move = member(volume, "move");
-    auto names = texts_at(member(volume, "group"), "volumes");
-    if (names.empty()) names.push_back(text_at(volume, "name"));
-    auto out = fmt::format("moved {} from {} to {}", join(names, ", "), text_at(move, "from"),
-                           text_at(volume, "node"));
-    const auto sealed = api::parse_time(text_at(move, "sealed"));
-    for (const auto& replica : items_at(volume, "replicas")) {
-        const auto healthy = api::parse_time(text_at(replica, "since"));
+std::string move_report(const Volume& volume) {
+    auto names = volume.group.volumes;
+    if (names.empty()) names.push_back(volume.name);
+    auto out =
+        fmt::format("moved {} from {} to {}", join(names, ", "), volume.move.from, volume.node);
+    const auto sealed = api::parse_time(volume.move.sealed);
+    for (const auto& replica : volume.replicas) {
+        const auto healthy = api::parse_time(replica.since);
         // The two times come from the clocks of different nodes.
         if (!sealed || !healthy || *healthy < *sealed) continue;
-        out += fmt::format("; {} was down for {:.1f}s", text_at(replica, "slot"),
+        out += fmt::format("; {} was down for {:.1f}s", replica.slot,
                            static_cast<double>(healthy->ms - sealed->ms) / 1000);
     }
     return printable(out) + "\n";
 }
 
 // `before` has the main rows of all volumes from before the move.
-std::string await_originals(Context& context, const std::vector<Json>& before, const Json& volume) {
-    auto names = texts_at(member(volume, "group"), "volumes");
-    names.push_back(text_at(volume, "name"));
+std::string await_originals(Context& context, const std::vector<Volume>& before,
+                            const Volume& volume) {
+    auto names = volume.group.volumes;
+    names.push_back(volume.name);
     std::string out;
     for (const auto& old : before) {
-        if (!old.contains("path") || std::ranges::count(names, text_at(old, "name")) == 0) continue;
+        if (old.path.empty() || std::ranges::count(names, old.name) == 0) continue;
         out += await_original(context, old);
     }
     return out;
@@ -121,12 +115,11 @@ Outcome<View> run_volume_move(Context& context, const VolumeMoveArguments& argum
     }
     const auto volume = find_one_volume(context, wanted, arguments.volume);
     if (!volume) return failed(volume.error());
-    const auto name = text_at(*volume, "name");
+    const auto& name = volume->name;
     if (arguments.cancel) {
         const auto done = ask_volume_holder(context, wanted, *volume, "cancel-move");
         if (!done) return failed(done.error());
-        return View{
-            *done, {name}, printable(name + " stays on " + text_at(*volume, "node")) + "\n", {}};
+        return View{*done, {name}, printable(name + " stays on " + volume->node) + "\n", {}};
     }
     const auto before = main_volume_rows(context, wanted);
     if (!before) return failed(before.error());
@@ -134,28 +127,27 @@ Outcome<View> run_volume_move(Context& context, const VolumeMoveArguments& argum
         ask_volume_holder(context, wanted, *volume, "move", {{"to", arguments.node}});
     if (!begun) return failed(begun.error());
     if (arguments.detach) return View{*begun, {name}, printable(name) + " is being moved\n", {}};
-    const auto moved = await_volume_move(context, wanted, name, *begun);
+    const auto moved =
+        await_volume_move(context, wanted, name, api::read_response<api::VolumeMove>(*begun));
     if (!moved) return failed(moved.error());
     return View{
-        *moved, {name}, move_report(*moved) + await_originals(context, *before, *moved), {}};
+        moved->json, {name}, move_report(*moved) + await_originals(context, *before, *moved), {}};
 }
 
 // Whether every standby of the group has that round.
-Outcome<bool> is_round_complete(const std::string& wanted, const Json& volume,
+Outcome<bool> is_round_complete(const std::string& wanted, const Volume& volume,
                                 std::uint64_t round) {
     if (!is_on_present_node(volume)) return failed(holder_lost(wanted, volume));
     std::size_t complete = 0;
     std::vector<std::string> errors;
-    for (const auto& copy : items_at(volume, "standbys")) {
-        const auto node = text_at(copy, "node");
-        if (text_at(copy, "state") == "detached") continue;
-        if (count_at(copy, "round") >= round) {
+    for (const auto& copy : volume.standbys) {
+        if (copy.state == "detached") continue;
+        if (copy.round >= round) {
             ++complete;
         } else if (!is_on_present_node(copy)) {
-            errors.push_back(fmt::format("the standby {} is {}", node, text_at(copy, "standing")));
-        } else if (count_at(copy, "attempt") >= round && !text_at(copy, "error").empty()) {
-            errors.push_back(
-                fmt::format("the round to {} has failed: {}", node, text_at(copy, "error")));
+            errors.push_back(fmt::format("the standby {} is {}", copy.node, copy.standing));
+        } else if (copy.attempt >= round && !copy.error.empty()) {
+            errors.push_back(fmt::format("the round to {} has failed: {}", copy.node, copy.error));
         } else {
             return false;
         }
@@ -167,7 +159,7 @@ Outcome<bool> is_round_complete(const std::string& wanted, const Json& volume,
 
 // A holder that is in contact with no other node refuses a round. The command then waits until
 // the nodes have exchanged their state, or until the standbys are known to be down.
-Outcome<Json> request_round(Context& context, const std::string& wanted, const Json& volume) {
+Outcome<Json> request_round(Context& context, const std::string& wanted, const Volume& volume) {
     auto begun = ask_volume_holder(context, wanted, volume, "sync");
     const auto asked = context.world.now();
     const auto is_final = [&] {
@@ -175,10 +167,10 @@ Outcome<Json> request_round(Context& context, const std::string& wanted, const J
                context.world.now() - asked >= kGroupRecordPatience;
     };
     if (is_final() || !is_on_present_node(volume)) return begun;
-    const auto waited = await_volume(
-        context, wanted, text_at(volume, "name"), [&](const Json& now) -> Outcome<bool> {
-            const auto next = count_at(member(now, "group"), "round") + 1;
-            if (!items_at(now, "standbys").empty()) {
+    const auto waited =
+        await_volume(context, wanted, volume.name, [&](const Volume& now) -> Outcome<bool> {
+            const auto next = now.group.round + 1;
+            if (!now.standbys.empty()) {
                 if (auto going = is_round_complete(wanted, now, next); !going) return going;
             }
             begun = ask_volume_holder(context, wanted, now, "sync");
@@ -188,9 +180,8 @@ Outcome<Json> request_round(Context& context, const std::string& wanted, const J
     return begun;
 }
 
-Outcome<Json> sync_one_volume(Context& context, const Json& volume) {
-    const auto name = text_at(volume, "name");
-    const auto wanted = "sync volume " + name;
+Outcome<Volume> sync_one_volume(Context& context, const Volume& volume) {
+    const auto wanted = "sync volume " + volume.name;
     if (is_left_out_of_standbys(volume)) {
         return failed({Exit::Conflict, wanted, "its jobs exclude it from standbys",
                        "remove 'standby: false' from the volume"});
@@ -199,9 +190,8 @@ Outcome<Json> sync_one_volume(Context& context, const Json& volume) {
     if (!begun) return failed(begun.error());
     const auto round = count_at(*begun, "round");
     const auto asked = context.world.now();
-    return await_volume(context, wanted, name, [&](const Json& now) -> Outcome<bool> {
-        const auto& group = member(now, "group");
-        if (text_at(group, "id") == text_at(*begun, "group") && count_at(group, "round") >= round) {
+    return await_volume(context, wanted, volume.name, [&](const Volume& now) -> Outcome<bool> {
+        if (now.group.id == text_at(*begun, "group") && now.group.round >= round) {
             return is_round_complete(wanted, now, round);
         }
         if (context.world.now() - asked < kGroupRecordPatience) return false;
@@ -216,13 +206,13 @@ Outcome<View> run_volume_sync(Context& context, const std::string& name) {
     for (const auto& volume : *volumes) {
         const auto synced = sync_one_volume(context, volume);
         if (!synced) return failed(synced.error());
-        view.document.push_back(*synced);
-        view.names.push_back(text_at(volume, "name"));
-        for (const auto& copy : items_at(*synced, "standbys")) {
-            if (text_at(copy, "state") == "detached") continue;
-            view.text += fmt::format("synced {} to {}; the replicas were paused for {}ms\n",
-                                     printable(view.names.back()), printable(text_at(copy, "node")),
-                                     count_at(copy, "pause_ms"));
+        view.document.push_back(synced->json);
+        view.names.push_back(volume.name);
+        for (const auto& copy : synced->standbys) {
+            if (copy.state == "detached") continue;
+            view.text +=
+                fmt::format("synced {} to {}; the replicas were paused for {}ms\n",
+                            printable(view.names.back()), printable(copy.node), copy.pause_ms);
         }
     }
     return view;
@@ -231,31 +221,29 @@ Outcome<View> run_volume_sync(Context& context, const std::string& name) {
 // A drained node begins to move the groups with a standby by itself, so this may join such a move.
 // `volumes` has the node's volumes, beginning with the one to move.
 Outcome<void> move_for_drain(Context& context, const std::string& wanted,
-                             const std::vector<Json>& volumes) {
+                             const std::vector<Volume>& volumes) {
     const auto& volume = volumes.front();
-    const auto name = text_at(volume, "name");
     auto begun = ask_volume_holder(context, wanted, volume, "move");
     if (!begun) {
-        const auto now = main_volume_rows(context, wanted, text_at(volume, "node_id"));
+        const auto now = main_volume_rows(context, wanted, volume.node_id);
         if (!now) return failed(begun.error());
-        const auto moving = std::ranges::find_if(*now, [&](const Json& one) {
-            return text_at(one, "name") == name &&
-                   (is_set(member(one, "move"), "active") ||
-                    text_at(one, "node_id") != text_at(volume, "node_id"));
+        const auto moving = std::ranges::find_if(*now, [&](const Volume& one) {
+            return one.name == volume.name && (one.move.active || one.node_id != volume.node_id);
         });
         if (moving == now->end()) return failed(begun.error());
-        begun = member(*moving, "move");
+        begun = member(moving->json, "move");
     }
-    const auto moved = await_volume_move(context, wanted, name, *begun);
+    const auto moved = await_volume_move(context, wanted, volume.name,
+                                         api::read_response<api::VolumeMove>(*begun));
     if (!moved) return failed(moved.error());
     if (context.talkative()) context.world.out << move_report(*moved) << std::flush;
     return {};
 }
 
 // Moves that have begun come first, then those that the node is about to begin.
-bool moves_earlier(const Json& a, const Json& b) {
-    return std::pair{is_set(member(a, "move"), "active"), has_usable_standby(a)} >
-           std::pair{is_set(member(b, "move"), "active"), has_usable_standby(b)};
+bool moves_earlier(const Volume& a, const Volume& b) {
+    return std::pair{a.move.active, has_usable_standby(a)} >
+           std::pair{b.move.active, has_usable_standby(b)};
 }
 
 }  // namespace
@@ -268,16 +256,16 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
     for (;;) {
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
-        if (!volumes->empty() && !volumes->front().contains("state"))
+        if (!volumes->empty() && volumes->front().state.empty())
             return failed(older_agent_failure(wanted));
-        std::erase_if(*volumes, [&](const Json& one) {
-            const bool is_of_global_job = count_at(one, "index") >= job::kReplicasMax;
-            return text_at(one, "node_id") != node_id || !is_set(one, "used") || is_of_global_job ||
-                   tried.contains(text_at(one, "name"));
+        std::erase_if(*volumes, [&](const Volume& one) {
+            const bool is_of_global_job = one.index >= job::kReplicasMax;
+            return one.node_id != node_id || !one.used || is_of_global_job ||
+                   tried.contains(one.name);
         });
         if (volumes->empty()) break;
-        std::stable_sort(volumes->begin(), volumes->end(), moves_earlier);
-        const auto name = text_at(volumes->front(), "name");
+        std::ranges::stable_sort(*volumes, moves_earlier);
+        const auto name = volumes->front().name;
         tried.insert(name);
         auto moved = move_for_drain(context, wanted, *volumes);
         if (moved) continue;
@@ -295,22 +283,21 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
 }
 
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
-                                  const std::string& node_id, const std::vector<Json>& before) {
-    std::map<std::string, Json> held;
+                                  const std::string& node_id, const std::vector<Volume>& before) {
+    std::map<std::string, Volume> held;
     for (const auto& volume : before) {
-        if (text_at(volume, "node_id") == node_id) held[text_at(volume, "name")] = volume;
+        if (volume.node_id == node_id) held[volume.name] = volume;
     }
     if (held.empty()) return {};
     const auto volumes = main_volume_rows(context, wanted);
     if (!volumes) return failed(volumes.error());
     for (const auto& volume : *volumes) {
-        const auto name = text_at(volume, "name");
-        const auto holder = text_at(volume, "node_id");
-        if (!held.contains(name) || holder.empty() || holder == node_id) continue;
-        if (auto running = await_installed(context, wanted, name, holder, {}); !running)
+        const auto& holder = volume.node_id;
+        if (!held.contains(volume.name) || holder.empty() || holder == node_id) continue;
+        if (auto running = await_installed(context, wanted, volume.name, holder, {}); !running)
             return failed(running.error());
-        if (!held.at(name).contains("path")) continue;
-        const auto line = await_original(context, held.at(name));
+        if (held.at(volume.name).path.empty()) continue;
+        const auto line = await_original(context, held.at(volume.name));
         if (context.talkative()) context.world.out << line << std::flush;
     }
     return {};

@@ -16,7 +16,7 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
 // Waits until the replicas are healthy whose volumes have left the node. `before` has the main rows
 // of all volumes from before the drain.
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
-                                  const std::string& node_id, const std::vector<Json>& before);
+                                  const std::string& node_id, const std::vector<Volume>& before);
 
 void add_volume_move_commands(Program& program, CLI::App& group);
 

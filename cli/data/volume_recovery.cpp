@@ -21,13 +21,12 @@ namespace {
 constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
 
 // A container that was running when the directory was replaced still writes to the earlier one.
-Outcome<void> restart_running_jobs(Context& context, const Json& volume) {
+Outcome<void> restart_running_jobs(Context& context, const Volume& volume) {
     std::set<std::string> jobs;
-    for (const auto& replica : items_at(volume, "replicas")) {
-        const auto state = text_at(replica, "state");
-        const auto slot = text_at(replica, "slot");
-        if (state == "starting" || state == "healthy" || state == "unhealthy")
-            jobs.insert(slot.substr(0, slot.rfind('.')));
+    for (const auto& replica : volume.replicas) {
+        if (replica.state == "starting" || replica.state == "healthy" ||
+            replica.state == "unhealthy")
+            jobs.insert(replica.slot.substr(0, replica.slot.rfind('.')));
     }
     for (const auto& job : jobs) {
         Request request{.wanted = fmt::format("restart job '{}'", job),
@@ -44,14 +43,12 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     const auto wanted = "accept the directory of volume " + argument;
     const auto volume = find_one_volume(context, wanted, argument);
     if (!volume) return failed(volume.error());
-    const auto name = text_at(*volume, "name");
-    const auto node = text_at(*volume, "node");
     const auto sure =
         confirm(context, wanted,
-                printable(text_at(*volume, "condition") == "lost"
-                              ? "its replicas start empty on " + node +
+                printable(volume->condition == "lost"
+                              ? "its replicas start empty on " + volume->node +
                                     ", and its standbys and backups are kept"
-                              : "it continues with the data that is on " + node +
+                              : "it continues with the data that is on " + volume->node +
                                     " now, and its jobs restart if that is another directory"));
     if (!sure) return failed(sure.error());
     const auto done = ask_volume_holder(context, wanted, *volume, "accept");
@@ -59,14 +56,15 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     const auto restarted =
         is_set(*done, "replaced") ? restart_running_jobs(context, *volume) : Outcome<void>{};
     if (!restarted) return failed(restarted.error());
-    const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
-        return !now.contains("condition") || text_at(now, "condition") == "sound";
-    });
+    const auto shown =
+        await_volume(context, wanted, volume->name, [](const Volume& now) -> Outcome<bool> {
+            return now.condition.empty() || now.condition == "sound";
+        });
     if (!shown) return failed(shown.error());
     const auto text =
-        fmt::format("{} continues on {} with {}", name, node,
+        fmt::format("{} continues on {} with {}", volume->name, volume->node,
                     is_set(*done, "empty") ? "an empty directory" : "the data that is there");
-    return View{*done, {name}, printable(text) + "\n", {}};
+    return View{*done, {volume->name}, printable(text) + "\n", {}};
 }
 
 struct VolumeRestoreArguments {
@@ -75,18 +73,18 @@ struct VolumeRestoreArguments {
 };
 
 // A deleted volume of that name, or else an existing one.
-Outcome<Json> find_restore_source(Context& context, const std::string& wanted,
-                                  const std::string& name) {
+Outcome<Volume> find_restore_source(Context& context, const std::string& wanted,
+                                    const std::string& name) {
     auto rows = deleted_volumes(context);
     if (!rows) return failed(rows.error());
     const auto& node = context.flags.node;
-    std::erase_if(*rows, [&](const Json& row) {
+    std::erase_if(*rows, [&](const Volume& row) {
         return !is_volume_named(row, name) || (!node.empty() && !is_on_node(row, node));
     });
     if (rows->empty()) return find_one_volume(context, wanted, name);
     std::set<std::string> choices;
     for (const auto& row : *rows) {
-        choices.insert(fmt::format("{} --node {}", text_at(row, "name"), text_at(row, "node")));
+        choices.insert(fmt::format("{} --node {}", row.name, row.node));
     }
     if (choices.size() == 1) return rows->back();
     return failed({Exit::Usage, wanted, "several deleted volumes have this name",
@@ -98,7 +96,7 @@ Outcome<std::string> choose_restore_target(Context& context, const std::string& 
                                            const std::string& as) {
     auto rows = main_volume_rows(context, wanted);
     if (!rows) return failed(rows.error());
-    if (std::ranges::none_of(*rows, [&](const Json& row) { return is_volume_named(row, as); })) {
+    if (std::ranges::none_of(*rows, [&](const Volume& row) { return is_volume_named(row, as); })) {
         const auto last = as.find_last_not_of("0123456789");
         const bool has_index = last < as.size() - 1 && as[last] == '.';
         return has_index ? as : as + ".0";
@@ -107,10 +105,10 @@ Outcome<std::string> choose_restore_target(Context& context, const std::string& 
     if (!target) return failed(target.error());
     const auto sure = confirm(
         context, wanted,
-        printable("the replicas of " + text_at(*target, "name") +
+        printable("the replicas of " + target->name +
                   " restart with the restored data, and their present data stays as a kept copy"));
     if (!sure) return failed(sure.error());
-    return text_at(*target, "name");
+    return target->name;
 }
 
 Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments& arguments) {
@@ -121,64 +119,60 @@ Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments&
         return failed({Exit::Conflict, wanted, "only copies of it are left",
                        "shoal volume use " + arguments.volume + " --node NODE"});
     }
-    const auto name = text_at(*source, "name");
-    const auto target = arguments.as.empty() ? Outcome<std::string>{name}
+    const auto target = arguments.as.empty() ? Outcome<std::string>{source->name}
                                              : choose_restore_target(context, wanted, arguments.as);
     if (!target) return failed(target.error());
     Request request{.wanted = wanted,
                     .method = "POST",
-                    .path = "/v1/volumes/" + url_escaped(name) + "/restore"};
+                    .path = "/v1/volumes/" + url_escaped(source->name) + "/restore"};
     request.body.emplace(Json{{"as", *target}});
     request.timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout);
-    const auto node = text_at(*source, "node_id");
+    const auto& node = source->node_id;
     const auto begun = context.client.call_at(node, request);
     if (!begun) return failed(naming_older_agent(begun.error()));
     const auto now = await_installed(context, wanted, *target, node, text_at(begun->body, "copy"));
     if (!now) return failed(now.error());
-    if (now->contains("backup"))
+    if (now->backup)
         warn(context, "the backups have the replaced data; run: shoal backup now " + *target);
-    const auto text =
-        fmt::format("{} is restored as {} on {}", name, *target, text_at(*now, "node"));
-    return View{*now, {*target}, printable(text) + "\n", {}};
+    const auto text = fmt::format("{} is restored as {} on {}", source->name, *target, now->node);
+    return View{now->json, {*target}, printable(text) + "\n", {}};
 }
 
 }  // namespace
 
-Outcome<std::vector<Json>> deleted_volumes(Context& context) {
+Outcome<std::vector<Volume>> deleted_volumes(Context& context) {
     const auto answer =
         context.client.call({.wanted = "list the deleted volumes", .path = "/v1/deleted-volumes"});
-    if (answer) return std::vector<Json>(answer->body.begin(), answer->body.end());
-    if (naming_older_agent(answer.error()) != answer.error()) return std::vector<Json>{};
+    if (answer) return read_list<Volume>(answer->body);
+    if (naming_older_agent(answer.error()) != answer.error()) return std::vector<Volume>{};
     return failed(answer.error());
 }
 
-std::vector<Json> anonymous_volumes_of(Context& context, const std::vector<std::string>& jobs) {
+std::vector<Volume> anonymous_volumes_of(Context& context, const std::vector<std::string>& jobs) {
     if (jobs.empty()) return {};
-    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
-    std::erase_if(volumes, [&](const Json& volume) {
-        return std::ranges::count(jobs, text_at(volume, "job")) == 0;
-    });
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
+    std::erase_if(volumes,
+                  [&](const Volume& volume) { return std::ranges::count(jobs, volume.job) == 0; });
     add_sizes(context, volumes);
     return volumes;
 }
 
-std::string volume_with_size(const Json& volume) {
-    auto text = text_at(volume, "name") + " on " + text_at(volume, "node");
-    if (!volume.contains("size")) return text;
-    const bool is_partial = member(volume, "size_is_whole") == false;
-    return fmt::format("{} ({}{})", text, is_partial ? "over " : "",
-                       human_size(count_at(volume, "size")));
+std::string volume_with_size(const Volume& volume) {
+    auto text = volume.name + " on " + volume.node;
+    if (!volume.size) return text;
+    const bool is_partial = volume.size_is_whole == false;
+    return fmt::format("{} ({}{})", text, is_partial ? "over " : "", human_size(*volume.size));
 }
 
-void warn_of_deleted_data(Context& context, const std::vector<Json>& volumes) {
+void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes) {
     for (const auto& volume : volumes) {
         if (!may_have_data(volume)) continue;
-        auto text = fmt::format("removing {} deletes its anonymous volume {}",
-                                text_at(volume, "job"), volume_with_size(volume));
-        if (is_set(volume, "recoverable")) {
+        auto text = fmt::format("removing {} deletes its anonymous volume {}", volume.job,
+                                volume_with_size(volume));
+        if (volume.recoverable) {
             text += fmt::format(
                 "; for up to 7 days, an administrator can run 'shoal volume restore {}'",
-                text_at(volume, "name"));
+                volume.name);
         }
         warn(context, text);
     }

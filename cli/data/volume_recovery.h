@@ -9,17 +9,17 @@
 namespace shoal::cli {
 
 // The rows of GET /v1/deleted-volumes. An agent of 0.3.0 has none.
-[[nodiscard]] Outcome<std::vector<Json>> deleted_volumes(Context& context);
+[[nodiscard]] Outcome<std::vector<Volume>> deleted_volumes(Context& context);
 
 // The anonymous volumes of these jobs, with their sizes. It is empty if they cannot be listed.
-[[nodiscard]] std::vector<Json> anonymous_volumes_of(Context& context,
-                                                     const std::vector<std::string>& jobs);
+[[nodiscard]] std::vector<Volume> anonymous_volumes_of(Context& context,
+                                                       const std::vector<std::string>& jobs);
 
 // "shop_data.0 on n1 (12 MiB)"
-[[nodiscard]] std::string volume_with_size(const Json& volume);
+[[nodiscard]] std::string volume_with_size(const Volume& volume);
 
 // Names each of these anonymous volumes that has data, and the command that brings it back.
-void warn_of_deleted_data(Context& context, const std::vector<Json>& volumes);
+void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes);
 
 void add_volume_recovery_commands(Program& program, CLI::App& group);
 

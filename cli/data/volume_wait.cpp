@@ -19,94 +19,85 @@ constexpr milliseconds kFailedTaskPatience{7'000};  // A node tries a failed tas
 constexpr milliseconds kIdleReplicaPatience{30'000};
 
 // Why the volume is not in service on that node; empty if it is.
-std::string service_obstacle(const Json& volume, const std::string& node_id) {
-    if (text_at(volume, "node_id") != node_id) return "the node does not hold the volume";
-    const auto where = "the volume is on " + text_at(volume, "node");
-    if (!is_on_present_node(volume)) return where + ", which is " + text_at(volume, "standing");
-    if (text_at(volume, "state") != "current") return where + ", but is not open";
-    for (const auto& replica : items_at(volume, "replicas")) {
-        if (text_at(replica, "state") == "healthy") continue;
-        const auto detail = text_at(replica, "detail");
-        return fmt::format("{}, but {} is in state {}{}{}", where, text_at(replica, "slot"),
-                           text_at(replica, "state"), detail.empty() ? "" : ": ", detail);
+std::string service_obstacle(const Volume& volume, const std::string& node_id) {
+    if (volume.node_id != node_id) return "the node does not hold the volume";
+    const auto where = "the volume is on " + volume.node;
+    if (!is_on_present_node(volume)) return where + ", which is " + volume.standing;
+    if (volume.state != "current") return where + ", but is not open";
+    for (const auto& replica : volume.replicas) {
+        if (replica.state == "healthy") continue;
+        return fmt::format("{}, but {} is in state {}{}{}", where, replica.slot, replica.state,
+                           replica.detail.empty() ? "" : ": ", replica.detail);
     }
     return {};
 }
 
-bool is_in_first_start(const Json& replica) {
-    const auto state = text_at(replica, "state");
-    return count_at(replica, "restarts") == 0 && (state == "pulling" || state == "starting");
+bool is_in_first_start(const api::VolumeReplica& replica) {
+    return replica.restarts == 0 && (replica.state == "pulling" || replica.state == "starting");
 }
 
 }  // namespace
 
-Outcome<std::vector<Json>> main_volume_rows(Context& context, const std::string& wanted,
-                                            const std::string& node) {
+Outcome<std::vector<Volume>> main_volume_rows(Context& context, const std::string& wanted,
+                                              const std::string& node) {
     Request request{.wanted = wanted, .path = "/v1/volumes"};
     request.query.emplace_back("sizes", "false");
-    auto answer =
-        node.empty() ? context.client.call(request) : context.client.call_at(node, request);
-    if (!answer) return failed(answer.error());
-    std::vector<Json> out;
-    for (auto& volume : answer->body) {
-        if (is_main_row(volume)) out.push_back(std::move(volume));
-    }
-    return out;
+    auto rows = received_list<Volume>(node.empty() ? context.client.call(request)
+                                                   : context.client.call_at(node, request));
+    if (rows) std::erase_if(*rows, std::not_fn(is_main_row));
+    return rows;
 }
 
-Outcome<std::vector<Json>> find_volumes(Context& context, const std::string& wanted,
-                                        const std::string& name) {
+Outcome<std::vector<Volume>> find_volumes(Context& context, const std::string& wanted,
+                                          const std::string& name) {
     auto volumes = main_volume_rows(context, wanted);
     if (!volumes) return volumes;
-    std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
+    std::erase_if(*volumes, [&](const Volume& volume) { return !is_volume_named(volume, name); });
     if (volumes->empty()) {
         return failed({Exit::Failed, wanted, "there is no volume '" + name + "'",
                        "shoal volume ls, which also shows the names of host directories; shares "
                        "stay on their servers"});
     }
-    if (!volumes->front().contains("state")) return failed(older_agent_failure(wanted));
+    if (volumes->front().state.empty()) return failed(older_agent_failure(wanted));
     return volumes;
 }
 
-Outcome<Json> find_one_volume(Context& context, const std::string& wanted,
-                              const std::string& name) {
+Outcome<Volume> find_one_volume(Context& context, const std::string& wanted,
+                                const std::string& name) {
     auto volumes = find_volumes(context, wanted, name);
     if (!volumes) return failed(volumes.error());
     if (volumes->size() == 1) return std::move(volumes->front());
     return failed({Exit::Usage, wanted, "each replica has its own volume of this name",
-                   "choose one of " + join(texts_of(Json(*volumes), "name"), ", ")});
+                   "choose one of " + join(column(*volumes, &Volume::name), ", ")});
 }
 
-Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Json& volume,
+Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Volume& volume,
                                 const std::string& verb, Json body) {
-    const auto name = text_at(volume, "name");
-    const auto hint = "shoal volume ls shows its copies, and 'shoal volume use " + name +
+    const auto hint = "shoal volume ls shows its copies, and 'shoal volume use " + volume.name +
                       " --node NODE' makes one current";
     if (has_only_copies(volume)) return failed({Exit::Conflict, wanted, "no node holds it", hint});
     if (!is_on_present_node(volume)) {
-        return failed(
-            {Exit::Unreachable, wanted,
-             fmt::format("its node {} is {}", text_at(volume, "node"), text_at(volume, "standing")),
-             hint});
+        return failed({Exit::Unreachable, wanted,
+                       fmt::format("its node {} is {}", volume.node, volume.standing), hint});
     }
     Request request{.wanted = wanted,
                     .method = "POST",
-                    .path = "/v1/volumes/" + url_escaped(name) + "/" + verb};
+                    .path = "/v1/volumes/" + url_escaped(volume.name) + "/" + verb};
     request.body.emplace(std::move(body));
-    auto answer = context.client.call_at(text_at(volume, "node_id"), request);
+    auto answer = context.client.call_at(volume.node_id, request);
     if (!answer) return failed(naming_older_agent(answer.error()));
     return std::move(answer->body);
 }
 
-Outcome<Json> await_volume(Context& context, const std::string& wanted, const std::string& name,
-                           const std::function<Outcome<bool>(const Json&)>& is_done) {
+Outcome<Volume> await_volume(Context& context, const std::string& wanted, const std::string& name,
+                             const std::function<Outcome<bool>(const Volume&)>& is_done) {
     auto& left = context.flags.timeout;
     context.world.heed_interrupt();
     for (;;) {
         const auto began = context.world.now();
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
-        std::erase_if(*volumes, [&](const Json& one) { return text_at(one, "name") != name; });
+        std::erase_if(*volumes, [&](const Volume& one) { return one.name != name; });
         volumes->resize(1);
         const auto done = is_done(volumes->front());
         if (!done) return failed(done.error());
@@ -124,17 +115,15 @@ Outcome<Json> await_volume(Context& context, const std::string& wanted, const st
     }
 }
 
-Outcome<void> CopyTaskWatch::check(const Json& volume, const std::string& node_id) {
-    for (const char* list : {"tasks", "standbys"}) {
-        for (const auto& copy : items_at(volume, list)) {
-            const auto error = is_on_present_node(copy)
-                                   ? text_at(copy, "error")
-                                   : "the node is " + text_at(copy, "standing");
-            if (text_at(copy, "node_id") != node_id || error.empty()) continue;
+Outcome<void> CopyTaskWatch::check(const Volume& volume, const std::string& node_id) {
+    for (const auto* list : {&volume.tasks, &volume.standbys}) {
+        for (const auto& copy : *list) {
+            const auto error =
+                is_on_present_node(copy) ? copy.error : "the node is " + copy.standing;
+            if (copy.node_id != node_id || error.empty()) continue;
             failing_since_ = failing_since_.value_or(context_.world.now());
             if (context_.world.now() - *failing_since_ < kFailedTaskPatience) return {};
-            return failed({Exit::Failed, wanted_,
-                           fmt::format("on {}: {}", text_at(copy, "node"), error),
+            return failed({Exit::Failed, wanted_, fmt::format("on {}: {}", copy.node, error),
                            "the change stays pending; see shoal status"});
         }
     }
@@ -142,34 +131,33 @@ Outcome<void> CopyTaskWatch::check(const Json& volume, const std::string& node_i
     return {};
 }
 
-Outcome<Json> await_copy_gone(Context& context, const std::string& wanted, const std::string& name,
-                              const std::string& copy_id) {
+Outcome<Volume> await_copy_gone(Context& context, const std::string& wanted,
+                                const std::string& name, const std::string& copy_id) {
     CopyTaskWatch tasks{context, wanted};
-    return await_volume(context, wanted, name, [&](const Json& volume) -> Outcome<bool> {
+    return await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
         for (const auto& copy : all_copies_of(volume)) {
-            if (text_at(copy, "id") != copy_id) continue;
-            return tasks.check(volume, text_at(copy, "node_id")).map([] { return false; });
+            if (copy.id != copy_id) continue;
+            return tasks.check(volume, copy.node_id).map([] { return false; });
         }
         return true;
     });
 }
 
-Outcome<Json> await_installed(Context& context, const std::string& wanted, const std::string& name,
-                              const std::string& node_id, const std::string& copy_id) {
+Outcome<Volume> await_installed(Context& context, const std::string& wanted,
+                                const std::string& name, const std::string& node_id,
+                                const std::string& copy_id) {
     if (!copy_id.empty()) {
         if (auto gone = await_copy_gone(context, wanted, name, copy_id); !gone) return gone;
     }
     auto last_progress = context.world.now();
-    return await_volume(context, wanted, name, [&](const Json& volume) -> Outcome<bool> {
+    return await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
         const auto obstacle = service_obstacle(volume, node_id);
-        const auto& replicas = items_at(volume, "replicas");
-        if (is_on_present_node(volume) &&
-            std::any_of(replicas.begin(), replicas.end(), is_in_first_start)) {
+        if (is_on_present_node(volume) && std::ranges::any_of(volume.replicas, is_in_first_start)) {
             last_progress = context.world.now();
         }
         if (obstacle.empty()) return true;
         if (context.world.now() - last_progress < kIdleReplicaPatience) return false;
-        const bool holds = text_at(volume, "node_id") == node_id;
+        const bool holds = volume.node_id == node_id;
         return failed({holds ? Exit::Unhealthy : Exit::Failed, wanted, obstacle,
                        "shoal ps, shoal volume ls"});
     });

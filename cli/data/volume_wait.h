@@ -11,25 +11,26 @@
 namespace shoal::cli {
 
 // The main rows (volume_text.h) of all volumes, without sizes; from `node` if one is given.
-Outcome<std::vector<Json>> main_volume_rows(Context& context, const std::string& wanted,
-                                            const std::string& node = {});
+Outcome<std::vector<Volume>> main_volume_rows(Context& context, const std::string& wanted,
+                                              const std::string& node = {});
 
 // Those of "shop_data" or "shop_data.0". Fails if there is none, or if the agent is too old.
-Outcome<std::vector<Json>> find_volumes(Context& context, const std::string& wanted,
-                                        const std::string& name);
+Outcome<std::vector<Volume>> find_volumes(Context& context, const std::string& wanted,
+                                          const std::string& name);
 
 // The same, but the name must mean one volume.
-Outcome<Json> find_one_volume(Context& context, const std::string& wanted, const std::string& name);
+Outcome<Volume> find_one_volume(Context& context, const std::string& wanted,
+                                const std::string& name);
 
 // Sends POST /v1/volumes/NAME/VERB to the holder.
-Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Json& volume,
+Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Volume& volume,
                                 const std::string& verb, Json body = Json::object());
 
 // Reads the main row of a volume until `is_done` accepts it or fails, or until --timeout. The row
 // is null while there is no such volume. The time is deducted from the context's timeout, so that
 // all waits of a command share it.
-Outcome<Json> await_volume(Context& context, const std::string& wanted, const std::string& name,
-                           const std::function<Outcome<bool>(const Json&)>& is_done);
+Outcome<Volume> await_volume(Context& context, const std::string& wanted, const std::string& name,
+                             const std::function<Outcome<bool>(const Volume&)>& is_done);
 
 // Notices that the work of a node on the copies of a volume keeps failing.
 class CopyTaskWatch {
@@ -37,7 +38,7 @@ public:
     CopyTaskWatch(const Context& context, std::string wanted)
         : context_(context), wanted_(std::move(wanted)) {}
 
-    Outcome<void> check(const Json& volume, const std::string& node_id);
+    Outcome<void> check(const Volume& volume, const std::string& node_id);
 
 private:
     const Context& context_;
@@ -46,11 +47,12 @@ private:
 };
 
 // Waits until the copy is gone, because it was installed or deleted.
-Outcome<Json> await_copy_gone(Context& context, const std::string& wanted, const std::string& name,
-                              const std::string& copy_id);
+Outcome<Volume> await_copy_gone(Context& context, const std::string& wanted,
+                                const std::string& name, const std::string& copy_id);
 
 // Waits until the node holds the volume and its replicas are healthy. `copy_id` may be empty.
-Outcome<Json> await_installed(Context& context, const std::string& wanted, const std::string& name,
-                              const std::string& node_id, const std::string& copy_id);
+Outcome<Volume> await_installed(Context& context, const std::string& wanted,
+                                const std::string& name, const std::string& node_id,
+                                const std::string& copy_id);
 
 }  // namespace shoal::cli

@@ -19,17 +19,15 @@ constexpr std::uint64_t kUnrotatedMax = 16U << 20U;
 constexpr std::string_view kReplacementCharacter = "\xEF\xBF\xBD";
 
 // A node of an older release ignores the parameter "epoch", so its answers are filtered here.
-const Json& container_in(const Json& page, std::uint64_t epoch) {
-    static const Json kNone{};
-    for (const auto& container : items_at(page, "containers")) {
-        if (count_at(container, "epoch") == epoch) return container;
+std::optional<api::LoggedContainer> container_in(const api::LogPage& page, std::uint64_t epoch) {
+    for (const auto& container : page.containers) {
+        if (container.epoch == epoch) return container;
     }
-    return kNone;
+    return std::nullopt;
 }
 
-bool may_not_have_started(const Json& slot) {
-    const auto state = text_at(slot, "state");
-    return state == "awarded" || state == "pulling" || state == "starting";
+bool may_not_have_started(const api::Slot& slot) {
+    return slot.state == "awarded" || slot.state == "pulling" || slot.state == "starting";
 }
 
 AttachedOutput::Progress progress_without_output(const std::string& state) {
@@ -49,10 +47,9 @@ std::string tame_chunk(std::string_view chunk) {
 
 }  // namespace
 
-bool is_runtime_error(const Json& slot, const LogLine& line) {
-    const auto state = text_at(slot, "state");
-    const bool has_run = !may_not_have_started(slot) && state != "pending" &&
-                         (state != "failed" || count_at(slot, "exit_code") != 0);
+bool is_runtime_error(const api::Slot& slot, const LogLine& line) {
+    const bool has_run = !may_not_have_started(slot) && slot.state != "pending" &&
+                         (slot.state != "failed" || slot.exit_code > 0);
     return !has_run && line.stream == "stderr" && line.text.starts_with("runc create failed: ");
 }
 
@@ -67,19 +64,17 @@ void AttachedOutput::report(std::string problem) {
     if (problem_.empty()) problem_ = std::move(problem);
 }
 
-void AttachedOutput::follow(const Json& slot) {
-    const auto node = text_at(slot, "node");
-    const auto epoch = count_at(slot, "epoch");
-    if (node.empty() || (node == node_ && epoch == epoch_)) return;
-    if (epoch != epoch_) {
+void AttachedOutput::follow(const api::Slot& slot) {
+    if (slot.node.empty() || (slot.node == node_ && slot.epoch == epoch_)) return;
+    if (slot.epoch != epoch_) {
         if (copied_ > 0) {
-            report("the command restarted on " + node + " after it had written output");
+            report("the command restarted on " + slot.node + " after it had written output");
         }
         cursor_.reset();
         expects_more_ = false;
     }
-    node_ = node;
-    epoch_ = epoch;
+    node_ = slot.node;
+    epoch_ = slot.epoch;
 }
 
 Request AttachedOutput::next_request() const {
@@ -91,69 +86,68 @@ Request AttachedOutput::next_request() const {
     return request;
 }
 
-AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
+AttachedOutput::Progress AttachedOutput::copy_page(const api::Slot& slot) {
     follow(slot);
     if (node_.empty()) return Progress::Idle;
     const auto answer = context_.client.call_at(node_, next_request());
     if (!answer) return Progress::NoAnswer;
-    const auto& page = answer->body;
-    const auto& container = container_in(page, epoch_);
-    const auto& attached = member(container, "attached");
-    const auto state = text_at(attached, "run") == run_ ? text_at(attached, "state") : "";
+    const auto page = api::read_response<api::LogPage>(answer->body);
+    const auto container = container_in(page, epoch_);
+    const auto& attached = or_empty(or_empty(container).attached);
+    const auto state = attached.run == run_ ? attached.state : "";
     // Until the container starts, its folder may hold the logs of an earlier job of this name.
     if (state.empty() && !cursor_ && may_not_have_started(slot)) return Progress::Idle;
 
-    const auto& lines = items_at(page, "lines");
     // The cursor stays, so the line is copied later if the command itself has written it.
-    if (copied_ == 0 && !lines.empty() &&
-        is_runtime_error(slot, read_log_line(job_, node_, lines.front()))) {
+    if (copied_ == 0 && !page.lines.empty() &&
+        is_runtime_error(slot, read_log_line(job_, node_, page.lines.front()))) {
         return Progress::Idle;
     }
-    cursor_ = text_at(page, "cursor");
+    cursor_ = page.cursor;
     if (state == "open") keep_alive_.repeat(node_, next_request());
-    for (const auto& line : lines) {
-        if (count_at(line, "epoch") == epoch_) write(line);
+    for (const auto& line : page.lines) {
+        if (line.epoch == epoch_) write(line);
     }
     context_.world.out.flush();
     check(page, container);
-    expects_more_ = !container.is_null() && (is_set(page, "more") || state == "open");
-    return lines.empty() ? progress_without_output(state) : Progress::Copied;
+    expects_more_ = container && (page.more || state == "open");
+    return page.lines.empty() ? progress_without_output(state) : Progress::Copied;
 }
 
-void AttachedOutput::check(const Json& page, const Json& container) {
-    for (const auto& gap : items_at(page, "gaps")) {
-        if (count_at(gap, "epoch") != epoch_) continue;
-        const auto dropped =
-            fmt::format("node {} dropped {} of {} before they were read", node_,
-                        human_size(count_at(gap, "bytes")), text_at(gap, "stream"));
-        if (text_at(gap, "stream") == "stdout") {
+void AttachedOutput::check(const api::LogPage& page,
+                           const std::optional<api::LoggedContainer>& container) {
+    for (const auto& gap : page.gaps) {
+        if (gap.epoch != epoch_) continue;
+        const auto dropped = fmt::format("node {} dropped {} of {} before they were read", node_,
+                                         human_size(gap.bytes), gap.stream);
+        if (gap.stream == "stdout") {
             report(dropped);
         } else {
             warn(context_, dropped);
         }
     }
-    if (expects_more_ && container.is_null()) {
+    if (expects_more_ && !container) {
         report("node " + node_ + " removed the output before it was read");
     }
-    if (text_at(member(container, "attached"), "state") == "damaged") {
+    if (or_empty(or_empty(container).attached).state == "damaged") {
         report("node " + node_ +
                " could not write the output to its disk, or restarted the command");
     }
-    if (!container.contains("attached") && copied_ > kUnrotatedMax) {
+    if (!or_empty(container).attached && copied_ > kUnrotatedMax) {
         report("node " + node_ +
                " may lose output beyond 16 MiB: it runs an older shoal, or has no log writer");
     }
 }
 
-void AttachedOutput::write(const Json& line) {
+void AttachedOutput::write(const api::LogLine& line) {
     auto bytes = read_log_line(job_, node_, line).text;
-    if (!is_set(line, "partial")) bytes += '\n';
+    if (!line.partial) bytes += '\n';
     auto& world = context_.world;
-    if (text_at(line, "stream") == "stderr") {
+    if (line.stream == "stderr") {
         world.err << (world.err_is_terminal ? tame_chunk(bytes) : bytes);
         return;
     }
-    if (!line.contains("text_base64") && bytes.find(kReplacementCharacter) != std::string::npos) {
+    if (!line.text_base64 && bytes.find(kReplacementCharacter) != std::string::npos) {
         report("node " + node_ +
                " runs an older shoal, which replaces bytes that are not UTF-8; update it");
     }

@@ -15,7 +15,7 @@ namespace shoal::cli {
 
 // True if `line` is the runtime's own message that it cannot start the container of `slot`. The
 // slot's detail reports that failure, so `run --rm` does not show the line.
-[[nodiscard]] bool is_runtime_error(const Json& slot, const LogLine& line);
+[[nodiscard]] bool is_runtime_error(const api::Slot& slot, const LogLine& line);
 
 class AttachedOutput {
 public:
@@ -33,16 +33,16 @@ public:
                    std::chrono::milliseconds keep_alive = std::chrono::seconds{10});
 
     // Copies the next page of the output of the container that `slot` describes.
-    Progress copy_page(const Json& slot);
+    Progress copy_page(const api::Slot& slot);
 
     // Why standard output is not what the command wrote. It is empty while the copy is exact.
     [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
     [[nodiscard]] Request next_request() const;
-    void follow(const Json& slot);
-    void check(const Json& page, const Json& container);
-    void write(const Json& line);
+    void follow(const api::Slot& slot);
+    void check(const api::LogPage& page, const std::optional<api::LoggedContainer>& container);
+    void write(const api::LogLine& line);
     void report(std::string problem);
 
     Context& context_;

@@ -5,12 +5,12 @@
 namespace shoal::cli {
 
 Outcome<job::Architectures> architectures_of_nodes(Context& context) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     job::Architectures out;
-    for (const auto& node : nodes->body) {
-        if (!is_set(node, "runtime") || text_at(node, "standing") == "left") continue;
-        job::add_architecture(out, job::architecture_of_platform(text_at(node, "platform")));
+    for (const auto& node : *nodes) {
+        if (!node.runtime || node.standing == "left") continue;
+        job::add_architecture(out, job::architecture_of_platform(node.platform));
     }
     return out;
 }

@@ -37,25 +37,25 @@ std::string canary_text(const job::Hold& hold) {
 // Whether the job is a migration or the like, which the canaries of other services may need.
 bool is_one_off(const compose::Project& project, const Step& step) {
     if (!service_of_hook(step.job).empty()) return true;
-    const auto& slots = items_at(step.there, "slots");
-    const auto is_complete = [](const Json& slot) { return text_at(slot, "state") == "complete"; };
-    if (!slots.empty() && std::all_of(slots.begin(), slots.end(), is_complete)) return true;
+    const auto is_complete = [](const api::Slot& slot) { return slot.state == "complete"; };
+    if (!step.there.slots.empty() && std::ranges::all_of(step.there.slots, is_complete))
+        return true;
     const auto awaits_it = [&](const job::After& after) {
         return after.job == step.name && after.condition == job::After::Condition::Complete;
     };
-    return std::any_of(project.services.begin(), project.services.end(), [&](const auto& service) {
+    return std::ranges::any_of(project.services, [&](const auto& service) {
         if (compose::job_name(project.name, service.name) == step.name) {
             return job::is_batch(service.job);
         }
         const auto after = compose::spec_of(project, service, {}).after;
-        return std::any_of(after.begin(), after.end(), awaits_it);
+        return std::ranges::any_of(after, awaits_it);
     });
 }
 
 // The flags override the file, which overrides the settings of the canaries that are running.
 job::Hold canaries_for(const Step& step, const CanaryFlags& flags) {
-    job::Hold out = canaries_in(step.job);
-    if (out.canary == 0 && !changes_containers(step)) out = canaries_in(step.there);
+    job::Hold out = canaries_in(step.job.json);
+    if (out.canary == 0 && !changes_containers(step)) out = canaries_in(step.there.json);
     if (flags.has_replicas) out.canary = canary_flag_value(flags.replicas);
     if (flags.has_weight) out.weight = canary_flag_value(flags.weight);
     if (out.canary == 0) out.clear_canary();
@@ -63,10 +63,10 @@ job::Hold canaries_for(const Step& step, const CanaryFlags& flags) {
 }
 
 void set_step_canaries(Step& step, const job::Hold& hold) {
-    step.job["hold"] = Json::object();
+    step.job.json["hold"] = Json::object();
     if (hold.canary == 0) return;
-    step.job["hold"]["canary"] = hold.canary;
-    if (hold.weight != 0) step.job["hold"]["weight"] = hold.weight;
+    step.job.json["hold"]["canary"] = hold.canary;
+    if (hold.weight != 0) step.job.json["hold"]["weight"] = hold.weight;
     // A canary is a new container, so a release with canaries reloads none.
     for (api::FieldChange& other : step.differences) {
         if (std::exchange(other.reloads_containers, false)) other.replaces_containers = true;
@@ -76,9 +76,9 @@ void set_step_canaries(Step& step, const job::Hold& hold) {
                             .visibility = api::FieldChange::Visibility::Always};
     change.after = canary_text(hold);
     if (!replaces_containers(step)) {
-        if (hold == canaries_in(step.there)) return;
+        if (hold == canaries_in(step.there.json)) return;
         change.kind = api::FieldChange::Kind::Changed;
-        change.before = canary_text(canaries_in(step.there));
+        change.before = canary_text(canaries_in(step.there.json));
     }
     step.kind = Step::Kind::Change;
     step.differences.push_back(std::move(change));
@@ -87,8 +87,9 @@ void set_step_canaries(Step& step, const job::Hold& hold) {
 // Adds a line for each job that is to be written with canaries and cannot have any.
 void add_canary_obstacle(const Step& step, std::vector<std::string>& out) {
     const bool is_written = step.kind == Step::Kind::Create || step.kind == Step::Kind::Change;
-    if (!is_written || canaries_in(step.job).canary == 0) return;
-    const auto spec = api::parse_job(nlohmann::json(step.job));  // The agent reports other faults.
+    if (!is_written || canaries_in(step.job.json).canary == 0) return;
+    const auto spec =
+        api::parse_job(nlohmann::json(step.job.json));  // The agent reports other faults.
     const auto obstacle = spec ? job::canary_obstacle(*spec) : std::string{};
     if (!obstacle.empty()) out.push_back(fmt::format("{}: {}", step.name, obstacle));
 }

@@ -15,35 +15,33 @@
 namespace shoal::cli {
 namespace {
 
-bool has_mount_with(const Json& job, const char* key, const std::string& value) {
-    const auto& mounts = items_at(job, "mounts");
-    return std::any_of(mounts.begin(), mounts.end(),
-                       [&](const Json& mount) { return text_at(mount, key) == value; });
+bool has_mount_with(const Job& job, std::string api::JobMount::*field, const std::string& value) {
+    return std::ranges::count(job.mounts, value, field) != 0;
 }
 
-bool writes_to_volume(const Json& job, const std::string& volume) {
-    const auto& mounts = items_at(job, "mounts");
-    return std::any_of(mounts.begin(), mounts.end(), [&](const Json& mount) {
-        return text_at(mount, "type") == "volume" && text_at(mount, "source") == volume &&
-               !is_set(mount, "read_only");
+bool writes_to_volume(const Job& job, const std::string& volume) {
+    return std::ranges::any_of(job.mounts, [&](const api::JobMount& mount) {
+        return mount.type == "volume" && mount.source == volume && !mount.read_only;
     });
 }
 
 bool changes_mounts(const Step& step) {
     return step.kind == Step::Kind::Remove ||
            (step.kind == Step::Kind::Change &&
-            items_at(step.there, "mounts") != items_at(step.job, "mounts"));
+            items_at(step.there.json, "mounts") != items_at(step.job.json, "mounts"));
 }
 
-bool is_left_behind_by(const std::vector<Step>& steps, const Json& volume) {
-    const auto name = text_at(volume, "volume");
+bool is_left_behind_by(const std::vector<Step>& steps, const Volume& volume) {
+    const auto& name = volume.volume;
     bool is_dropped = false;
     for (const auto& step : steps) {
-        if (step.kind != Step::Kind::Remove && has_mount_with(step.job, "source", name))
+        if (step.kind != Step::Kind::Remove &&
+            has_mount_with(step.job, &api::JobMount::source, name))
             return false;
-        const bool is_covered = step.name == text_at(volume, "job") &&
-                                has_mount_with(step.job, "target", text_at(volume, "target"));
-        is_dropped = is_dropped || is_covered || has_mount_with(step.there, "source", name);
+        const bool is_covered = step.name == volume.job &&
+                                has_mount_with(step.job, &api::JobMount::target, volume.target);
+        is_dropped =
+            is_dropped || is_covered || has_mount_with(step.there, &api::JobMount::source, name);
     }
     return is_dropped;
 }
@@ -51,7 +49,7 @@ bool is_left_behind_by(const std::vector<Step>& steps, const Json& volume) {
 std::vector<Step> running_former_writers(const std::vector<Step>& steps) {
     auto out = steps;
     std::erase_if(out, [&](const Step& step) {
-        const bool runs = is_global(step.there) || count_at(step.there, "replicas") > 0;
+        const bool runs = is_global(step.there) || step.there.replicas > 0;
         return !runs || !hands_over_volume(step, steps);
     });
     return out;
@@ -78,35 +76,34 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
         if (step.kind == Step::Kind::Remove) removed.push_back(step.name);
     }
     warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
-    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
-    std::erase_if(volumes, [&](const Json& volume) { return !is_left_behind_by(steps, volume); });
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
+    std::erase_if(volumes, [&](const Volume& volume) { return !is_left_behind_by(steps, volume); });
     add_sizes(context, volumes);
     for (const auto& volume : volumes) {
         if (!may_have_data(volume)) continue;
         auto text = fmt::format("the data in volume {} stays on disk, and is no longer mounted",
                                 volume_with_size(volume));
-        if (!volume.contains("path")) {
-            text +=
-                fmt::format("; to carry it over afterwards: shoal volume restore {} --as VOLUME",
-                            text_at(volume, "name"));
+        if (volume.path.empty()) {
+            text += fmt::format(
+                "; to carry it over afterwards: shoal volume restore {} --as VOLUME", volume.name);
         }
         warn(context, text);
     }
 }
 
-void warn_of_rolled_back_data(Context& context, const Json& plan) {
+void warn_of_rolled_back_data(Context& context, const api::RollbackPlan& plan) {
     std::vector<std::string> removed;
     std::vector<std::string> remounted;
-    for (const auto& job : items_at(plan, "jobs")) {
-        if (text_at(job, "action") == "remove") removed.push_back(text_at(job, "name"));
-        if (std::ranges::count(texts_of(items_at(job, "changes"), "field"), "mounts") != 0)
-            remounted.push_back(text_at(job, "name"));
+    for (const auto& job : plan.jobs) {
+        if (job.action == "remove") removed.push_back(job.name);
+        if (std::ranges::count(job.changes, "mounts", &api::ChangedField::field) != 0)
+            remounted.push_back(job.name);
     }
     warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
     if (remounted.empty()) return;
-    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
-    std::erase_if(volumes, [&](const Json& volume) {
-        return std::ranges::none_of(texts_at(volume, "slots"), [&](const std::string& slot) {
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
+    std::erase_if(volumes, [&](const Volume& volume) {
+        return std::ranges::none_of(volume.slots, [&](const std::string& slot) {
             return std::ranges::count(remounted, slot.substr(0, slot.rfind('.'))) != 0;
         });
     });
@@ -121,7 +118,7 @@ void warn_of_rolled_back_data(Context& context, const Json& plan) {
 
 bool hands_over_volume(const Step& removal, const std::vector<Step>& steps) {
     if (removal.kind != Step::Kind::Remove) return false;
-    for (const auto& volume : texts_of(items_at(removal.job, "mounts"), "source")) {
+    for (const auto& volume : column(removal.job.mounts, &api::JobMount::source)) {
         const auto adds_writer = [&](const Step& step) {
             return step.kind != Step::Kind::Remove && writes_to_volume(step.job, volume) &&
                    !writes_to_volume(step.there, volume);
@@ -139,9 +136,9 @@ Outcome<void> stop_former_writers(Context& context, const std::vector<Step>& ste
 Outcome<void> resume_former_writers(Context& context, const std::vector<Step>& steps) {
     const auto former = running_former_writers(steps);
     if (former.empty()) return {};
-    const auto jobs = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    const auto jobs = fetch_jobs(context.client);
     if (!jobs) return failed(jobs.error());
-    const auto existing = texts_of(jobs->body, "name");
+    const auto existing = column(*jobs, &JobLine::name);
     auto successors = steps;
     std::erase_if(successors, [&](const Step& step) {
         return step.kind != Step::Kind::Create || std::ranges::count(existing, step.name) == 0 ||

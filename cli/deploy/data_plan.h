@@ -12,7 +12,7 @@ namespace shoal::cli {
 void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps);
 
 // The same for the plan of a rollback, which says only that the mounts of a job change.
-void warn_of_rolled_back_data(Context& context, const Json& plan);
+void warn_of_rolled_back_data(Context& context, const api::RollbackPlan& plan);
 
 // True if the step removes a job that writes to a volume to which another step adds a writer, as
 // when a service is renamed. That job has to stop before the other one starts.

@@ -14,16 +14,15 @@ namespace shoal::cli {
 namespace {
 
 // The job's volumes, and the host directories that it writes to. A stopped job has none.
-std::set<std::string> data_sources(const Json& job, const std::vector<HostFolder>& folders) {
+std::set<std::string> data_sources(const Job& job, const std::vector<HostFolder>& folders) {
     std::set<std::string> sources;
-    if (!is_global(job) && member(job, "replicas") == 0) return sources;
-    for (const auto& mount : items_at(job, "mounts")) {
-        const auto type = text_at(mount, "type");
-        if (type != "bind" && type != "volume") continue;
-        const auto source = text_at(mount, "source");
+    if (!is_global(job) && member(job.json, "replicas") == 0) return sources;
+    for (const auto& mount : job.mounts) {
+        if (mount.type != "bind" && mount.type != "volume") continue;
         const bool is_directory =
-            type == "bind" || std::ranges::count(folders, source, &HostFolder::volume) > 0;
-        if (!is_directory || !is_set(mount, "read_only")) sources.insert(source);
+            mount.type == "bind" ||
+            std::ranges::count(folders, mount.source, &HostFolder::volume) > 0;
+        if (!is_directory || !mount.read_only) sources.insert(mount.source);
     }
     return sources;
 }

@@ -83,18 +83,17 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
 }
 
 // Names the data that `down` deletes, and returns the anonymous volumes of the jobs.
-std::vector<Json> announce_deletions(Context& context, const std::vector<Json>& jobs,
-                                     const std::vector<std::string>& named, bool is_final) {
-    auto anonymous = anonymous_volumes_of(context, texts_of(Json(jobs), "name"));
+std::vector<Volume> announce_deletions(Context& context, const std::vector<Job>& jobs,
+                                       const std::vector<std::string>& named, bool is_final) {
+    auto anonymous = anonymous_volumes_of(context, column(jobs, &Job::name));
     if (!is_final) {
         warn_of_deleted_data(context, anonymous);
         return anonymous;
     }
     if (!context.talkative()) return anonymous;
-    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
-    std::erase_if(volumes, [&](const Json& one) {
-        return std::ranges::count(named, text_at(one, "volume")) == 0;
-    });
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
+    std::erase_if(volumes,
+                  [&](const Volume& one) { return std::ranges::count(named, one.volume) == 0; });
     add_sizes(context, volumes);
     volumes.insert(volumes.end(), anonymous.begin(), anonymous.end());
     for (const auto& volume : volumes) {
@@ -105,9 +104,9 @@ std::vector<Json> announce_deletions(Context& context, const std::vector<Json>& 
 }
 
 // The nodes have moved these volumes to their trash, or do so when the replicas have stopped.
-void purge_anonymous_volumes(Context& context, const std::vector<Json>& volumes, bool detach) {
+void purge_anonymous_volumes(Context& context, const std::vector<Volume>& volumes, bool detach) {
     for (const auto& volume : volumes) {
-        if (!is_set(volume, "recoverable")) continue;
+        if (!volume.recoverable) continue;
         const auto purged = remove_volume(context, volume, detach ? kLongestGrace : kRecordDelay);
         if (purged || !may_have_data(volume)) continue;
         warn(context, fmt::format("the data of volume {} may stay on disk for 7 days: {}",
@@ -134,7 +133,7 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     const auto steps = plan_project({}, *existing, {}, project->name);
     if (!steps) return failed(steps.error());
     auto ours = *existing;
-    std::erase_if(ours, [&](const Json& job) { return !belongs_to(job, project->name); });
+    std::erase_if(ours, [&](const Job& job) { return !belongs_to(job, project->name); });
     const auto volumes = arguments.volumes
                              ? project_volumes(context, arguments.words, *project, ours)
                              : Outcome<ProjectVolumes>{};

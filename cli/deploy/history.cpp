@@ -30,18 +30,17 @@ struct HistoryArguments {
 };
 
 // One line for each job: "web: image, environment.MODE".
-std::string changed_column(const Json& release, bool is_wide) {
+std::string changed_column(const api::PastRelease& release, bool is_wide) {
     std::vector<std::string> lines;
-    for (const auto& job : items_at(release, "jobs")) {
-        auto changed = texts_at(job, "changed");
+    for (const auto& job : release.jobs) {
+        auto changed = job.changed;
         if (!is_wide && changed.size() > kChangedFieldsShownMax) {
             const auto more = changed.size() - kChangedFieldsShownMax;
             changed.resize(kChangedFieldsShownMax);
             changed.push_back(fmt::format("and {} more", more));
         }
-        if (is_set(job, "created")) changed.emplace_back("created");
-        const auto name = text_at(job, "name");
-        lines.push_back(fmt::format("{}{}{}", name.substr(name.find('/') + 1),
+        if (job.created) changed.emplace_back("created");
+        lines.push_back(fmt::format("{}{}{}", job.name.substr(job.name.find('/') + 1),
                                     changed.empty() ? "" : ": ", join(changed, ", ")));
     }
     return join(lines, "\n");
@@ -54,22 +53,25 @@ Cell release_state_cell(const std::string& state) {
 }
 
 Outcome<Exit> show_releases(Context& context, const std::string& subject) {
-    const auto releases =
+    const auto releases = received_list<Received<api::PastRelease>>(
         ask_history(context, {.wanted = "list the releases of '" + subject_name(subject) + "'",
-                              .path = "/v1/releases/" + url_escaped(subject)});
+                              .path = "/v1/releases/" + url_escaped(subject)}));
     if (!releases) return failed(releases.error());
     Table table{{"RELEASE", "AGE", "BY", "STATE", "CHANGED", "MESSAGE"}};
     table.wrap_last_column(context.width());
     for (const auto& release : *releases) {
-        const auto user = text_at(release, "user");
-        table.row({{text_at(release, "release")},
-                   {age_of(text_at(release, "at"), context.world.wall())},
-                   {fmt::format("{}{}{}", user, user.empty() ? "" : "@", text_at(release, "node"))},
-                   release_state_cell(text_at(release, "state")),
-                   {changed_column(release, context.wide())},
-                   {text_at(release, "message")}});
+        table.row(
+            {{release.release},
+             {age_of(release.at, context.world.wall())},
+             {fmt::format("{}{}{}", release.user, release.user.empty() ? "" : "@", release.node)},
+             release_state_cell(release.state),
+             {changed_column(release, context.wide())},
+             {release.message}});
     }
-    print(View{*releases, texts_of(*releases, "release"), context.printed(table), {}},
+    print(View{json_of(*releases),
+               column(*releases, &api::PastRelease::release),
+               context.printed(table),
+               {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }
@@ -78,10 +80,9 @@ Outcome<Exit> history_command(Context& context, const HistoryArguments& argument
     const auto subject = release_subject(context, arguments.name, "show the history of");
     if (!subject) return failed(subject.error());
     if (arguments.releases || subject->ends_with('/')) return show_releases(context, *subject);
-    const auto job = context.client.call(
-        {.wanted = "show the history of '" + *subject + "'", .path = job_path(*subject)});
+    const auto job = fetch_job(context.client, *subject, "show the history of '" + *subject + "'");
     if (!job) return failed(job.error());
-    if (job->body.contains("trigger")) return show_run_history(context, job->body);
+    if (!job->trigger.empty()) return show_run_history(context, *job);
     return show_releases(context, *subject);
 }
 
@@ -93,14 +94,16 @@ Outcome<Exit> diff_command(Context& context, const HistoryArguments& arguments) 
     if (!arguments.from.empty()) request.query.emplace_back("from", arguments.from);
     if (!arguments.to.empty()) request.query.emplace_back("to", arguments.to);
     if (arguments.show_values) request.query.emplace_back("show_values", "true");
-    const auto diff = ask_history(context, request);
+    const auto diff = received<Received<api::ReleaseDiff>>(ask_history(context, request));
     if (!diff) return failed(diff.error());
-    const auto& jobs = items_at(*diff, "jobs");
     auto text = printable(fmt::format("{}, from release {} to release {}", subject_name(*subject),
-                                      text_at(*diff, "from"), text_at(*diff, "to")));
-    text += jobs.empty() ? ": no differences\n" : "\n";
-    text += job_change_lines(jobs);
-    print(View{*diff, texts_of(jobs, "name"), text, {}}, context.flags.shape, context.world.out);
+                                      diff->from, diff->to));
+    text += diff->jobs.empty() ? ": no differences\n" : "\n";
+    for (const auto& job : diff->jobs) {
+        text += job_change_lines({api::RollbackStep{job}});
+    }
+    print(View{diff->json, column(diff->jobs, &api::JobChange::name), text, {}},
+          context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
@@ -119,26 +122,24 @@ std::string subject_name(const std::string& subject) {
     return subject.ends_with('/') ? subject.substr(0, subject.size() - 1) : subject;
 }
 
-Outcome<Json> ask_history(Context& context, const Request& request) {
+Outcome<Answer> ask_history(Context& context, const Request& request) {
     auto answer = context.client.call(request);
-    if (answer) return std::move(answer->body);
+    if (answer) return answer;
     if (!answer.error().happened.starts_with("there is nothing at ")) return failed(answer.error());
     return failed({Exit::Conflict, request.wanted,
                    "the agent runs an older shoal, which keeps no history of releases",
                    "upgrade it, or use another node"});
 }
 
-std::string job_change_lines(const Json& jobs) {
+std::string job_change_lines(const std::vector<api::RollbackStep>& jobs) {
     std::string out;
     for (const auto& job : jobs) {
-        const auto action = text_at(job, "action");
-        const auto reason = text_at(job, "reason");
-        if (action == "keep" && reason.empty()) continue;
-        out += printable(fmt::format("  {} {}{}{}", action, text_at(job, "name"),
-                                     reason.empty() ? "" : ": ", reason));
+        if (job.action == "keep" && job.reason.empty()) continue;
+        out += printable(fmt::format("  {} {}{}{}", job.action, job.name,
+                                     job.reason.empty() ? "" : ": ", job.reason));
         out += '\n';
-        for (const auto& change : items_at(job, "changes")) {
-            out += fmt::format("    {}\n", printable(text_at(change, "text")));
+        for (const auto& change : job.changes) {
+            out += fmt::format("    {}\n", printable(change.text));
         }
     }
     return out;

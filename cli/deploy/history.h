@@ -15,10 +15,10 @@ Outcome<std::string> release_subject(Context& context, const std::string& word,
 [[nodiscard]] std::string subject_name(const std::string& subject);
 
 // Sends a request about releases, and explains the answer of an agent that keeps no history.
-Outcome<Json> ask_history(Context& context, const Request& request);
+Outcome<Answer> ask_history(Context& context, const Request& request);
 
 // For each job of a diff or of a rollback plan: its action, and one line for each change.
-[[nodiscard]] std::string job_change_lines(const Json& jobs);
+[[nodiscard]] std::string job_change_lines(const std::vector<api::RollbackStep>& jobs);
 
 // Adds the name of the user and the message, if there is one, to a write that makes a release.
 void describe_release(const Context& context, const std::string& message, Request& request);

@@ -20,18 +20,17 @@ namespace {
 
 using Names = std::set<std::string>;
 
-std::string attribute_of(const Json& node, std::string_view name) {
+std::string attribute_of(const api::Node& node, std::string_view name) {
     constexpr std::string_view kLabels = "node.labels.";
-    if (name == "node.name") return text_at(node, "name");
-    if (name == "node.zone") return text_at(node, "zone");
-    if (name == job::kArchitectureAttribute)
-        return job::architecture_of_platform(text_at(node, "platform"));
+    if (name == "node.name") return node.name;
+    if (name == "node.zone") return node.zone;
+    if (name == job::kArchitectureAttribute) return job::architecture_of_platform(node.platform);
     if (!name.starts_with(kLabels)) return {};
-    return text_at(member(node, "labels"), std::string{name.substr(kLabels.size())}.c_str());
+    return value_in(node.labels, std::string{name.substr(kLabels.size())});
 }
 
 // "node.labels.disk == ssd", "node.zone != west", "node.labels.gpu"
-bool holds(const std::string& constraint, const Json& node) {
+bool holds(const std::string& constraint, const api::Node& node) {
     for (const auto* sign : {"==", "!="}) {
         const auto at = constraint.find(sign);
         if (at == std::string::npos) continue;
@@ -45,23 +44,21 @@ bool holds(const std::string& constraint, const Json& node) {
     return !attribute_of(node, trimmed(constraint)).empty();
 }
 
-bool could_run(const Json& node, const Json& job) {
-    if (!is_set(node, "runtime") || is_set(node, "draining")) return false;
-    const auto standing = text_at(node, "standing");
-    if (standing != "alive" && standing != "suspect") return false;
+bool could_run(const api::Node& node, const Job& job) {
+    if (!node.runtime || node.draining) return false;
+    if (!api::is_present(node.standing)) return false;
     return unmet_constraint(job, node).empty();
 }
 
-bool holds_its_ports(const Json& slot) {
-    const auto state = text_at(slot, "state");
-    return !text_at(slot, "node").empty() && state != "failed" && state != "complete" &&
-           state != "lost" && state != "stopped";
+bool holds_its_ports(const api::Slot& slot) {
+    return !slot.node.empty() && slot.state != "failed" && slot.state != "complete" &&
+           slot.state != "lost" && slot.state != "stopped";
 }
 
 // The ports whose host ports the job names.
-std::vector<PublishedPort> fixed_ports(const Json& job) {
+std::vector<PublishedPort> fixed_ports(const Job& job) {
     std::map<std::string, PublishedPort> by_host_port;
-    for (const auto& text : texts_at(job, "ports")) {
+    for (const auto& text : job.ports) {
         const auto port = parse_published(text);
         if (port && port->host_port != 0) by_host_port.emplace(to_string(*port), *port);
     }
@@ -80,24 +77,22 @@ bool has_port(const std::vector<PublishedPort>& ports, const PublishedPort& port
 
 // Whether any number of the job's replicas fit on a node, as placement/rules/publishing.h will
 // decide.
-bool shares_its_ports(const Json& job, const Json& nodes) {
-    const auto publish = text_at(job, "publish");
-    if (is_global(job) || publish == "host") return false;
-    if (text_at(member(job, "process"), "network") == "host") return false;
-    for (const auto& text : texts_at(job, "ports")) {
+bool shares_its_ports(const Job& job, const std::vector<ClusterNode>& nodes) {
+    if (is_global(job) || job.publish == "host") return false;
+    if (text_at(member(job.json, "process"), "network") == "host") return false;
+    for (const auto& text : job.ports) {
         const auto port = parse_published(text);
         if (!port || port->host_port == 0) continue;
         if (!port->host_ip.empty() || port->count > job::kPortsMax) return false;
     }
-    return publish == "ingress" || publish == "all" ||
-           std::all_of(nodes.begin(), nodes.end(), [](const Json& node) {
-               return is_set(node, "routes") || !could_run(node, Json::object());
-           });
+    return job.publish == "ingress" || job.publish == "all" ||
+           std::ranges::all_of(
+               nodes, [](const api::Node& node) { return node.routes || !could_run(node, {}); });
 }
 
 // For how many replicas a job needs a node each; `fit` nodes could run it.
-std::uint64_t nodes_needed(const Json& job, const Json& nodes, std::size_t fit) {
-    const std::uint64_t replicas = is_global(job) ? fit : count_at(job, "replicas");
+std::uint64_t nodes_needed(const Job& job, const std::vector<ClusterNode>& nodes, std::size_t fit) {
+    const std::uint64_t replicas = is_global(job) ? fit : job.replicas;
     return shares_its_ports(job, nodes) ? std::min<std::uint64_t>(replicas, 1) : replicas;
 }
 
@@ -109,19 +104,19 @@ using PortsByJob = std::map<std::string, std::vector<PublishedPort>>;
 PortsByJob ports_that_stay(const Neighbours& around, const Names& moving) {
     PortsByJob out;
     for (const auto& job : around.jobs) {
-        const auto name = text_at(job, "name");
-        if (!moving.contains(name)) out[name] = fixed_ports(job);
+        if (!moving.contains(job.name)) out[job.name] = fixed_ports(job);
     }
     return out;
 }
 
 // Which job holds the port, or one of the range, on which node.
-Holders holders_of(const PublishedPort& port, const PortsByJob& ports, const Json& slots) {
+Holders holders_of(const PublishedPort& port, const PortsByJob& ports,
+                   const std::vector<Replica>& slots) {
     Holders out;
     for (const auto& slot : slots) {
-        const auto job = ports.find(text_at(slot, "job"));
+        const auto job = ports.find(slot.job);
         if (job == ports.end() || !holds_its_ports(slot) || !has_port(job->second, port)) continue;
-        out[text_at(slot, "node")] = job->first;
+        out[slot.node] = job->first;
     }
     return out;
 }
@@ -184,13 +179,12 @@ bool is_same_socket(const PublishedPort& a, const PublishedPort& b) {
     return overlap(a, b) && (a.host_ip.empty() || b.host_ip.empty() || a.host_ip == b.host_ip);
 }
 
-void add_common_ports(const Json& job, const Json& other, std::vector<std::string>& out) {
+void add_common_ports(const Job& job, const Job& other, std::vector<std::string>& out) {
     const auto others = fixed_ports(other);
     if (others.empty()) return;
     // Ports that are not shared among nodes may be kept apart by constraints.
-    const bool is_shared =
-        shares_its_ports(job, Json::array()) || shares_its_ports(other, Json::array());
-    if (!is_shared && texts_at(job, "constraints") != texts_at(other, "constraints")) return;
+    const bool is_shared = shares_its_ports(job, {}) || shares_its_ports(other, {});
+    if (!is_shared && job.constraints != other.constraints) return;
     for (auto port : fixed_ports(job)) {
         const auto same = std::ranges::find_if(
             others, [&](const PublishedPort& one) { return is_same_socket(port, one); });
@@ -201,25 +195,25 @@ void add_common_ports(const Json& job, const Json& other, std::vector<std::strin
         out.push_back(fmt::format(
             "{} and {} both publish port {}, so which of them answers depends on the node; give "
             "one of them another port",
-            text_at(other, "name"), text_at(job, "name"), to_string(port)));
+            other.name, job.name, to_string(port)));
     }
 }
 
-bool wants_replicas(const Json& job) {
-    return is_global(job) || count_at(job, "replicas") > 0;
+bool wants_replicas(const Job& job) {
+    return is_global(job) || job.replicas > 0;
 }
 
 }  // namespace
 
-std::string unmet_constraint(const Json& job, const Json& node) {
-    for (const auto& constraint : texts_at(job, "constraints")) {
+std::string unmet_constraint(const Job& job, const api::Node& node) {
+    for (const auto& constraint : job.constraints) {
         if (!holds(constraint, node)) return constraint;
     }
     return {};
 }
 
-std::vector<std::string> ports_published_twice(const std::vector<Json>& jobs) {
-    std::vector<const Json*> earlier;
+std::vector<std::string> ports_published_twice(const std::vector<Job>& jobs) {
+    std::vector<const Job*> earlier;
     std::vector<std::string> out;
     for (const auto& job : jobs) {
         if (!wants_replicas(job) || fixed_ports(job).empty()) continue;
@@ -235,7 +229,7 @@ std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps
                                                   const Neighbours& around) {
     std::vector<std::string> out;
     for (const auto& other : around.jobs) {
-        const auto own = std::ranges::find(steps, text_at(other, "name"), &Step::name);
+        const auto own = std::ranges::find(steps, other.name, &Step::name);
         if (own != steps.end() || !wants_replicas(other)) continue;
         for (const auto& step : steps) {
             if (step.kind == Step::Kind::Remove || !wants_replicas(step.job)) continue;
@@ -247,12 +241,9 @@ std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps
 
 Neighbours look_around(Context& context) {
     Neighbours out;
-    for (const auto& [path, into] :
-         {std::pair{"/v1/nodes", &out.nodes}, std::pair{"/v1/jobs", &out.jobs},
-          std::pair{"/v1/slots", &out.slots}}) {
-        auto answer = context.client.call({.wanted = "read the cluster state", .path = path});
-        if (answer && answer->body.is_array()) *into = std::move(answer->body);
-    }
+    out.nodes = fetch_nodes(context.client).value_or(out.nodes);
+    out.jobs = received_list<Job>(context.client.call({.path = "/v1/jobs"})).value_or(out.jobs);
+    out.slots = fetch_slots(context.client, {}).value_or(out.slots);
     return out;
 }
 
@@ -268,14 +259,14 @@ std::vector<std::string> collisions(const std::vector<Step>& steps, const Neighb
         if (step.kind == Step::Kind::Remove || step.kind == Step::Kind::Keep) continue;
         Wish wish{.job = step.name, .ports = fixed_ports(step.job)};
         for (const auto& node : around.nodes) {
-            if (could_run(node, step.job)) wish.fit.insert(text_at(node, "name"));
+            if (could_run(node, step.job)) wish.fit.insert(node.name);
         }
         wish.replicas = nodes_needed(step.job, around.nodes, wish.fit.size());
         for (const auto& port : wish.ports) {
             auto text = shortage(wish, port, wishes, holders_of(port, held, around.slots));
             if (!text.empty()) out.push_back(std::move(text));
         }
-        for (const auto& text : unshared_ranges(step.job)) {
+        for (const auto& text : unshared_ranges(step.job.json)) {
             out.push_back(fmt::format("{}: {}", step.name, text));
         }
         wishes.push_back(std::move(wish));
@@ -283,10 +274,9 @@ std::vector<std::string> collisions(const std::vector<Step>& steps, const Neighb
     return out;
 }
 
-bool allows_privileges(const Json& nodes) {
-    return std::any_of(nodes.begin(), nodes.end(), [](const Json& node) {
-        return is_set(node, "privileged") && is_set(node, "runtime");
-    });
+bool allows_privileges(const std::vector<ClusterNode>& nodes) {
+    return std::ranges::any_of(
+        nodes, [](const api::Node& node) { return node.privileged && node.runtime; });
 }
 
 }  // namespace shoal::cli

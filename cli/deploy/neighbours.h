@@ -13,9 +13,9 @@
 namespace shoal::cli {
 
 struct Neighbours {
-    Json nodes = Json::array();
-    Json jobs = Json::array();
-    Json slots = Json::array();
+    std::vector<ClusterNode> nodes{};
+    std::vector<Job> jobs{};
+    std::vector<Replica> slots{};
 };
 
 // What a node does not answer for stays empty: then nothing is in the way that anybody knows of.
@@ -26,16 +26,16 @@ struct Neighbours {
                                                   const Neighbours& around);
 
 // A warning for each host port that two of the jobs publish.
-[[nodiscard]] std::vector<std::string> ports_published_twice(const std::vector<Json>& jobs);
+[[nodiscard]] std::vector<std::string> ports_published_twice(const std::vector<Job>& jobs);
 
 // A warning for each host port that a step publishes together with a job outside the plan.
 [[nodiscard]] std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps,
                                                                 const Neighbours& around);
 
 // The first constraint of the job that the node does not satisfy; empty if there is none.
-[[nodiscard]] std::string unmet_constraint(const Json& job, const Json& node);
+[[nodiscard]] std::string unmet_constraint(const Job& job, const api::Node& node);
 
 // Is there a node that runs what reaches beyond its container?
-[[nodiscard]] bool allows_privileges(const Json& nodes);
+[[nodiscard]] bool allows_privileges(const std::vector<ClusterNode>& nodes);
 
 }  // namespace shoal::cli

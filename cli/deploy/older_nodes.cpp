@@ -24,22 +24,20 @@ std::vector<std::string> unreleased_members(const job::Spec& spec) {
 
 // The name of a node that keeps the cluster below the level of reservations; empty if there is
 // none. A released agent tells no levels, and is such a node itself.
-std::string older_node(const Json& nodes) {
+std::string older_node(const std::vector<ClusterNode>& nodes) {
     for (const auto& node : nodes) {
-        const bool is_older =
-            node.contains("level")
-                ? is_set(node, "counts_for_level") && count_at(node, "level") < kReservationLevel
-                : is_set(node, "self");
-        if (is_older) return text_at(node, "name");
+        const bool is_older = node.json.contains("level")
+                                  ? node.counts_for_level && node.level < kReservationLevel
+                                  : node.self;
+        if (is_older) return node.name;
     }
     return {};
 }
 
 // Whether the job got its newer fields while no older node counted. Then it keeps them.
-bool is_sealed(const Json& jobs, const std::string& name) {
-    return std::any_of(jobs.begin(), jobs.end(), [&](const Json& job) {
-        return text_at(job, "name") == name && is_set(job, "sealed");
-    });
+bool is_sealed(const std::vector<JobLine>& jobs, const std::string& name) {
+    return std::ranges::any_of(jobs,
+                               [&](const JobLine& job) { return job.name == name && job.sealed; });
 }
 
 // Releases have one number: the limit, or else the reservation.
@@ -120,16 +118,16 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
         return unreleased_members(service.job).empty();
     };
     if (std::ranges::all_of(compose::assemble_pods(services), is_released)) return {};
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
-    const auto node = older_node(nodes->body);
+    const auto node = older_node(*nodes);
     if (node.empty()) return {};
-    const auto jobs = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    const auto jobs = fetch_jobs(context.client);
     if (!jobs) return failed(jobs.error());
     std::vector<std::string> warnings;
     std::vector<std::string> refusals;
     const auto keeps_fields = [&](const compose::Service& service) {
-        return is_sealed(jobs->body, compose::job_name(file.project.name, pod_name(service)));
+        return is_sealed(*jobs, compose::job_name(file.project.name, pod_name(service)));
     };
     for (auto& service : services) {
         if (keeps_fields(service)) continue;
@@ -155,9 +153,9 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
 
 Outcome<void> require_current_nodes(Context& context, const std::string& wanted,
                                     const std::string& flag) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
-    const auto node = older_node(nodes->body);
+    const auto node = older_node(*nodes);
     if (node.empty()) return {};
     return failed(
         {Exit::Conflict, wanted,

@@ -135,11 +135,11 @@ Outcome<void> resolve_node_ids(Context& context, compose::Project& project) {
 
 Outcome<void> resolve_node_ids(Context& context, const std::vector<job::Constraint*>& constraints) {
     if (constraints.empty()) return {};
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     for (auto* constraint : constraints) {
-        for (const auto& node : nodes->body) {
-            if (text_at(node, "id") == constraint->value) constraint->value = text_at(node, "name");
+        for (const auto& node : *nodes) {
+            if (node.id == constraint->value) constraint->value = node.name;
         }
     }
     return {};

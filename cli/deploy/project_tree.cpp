@@ -31,45 +31,44 @@ constexpr std::array<std::uint16_t, 14> kHttpPorts = {80,   3000, 4000, 4200, 50
 constexpr std::array<std::uint16_t, 2> kHttpsPorts = {443, 8443};
 
 std::string service_of(const Step& step) {
-    return text_at(member(step.job, "labels"), compose::kServiceLabel);
+    return value_in(step.job.labels, compose::kServiceLabel);
 }
 
 // What outlives a container or comes from outside it, "shop_data -> /data:ro"; memory does not.
-std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder>& folders) {
+std::vector<std::string> mounts_of(const Job& job, const std::vector<HostFolder>& folders) {
     std::vector<std::string> out;
-    for (const auto& mount : items_at(job, "mounts")) {
-        auto source = text_at(mount, "source");
+    for (const auto& mount : job.mounts) {
+        auto source = mount.source;
         for (const auto& folder : folders) {
             if (folder.volume != source || folder.moved) continue;
             source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
             break;
         }
-        if (text_at(mount, "type") == "docker-socket") {
+        if (mount.type == "docker-socket") {
             source = source.empty() ? "Docker socket" : fmt::format("Docker socket for {}", source);
         }
-        if (source.empty() || text_at(mount, "type") == "scratch") continue;
-        if (mount.contains("subpath")) source.append("/").append(text_at(mount, "subpath"));
-        const auto line = fmt::format("{} -> {}{}", source, text_at(mount, "target"),
-                                      is_set(mount, "read_only") ? ":ro" : "");
+        if (source.empty() || mount.type == "scratch") continue;
+        if (!mount.subpath.empty()) source.append("/").append(mount.subpath);
+        const auto line =
+            fmt::format("{} -> {}{}", source, mount.target, mount.read_only ? ":ro" : "");
         if (std::ranges::count(out, line) == 0) out.push_back(line);
     }
     return out;
 }
 
 // "migrate (init)", "proxy (companion)"
-std::vector<std::string> additional_containers(const Json& job) {
+std::vector<std::string> additional_containers(const Job& job) {
     std::vector<std::string> out;
-    for (const auto& one : items_at(job, "containers")) {
+    for (const auto& one : items_at(job.json, "containers")) {
         out.push_back(fmt::format("{} ({})", text_at(one, "name"), text_at(one, "role")));
     }
     return out;
 }
 
-std::vector<std::string> nodes_of(const Json& job) {
+std::vector<std::string> nodes_of(const Job& job) {
     std::set<std::string> out;
-    for (const auto& slot : items_at(job, "slots")) {
-        const auto node = text_at(slot, "node");
-        if (!node.empty()) out.insert(node);
+    for (const auto& slot : job.slots) {
+        if (!slot.node.empty()) out.insert(slot.node);
     }
     return {out.begin(), out.end()};
 }
@@ -77,12 +76,10 @@ std::vector<std::string> nodes_of(const Json& job) {
 // "3 replicas", and "4 -> 1 replica" where that is a change.
 std::string replicas_of(const Step& step) {
     if (is_global(step.job)) return "one replica on each node";
-    const auto wanted = count_at(step.job, "replicas");
+    const auto wanted = step.job.replicas;
     const bool same = step.kind != Step::Kind::Change || is_global(step.there) ||
-                      !step.there.contains("replicas") ||
-                      count_at(step.there, "replicas") == wanted;
-    return (same ? "" : fmt::format("{} -> ", count_at(step.there, "replicas"))) +
-           counted(wanted, "replica");
+                      !step.there.json.contains("replicas") || step.there.replicas == wanted;
+    return (same ? "" : fmt::format("{} -> ", step.there.replicas)) + counted(wanted, "replica");
 }
 
 void branch(std::string& out, std::string_view what, const std::vector<std::string>& items) {
@@ -90,24 +87,24 @@ void branch(std::string& out, std::string_view what, const std::vector<std::stri
     out += fmt::format("    {:<8} {}\n", what, printable(join(items, ", ")));
 }
 
-void add_share_branches(std::string& out, const Json& job) {
+void add_share_branches(std::string& out, const Job& job) {
     for (const auto& line : share_lines(job)) {
         branch(out, "share", {line});
     }
 }
 
-void add_trigger_branches(std::string& out, const Json& job) {
-    if (!specifies_trigger(job)) return;
-    const auto& schedules = items_at(job, "schedule");
+void add_trigger_branches(std::string& out, const Job& job) {
+    if (!specifies_trigger(job.json)) return;
+    const auto& schedules = items_at(job.json, "schedule");
     if (schedules.empty()) {
-        branch(out, "runs", {text_at(job, "manual") == "only" ? "on request" : "as a dependency"});
+        branch(out, "runs",
+               {text_at(job.json, "manual") == "only" ? "on request" : "as a dependency"});
     } else {
         branch(out, "schedule", {api::schedules_text(nlohmann::json(schedules))});
     }
     std::vector<std::string> dependencies;
-    for (const auto& after : items_at(job, "after")) {
-        dependencies.push_back(
-            fmt::format("{} is {}", text_at(after, "job"), text_at(after, "condition")));
+    for (const auto& after : job.after) {
+        dependencies.push_back(fmt::format("{} is {}", after.job, after.condition));
     }
     branch(out, "after", dependencies);
 }
@@ -137,7 +134,7 @@ std::vector<std::string> changes_of(const Step& step) {
 
 // Why an unchanged service is started, or why it is left as it is.
 std::vector<std::string> exit_notes_of(const Step& step) {
-    if (step.kind == Step::Kind::Change && is_set(step.there, "expired")) {
+    if (step.kind == Step::Kind::Change && step.there.expired) {
         return {"it has expired, and is renewed"};
     }
     if (step.kind == Step::Kind::Start) return {"its replicas have exited or failed"};
@@ -173,10 +170,10 @@ std::string place_of(const PublishedPort& port, const std::string& said,
 }
 
 // What the file says is spoken at a port, by the text of the port in the job.
-std::map<std::string, std::string> protocols_of(const compose::Project& project, const Json& job) {
+std::map<std::string, std::string> protocols_of(const compose::Project& project, const Job& job) {
     std::map<std::string, std::string> out;
     for (const auto& service : project.services) {
-        if (compose::job_name(project.name, service.name) != text_at(job, "name")) continue;
+        if (compose::job_name(project.name, service.name) != job.name) continue;
         out = service.app_protocols;
     }
     return out;
@@ -193,10 +190,10 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
         if (too_many && step.kind == Step::Kind::Keep) continue;
         const auto& job = step.job;
         out += fmt::format("  {} {}: {} of {}\n", to_string(step.kind), printable(service_of(step)),
-                           replicas_of(step), printable(short_image(text_at(job, "image"))));
+                           replicas_of(step), printable(short_image(job.image)));
         if (step.kind != Step::Kind::Remove) {
             branch(out, "with", additional_containers(job));
-            branch(out, "ports", texts_at(job, "ports"));
+            branch(out, "ports", job.ports);
             add_trigger_branches(out, job);
             branch(out, "volumes", mounts_of(job, folders));
             add_share_branches(out, job);
@@ -212,26 +209,26 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
     return out;
 }
 
-std::string list_of_places(const compose::Project& project, const std::vector<Json>& jobs,
-                           const Json& nodes) {
+std::string list_of_places(const compose::Project& project, const std::vector<Job>& jobs,
+                           const std::vector<ClusterNode>& nodes) {
     std::map<std::string, std::string> hosts;
     for (const auto& node : nodes) {
-        hosts[text_at(node, "name")] = host_of(text_at(node, "address"));
+        hosts[node.name] = host_of(node.address);
     }
     std::string out;
     std::size_t count = 0;
     for (const auto& job : jobs) {
-        const auto wishes = texts_at(job, "ports");
+        const auto& wishes = job.ports;
         auto protocols = protocols_of(project, job);
-        for (const auto& slot : items_at(job, "slots")) {
+        for (const auto& slot : job.slots) {
             const auto given = host_ports_of(slot);
-            const auto host = hosts.find(text_at(slot, "node"));
+            const auto host = hosts.find(slot.node);
             if (host == hosts.end() || host->second.empty() || has_exited(slot)) continue;
             for (std::size_t i = 0; i < wishes.size() && i < given.size(); ++i) {
                 const auto port = parse_published(wishes[i]);
                 if (!port || ++count > kPlacesMax) continue;
                 out += printable(fmt::format(
-                           "{}  {}", slot_name(text_at(job, "name"), slot),
+                           "{}  {}", slot_name(job.name, slot),
                            place_of(*port, protocols[wishes[i]], given[i], host->second))) +
                        "\n";
             }

@@ -21,6 +21,7 @@ namespace shoal::cli {
 // (`app_protocol`) or the container's port is one of the web, else only where it listens. `jobs`
 // whole, `nodes` with their addresses.
 [[nodiscard]] std::string list_of_places(const compose::Project& project,
-                                         const std::vector<Json>& jobs, const Json& nodes);
+                                         const std::vector<Job>& jobs,
+                                         const std::vector<ClusterNode>& nodes);
 
 }  // namespace shoal::cli

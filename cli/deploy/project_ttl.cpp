@@ -17,10 +17,9 @@ namespace {
 
 constexpr std::chrono::days kProjectTtlMax{49};  // `ttl_ms` has 32 bits.
 
-bool has_permanent_job(const std::vector<Json>& jobs, const std::string& project) {
-    return std::any_of(jobs.begin(), jobs.end(), [&](const Json& job) {
-        return belongs_to(job, project) && count_at(job, "ttl_ms") == 0;
-    });
+bool has_permanent_job(const std::vector<Job>& jobs, const std::string& project) {
+    return std::ranges::any_of(
+        jobs, [&](const Job& job) { return belongs_to(job, project) && job.ttl_ms == 0; });
 }
 
 }  // namespace
@@ -46,13 +45,13 @@ Outcome<void> apply_ttl_flag(Context& context, compose::Project& project, const 
     return {};
 }
 
-ProjectTtl ttl_of_project(const compose::Project& project, const std::vector<Json>& existing) {
+ProjectTtl ttl_of_project(const compose::Project& project, const std::vector<Job>& existing) {
     ProjectTtl out;
     if (!has_permanent_job(existing, project.name)) {
         for (const auto& job : existing) {
             if (!belongs_to(job, project.name)) continue;
-            out.ms = std::max(out.ms, count_at(job, "ttl_ms"));
-            out.jobs.push_back(text_at(job, "name"));
+            out.ms = std::max(out.ms, job.ttl_ms);
+            out.jobs.push_back(job.name);
         }
     }
     for (const auto& service : project.services) {

@@ -21,7 +21,7 @@ struct ProjectTtl {
 
 // The time to live of --ttl, or otherwise the one that the existing jobs have.
 [[nodiscard]] ProjectTtl ttl_of_project(const compose::Project& project,
-                                        const std::vector<Json>& existing);
+                                        const std::vector<Job>& existing);
 
 // Renews the jobs that the steps do not write: unchanged ones, and those that were not selected.
 Outcome<void> renew_project(Context& context, const std::string& project, const ProjectTtl& ttl,

@@ -9,7 +9,7 @@
 namespace shoal::cli {
 
 Json with_released_modes(Json job, const compose::Project& project,
-                         const std::vector<Json>& existing, const Digests& digests) {
+                         const std::vector<Job>& existing, const Digests& digests) {
     const auto service = text_at(member(job, "labels"), compose::kServiceLabel);
     const auto& keys = compose::at(compose::at(project.root, "services"), service);
     // The copies come after the configs and secrets, whose modes the Compose file sets.
@@ -34,23 +34,23 @@ Json with_released_modes(Json job, const compose::Project& project,
     return stays ? released : job;
 }
 
-Json with_released_cpus(Json job, const std::vector<Json>& existing) {
-    const auto has_limit_alone = [&](const Json& there) {
-        return member(there, "name") == member(job, "name") &&
-               member(there, "cpus") == member(job, "cpus") &&
-               number_at(there, "cpu_reservation") == 0;
+Json with_released_cpus(Json job, const std::vector<Job>& existing) {
+    const auto has_limit_alone = [&](const Job& there) {
+        return there.name == text_at(job, "name") &&
+               member(there.json, "cpus") == member(job, "cpus") &&
+               number_at(there.json, "cpu_reservation") == 0;
     };
     if (member(job, "cpu_reservation") == member(job, "cpus") &&
-        std::any_of(existing.begin(), existing.end(), has_limit_alone)) {
+        std::ranges::any_of(existing, has_limit_alone)) {
         job["cpu_reservation"] = 0.0;
     }
     return job;
 }
 
-Json with_stored_image_volumes(Json job, const std::vector<Json>& existing) {
-    const auto lacks_label = [&](const Json& there) {
-        return member(there, "name") == member(job, "name") &&
-               !member(there, "labels").contains(job::kImageVolumesLabel);
+Json with_stored_image_volumes(Json job, const std::vector<Job>& existing) {
+    const auto lacks_label = [&](const Job& there) {
+        return there.name == text_at(job, "name") &&
+               !there.labels.contains(job::kImageVolumesLabel);
     };
     if (std::ranges::any_of(existing, lacks_label)) job["labels"].erase(job::kImageVolumesLabel);
     return job;

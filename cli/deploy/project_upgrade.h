@@ -12,12 +12,12 @@ namespace shoal::cli {
 // read, that grants the same access as its own mode. So `job` stays that way until something else
 // replaces its containers.
 [[nodiscard]] Json with_released_modes(Json job, const compose::Project& project,
-                                       const std::vector<Json>& existing, const Digests& digests);
+                                       const std::vector<Job>& existing, const Digests& digests);
 
 // Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
-[[nodiscard]] Json with_released_cpus(Json job, const std::vector<Json>& existing);
+[[nodiscard]] Json with_released_cpus(Json job, const std::vector<Job>& existing);
 
 // A job of a manifest that was stored without job::kImageVolumesLabel stays without it.
-[[nodiscard]] Json with_stored_image_volumes(Json job, const std::vector<Json>& existing);
+[[nodiscard]] Json with_stored_image_volumes(Json job, const std::vector<Job>& existing);
 
 }  // namespace shoal::cli

@@ -53,38 +53,38 @@ std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words
 }
 
 // The volumes that exist, without folders of the host and those that go with their job.
-VolumeNames stored_volumes(const std::vector<Json>& volumes) {
+VolumeNames stored_volumes(const std::vector<Volume>& volumes) {
     VolumeNames out;
     for (const auto& volume : volumes) {
-        if (volume.contains("path") || !text_at(volume, "job").empty()) continue;
-        out.insert(text_at(volume, "volume"));
+        if (!volume.path.empty() || !volume.job.empty()) continue;
+        out.insert(volume.volume);
     }
     return out;
 }
 
 // Takes the volumes that other jobs own or mount out of `names`, and returns a line for each.
-Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Json>& own,
-                                               const std::vector<Json>& volumes,
+Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Job>& own,
+                                               const std::vector<Volume>& volumes,
                                                VolumeNames& names) {
-    const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    const auto all = fetch_jobs(context.client);
     if (!all) return failed(all.error());
-    const auto own_names = texts_of(Json(own), "name");
+    const auto own_names = column(own, &Job::name);
     std::vector<std::string> out;
     // The mounts of a job do not list its anonymous volumes.
     for (const auto& volume : volumes) {
-        const auto owner = text_at(volume, "job");
-        const auto name = text_at(volume, "volume");
+        const auto& owner = volume.job;
+        const auto& name = volume.volume;
         if (owner.empty() || std::ranges::count(own_names, owner) > 0 || names.erase(name) == 0)
             continue;
         out.push_back(fmt::format("volume {} stays, because it belongs to job '{}'", name, owner));
     }
-    for (const auto& name : texts_of(all->body, "name")) {
-        if (names.empty() || std::count(own_names.begin(), own_names.end(), name) > 0) continue;
-        const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
+    for (const auto& name : column(*all, &JobLine::name)) {
+        if (names.empty() || std::ranges::count(own_names, name) > 0) continue;
+        const auto job = fetch_job(context.client, name, "inspect " + name);
         if (!job && job.error().happened.starts_with("there is no job '")) continue;
         if (!job) return failed(job.error());
-        for (const auto& mount : items_at(job->body, "mounts")) {
-            const auto volume = text_at(mount, "source");
+        for (const auto& mount : job->mounts) {
+            const auto& volume = mount.source;
             if (names.erase(volume) == 0) continue;
             out.push_back(fmt::format("volume {} stays, because job '{}' mounts it", volume, name));
         }
@@ -95,8 +95,8 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
 }  // namespace
 
 Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
-                                        const ProjectName& project, const std::vector<Json>& jobs) {
-    const auto volumes = all_volumes(context, "find the volumes of the project");
+                                        const ProjectName& project, const std::vector<Job>& jobs) {
+    const auto volumes = fetch_volumes(context.client, "find the volumes of the project");
     if (!volumes) return failed(volumes.error());
     const auto declared = volumes_in_files(context, std::move(words), project);
     const auto mounted = volumes_of_jobs(jobs);

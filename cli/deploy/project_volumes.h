@@ -17,6 +17,6 @@ struct ProjectVolumes {
 // Finds the volumes that the project's `jobs` mount and those that its Compose file declares. It
 // leaves out external ones, folders of the host, and those that another job mounts.
 Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
-                                        const ProjectName& project, const std::vector<Json>& jobs);
+                                        const ProjectName& project, const std::vector<Job>& jobs);
 
 }  // namespace shoal::cli

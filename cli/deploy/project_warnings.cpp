@@ -23,11 +23,11 @@ void warn_of_each(Context& context, const std::vector<std::string>& lines) {
 void warn_of_missing_secrets(Context& context, const std::vector<Step>& steps) {
     std::set<std::string> missing;
     for (const auto& step : steps) {
-        const auto names = texts_of(items_at(step.job, "secrets"), "source");
+        const auto names = texts_of(items_at(step.job.json, "secrets"), "source");
         missing.insert(names.begin(), names.end());
     }
     for (const auto& step : steps) {
-        for (const auto& name : texts_of(items_at(step.there, "secrets"), "source")) {
+        for (const auto& name : texts_of(items_at(step.there.json, "secrets"), "source")) {
             missing.erase(name);
         }
     }
@@ -45,10 +45,10 @@ void warn_of_missing_secrets(Context& context, const std::vector<Step>& steps) {
 }  // namespace
 
 void warn_of_project(Context& context, const compose::Project& project) {
-    std::vector<Json> jobs;
+    std::vector<Job> jobs;
     for (const auto& service : project.services) {
         if (service.job.container.ports.empty()) continue;
-        jobs.push_back(compose::job_of(project, service, {}));
+        jobs.emplace_back(compose::job_of(project, service, {}));
     }
     warn_of_each(context, ports_published_twice(jobs));
 }
@@ -59,22 +59,22 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
     warn_of_missing_secrets(context, steps);
     warn_of_abandoned_data(context, steps);
-    std::vector<Json> jobs;
+    std::vector<Job> jobs;
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Remove) jobs.push_back(step.job);
     }
     warn_of_unmet_protection(context, jobs);
     const bool has_volumes = std::ranges::any_of(
         steps, [](const Step& step) { return !volume_mounts(step.job).empty(); });
-    const bool has_ports = std::ranges::any_of(
-        steps, [](const Step& step) { return !items_at(step.job, "ports").empty(); });
+    const bool has_ports =
+        std::ranges::any_of(steps, [](const Step& step) { return !step.job.ports.empty(); });
     if (!has_volumes && !has_ports) return;
     const auto around = look_around(context);
     warn_of_each(context, collisions(steps, around));
     warn_of_each(context, ports_shared_with_others(steps, around));
     if (!has_volumes) return;
-    const auto answer = context.client.call({.wanted = "list the volumes", .path = "/v1/volumes"});
-    const Json volumes = answer ? answer->body : Json::array();
+    const auto answer = fetch_volumes(context.client);
+    const auto volumes = answer.value_or(std::vector<Volume>{});
     warn_of_each(context, volume_changes(steps, volumes));
     if (answer) warn_of_each(context, missing_external_volumes(steps, volumes));
     warn_of_each(context, replicas_held_by_volumes(steps, around, volumes));

@@ -25,7 +25,7 @@ Request request_for(const Context& context, const Step& step, const ReleaseOptio
     }
     // An older node rejects fields that it does not know, so default values are left out.
     Json job = Json::object();
-    for (const auto& member : step.job.items()) {
+    for (const auto& member : step.job.json.items()) {
         if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();
     }
     Request out{.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),

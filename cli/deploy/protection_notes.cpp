@@ -14,27 +14,26 @@ namespace {
 
 constexpr std::size_t kSingleVolumesShown = 4;
 
-bool job_excludes(const Json& job, const char* key, const std::string& source) {
-    const auto names = texts_at(member(job, key), "exclude");
-    return std::count(names.begin(), names.end(), source) != 0;
+bool job_excludes(const Job& job, const char* key, const std::string& source) {
+    const auto names = texts_at(member(job.json, key), "exclude");
+    return std::ranges::count(names, source) != 0;
 }
 
-bool job_protects(const Json& job, const std::string& source) {
+bool job_protects(const Job& job, const std::string& source) {
     return (job_wants_standby(job) && !job_excludes(job, "standby", source)) ||
            (job_wants_backup(job) && !job_excludes(job, "backup", source));
 }
 
 bool is_cluster_of_one(Context& context) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
-    return nodes && std::count_if(nodes->body.begin(), nodes->body.end(), [](const Json& node) {
-                        return text_at(node, "standing") != "left";
-                    }) == 1;
+    const auto nodes = fetch_nodes(context.client);
+    return nodes && std::ranges::count_if(
+                        *nodes, [](const api::Node& node) { return node.standing != "left"; }) == 1;
 }
 
-void warn_of_unprotected_binds(Context& context, const Json& job) {
-    for (const auto& mount : items_at(job, "mounts")) {
-        const auto path = text_at(mount, "source");
-        const bool is_written = text_at(mount, "type") == "bind" && !is_set(mount, "read_only");
+void warn_of_unprotected_binds(Context& context, const Job& job) {
+    for (const auto& mount : job.mounts) {
+        const auto& path = mount.source;
+        const bool is_written = mount.type == "bind" && !mount.read_only;
         if (!is_written || !job_protects(job, path)) continue;
         warn(context, fmt::format("{} gets no standby or backup, because each node mounts its own "
                                   "directory; use a named volume",
@@ -50,19 +49,18 @@ bool mentions_protection(const compose::Value& keys) {
 }
 
 // Whether another job protects a volume of this one, and with it the whole group.
-bool is_in_protected_group(const std::vector<Step>& steps, const Json& job) {
-    const auto own = texts_of(items_at(job, "mounts"), "source");
+bool is_in_protected_group(const std::vector<Step>& steps, const Job& job) {
+    const auto own = column(job.mounts, &api::JobMount::source);
     return std::ranges::any_of(steps, [&](const Step& step) {
         if (step.kind == Step::Kind::Remove || &step.job == &job) return false;
-        return std::ranges::any_of(items_at(step.job, "mounts"), [&](const Json& mount) {
-            const auto source = text_at(mount, "source");
-            return text_at(mount, "type") == "volume" && job_protects(step.job, source) &&
-                   std::ranges::count(own, source) != 0;
+        return std::ranges::any_of(step.job.mounts, [&](const api::JobMount& mount) {
+            return mount.type == "volume" && job_protects(step.job, mount.source) &&
+                   std::ranges::count(own, mount.source) != 0;
         });
     });
 }
 
-bool is_protected_or_opted_out(const std::vector<Step>& steps, const Json& job,
+bool is_protected_or_opted_out(const std::vector<Step>& steps, const Job& job,
                                const std::string& volume) {
     return (!job_wants_standby(job) && job_excludes(job, "standby", volume)) ||
            job_protects(job, volume) || is_in_protected_group(steps, job);
@@ -74,11 +72,11 @@ bool lacks_protection(const std::vector<Step>& steps, const std::string& volume)
     bool is_written = false;
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove) continue;
-        for (const auto& mount : items_at(step.job, "mounts")) {
-            if (text_at(mount, "source") != volume) continue;
+        for (const auto& mount : step.job.mounts) {
+            if (mount.source != volume) continue;
             if (is_protected_or_opted_out(steps, step.job, volume)) return false;
             is_listed = true;
-            is_written = is_written || !is_set(mount, "read_only");
+            is_written = is_written || !mount.read_only;
         }
     }
     return is_written || !is_listed;
@@ -100,29 +98,29 @@ void note_single_volumes(Context& context, std::vector<std::string> names) {
 
 }  // namespace
 
-bool job_wants_standby(const Json& job) {
-    return count_at(member(job, "standby"), "copies") != 0 ||
-           text_at(job, "on_volume_node_loss") == "standby";
+bool job_wants_standby(const Job& job) {
+    return count_at(member(job.json, "standby"), "copies") != 0 ||
+           job.on_volume_node_loss == "standby";
 }
 
-bool job_wants_backup(const Json& job) {
-    return is_set(member(job, "backup"), "enabled");
+bool job_wants_backup(const Job& job) {
+    return is_set(member(job.json, "backup"), "enabled");
 }
 
-void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs) {
+void warn_of_unmet_protection(Context& context, const std::vector<Job>& jobs) {
     for (const auto& job : jobs) {
         warn_of_unprotected_binds(context, job);
     }
-    if (std::any_of(jobs.begin(), jobs.end(), job_wants_standby) && is_cluster_of_one(context)) {
+    if (std::ranges::any_of(jobs, job_wants_standby) && is_cluster_of_one(context)) {
         warn(context, "there is no standby until a second node joins the cluster");
     }
-    if (std::none_of(jobs.begin(), jobs.end(), job_wants_backup)) return;
+    if (std::ranges::none_of(jobs, job_wants_backup)) return;
     const auto backup = context.client.call({.path = "/v1/backup"});
     if (!backup || is_set(backup->body, "configured")) return;
     warn(context, "no backups are made until the cluster has a target: shoal backup init TARGET");
 }
 
-void warn_if_nothing_is_protected(Context& context, const Json& job, const Json& answer) {
+void warn_if_nothing_is_protected(Context& context, const Job& job, const Json& answer) {
     if (!job_wants_standby(job) && !job_wants_backup(job)) return;
     for (const auto& volume : texts_at(answer, "volumes")) {
         if (job_protects(job, volume)) return;
@@ -137,16 +135,14 @@ void report_protection(Context& context, const compose::Project& project,
     std::set<std::string> single;
     for (const auto& service : compose::at(project.root, "services").members) {
         const auto name = compose::job_name(project.name, service.key);
-        const auto step = std::find_if(steps.begin(), steps.end(),
-                                       [&](const Step& one) { return one.name == name; });
-        const auto answer = std::find_if(answers.begin(), answers.end(), [&](const Json& one) {
-            return text_at(one, "name") == name;
-        });
+        const auto step = std::ranges::find(steps, name, &Step::name);
+        const auto answer = std::ranges::find_if(
+            answers, [&](const Json& one) { return text_at(one, "name") == name; });
         if (answer == answers.end() || !answer->contains("volumes") || step == steps.end())
             continue;
         if (mentions_protection(service.value)) {
             warn_if_nothing_is_protected(context, step->job, *answer);
-        } else if (!is_global(step->job) && count_at(step->job, "ttl_ms") == 0) {
+        } else if (!is_global(step->job) && step->job.ttl_ms == 0) {
             auto volumes = texts_at(*answer, "volumes");
             std::erase_if(volumes,
                           [&](const std::string& one) { return job_protects(step->job, one); });

@@ -9,14 +9,14 @@
 
 namespace shoal::cli {
 
-[[nodiscard]] bool job_wants_standby(const Json& job);
-[[nodiscard]] bool job_wants_backup(const Json& job);
+[[nodiscard]] bool job_wants_standby(const Job& job);
+[[nodiscard]] bool job_wants_backup(const Job& job);
 
 // Warns of what these jobs ask for and the cluster cannot provide.
-void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs);
+void warn_of_unmet_protection(Context& context, const std::vector<Job>& jobs);
 
 // `answer` is the response to the job's submission, which also lists the volumes of its image.
-void warn_if_nothing_is_protected(Context& context, const Json& job, const Json& answer);
+void warn_if_nothing_is_protected(Context& context, const Job& job, const Json& answer);
 
 // Of the jobs that `up` has written, names the volumes that exist only once, and the services that
 // ask for protection and have no volume.

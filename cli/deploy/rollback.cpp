@@ -34,34 +34,32 @@ Request rollback_request(const std::string& subject) {
 }
 
 // "restore shop/web; remove shop/cache". Empty if the plan changes nothing.
-std::string rollback_consequence(const Json& plan) {
+std::string rollback_consequence(const api::RollbackPlan& plan) {
     std::vector<std::string> parts;
-    for (const auto& job : items_at(plan, "jobs")) {
-        const auto action = text_at(job, "action");
-        if (action != "keep") parts.push_back(fmt::format("{} {}", action, text_at(job, "name")));
+    for (const auto& job : plan.jobs) {
+        if (job.action != "keep") parts.push_back(fmt::format("{} {}", job.action, job.name));
     }
     return join(parts, "; ");
 }
 
-std::string rollback_plan_text(const std::string& subject, const Json& plan) {
+std::string rollback_plan_text(const std::string& subject, const api::RollbackPlan& plan) {
     auto out = printable(fmt::format("{}, from release {} to release {}", subject_name(subject),
-                                     text_at(plan, "from"), text_at(plan, "to")));
-    return out.append("\n").append(job_change_lines(items_at(plan, "jobs")));
+                                     plan.from, plan.to));
+    return out.append("\n").append(job_change_lines(plan.jobs));
 }
 
-void warn_of_removed_jobs(Context& context, const Json& plan) {
-    const auto removed = texts_at(plan, "removed");
-    if (removed.empty()) return;
+void warn_of_removed_jobs(Context& context, const api::RollbackPlan& plan) {
+    if (plan.removed.empty()) return;
     warn(context, fmt::format("jobs that were removed in or after release {} are not restored: {}",
-                              text_at(plan, "to"), join(removed, ", ")));
+                              plan.to, join(plan.removed, ", ")));
 }
 
 // Returns one answer for each job that was written.
-Outcome<Json> send_rollback(Context& context, const std::string& subject, const Json& plan,
-                            const std::string& message) {
+Outcome<Json> send_rollback(Context& context, const std::string& subject,
+                            const api::RollbackPlan& plan, const std::string& message) {
     auto request = rollback_request(subject);
     request.method = "POST";
-    request.body = Json{{"to", text_at(plan, "to")}};
+    request.body = Json{{"to", plan.to}};
     describe_release(context, message, request);
     auto answers = send(context, std::move(request));
     if (answers) warn_of(context, std::vector<Json>(answers->begin(), answers->end()));
@@ -69,11 +67,11 @@ Outcome<Json> send_rollback(Context& context, const std::string& subject, const 
 }
 
 // A job has no answer if an earlier attempt of the request has restored it.
-std::vector<Awaited> restored_jobs(const Json& plan, const Json& answers) {
+std::vector<Awaited> restored_jobs(const api::RollbackPlan& plan, const Json& answers) {
     std::vector<Awaited> out;
-    for (const auto& job : items_at(plan, "jobs")) {
-        if (text_at(job, "action") != "restore") continue;
-        Awaited awaited{.name = text_at(job, "name")};
+    for (const auto& job : plan.jobs) {
+        if (job.action != "restore") continue;
+        Awaited awaited{.name = job.name};
         for (const auto& answer : answers) {
             if (text_at(answer, "name") != awaited.name) continue;
             awaited.generation = count_at(answer, "generation");
@@ -94,8 +92,8 @@ View rollback_result(const Json& answers) {
     return out;
 }
 
-Outcome<Exit> apply_rollback(Context& context, const std::string& subject, const Json& plan,
-                             const RollbackArguments& arguments) {
+Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
+                             const api::RollbackPlan& plan, const RollbackArguments& arguments) {
     const auto answers = send_rollback(context, subject, plan, arguments.message);
     if (!answers) return failed(answers.error());
     const View result = rollback_result(*answers);
@@ -110,7 +108,7 @@ Outcome<Exit> apply_rollback(Context& context, const std::string& subject, const
         wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List);
     if (settled && *settled == Exit::Ok && context.talkative()) {
         context.world.out << printable(fmt::format("{} is rolled back to release {}",
-                                                   subject_name(subject), text_at(plan, "to")))
+                                                   subject_name(subject), plan.to))
                           << '\n';
     }
     return settled;
@@ -125,15 +123,15 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     auto request = rollback_request(*subject);
     if (arguments.has_to) request.query.emplace_back("to", arguments.to);
     if (arguments.show_values) request.query.emplace_back("show_values", "true");
-    const auto plan = ask_history(context, request);
+    const auto plan = received<Received<api::RollbackPlan>>(ask_history(context, request));
     if (!plan) return failed(plan.error());
     const auto text = rollback_plan_text(*subject, *plan);
     const auto changes = rollback_consequence(*plan);
     warn_of_removed_jobs(context, *plan);
     warn_of_rolled_back_data(context, *plan);
     if (arguments.dry_run) {
-        print(View{*plan,
-                   texts_of(items_at(*plan, "jobs"), "name"),
+        print(View{plan->json,
+                   column(plan->jobs, &api::RollbackStep::name),
                    text + "dry run: nothing was written\n",
                    {}},
               context.flags.shape, context.world.out);
@@ -142,7 +140,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     if (context.talkative()) context.world.err << text << std::flush;
     if (changes.empty()) {
         return failed({Exit::Conflict, request.wanted,
-                       "a rollback to release " + text_at(*plan, "to") + " would change nothing",
+                       "a rollback to release " + plan->to + " would change nothing",
                        "choose a release with --to; to list them: shoal history --releases " +
                            subject_name(*subject)});
     }
@@ -154,9 +152,10 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
 // Returns a sentence that says what was done.
 Outcome<std::string> undo_release(Context& context, const std::string& subject,
                                   const std::string& release_id) {
-    const auto plan = ask_history(context, rollback_request(subject));
+    const auto plan =
+        received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
     if (!plan) return failed(plan.error());
-    if (text_at(*plan, "from_id") != release_id) {
+    if (plan->from_id != release_id) {
         return std::string{"nothing was rolled back: the newest release is not from this command"};
     }
     if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
@@ -168,8 +167,7 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
     if (!awaited.empty()) settled = wait_until_settled(context, awaited, Ending::Recovery);
     if (!settled) return failed(settled.error());
     return fmt::format("project {} {} back to release {}", subject_name(subject),
-                       *settled == Exit::Ok ? "was rolled" : "is still rolling",
-                       text_at(*plan, "to"));
+                       *settled == Exit::Ok ? "was rolled" : "is still rolling", plan->to);
 }
 
 }  // namespace

@@ -99,11 +99,11 @@ void warn_of_shared_ports(Context& context, const std::string& name, Json job) {
     auto answer = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
     if (!answer || !answer->body.is_array()) return;
     Neighbours around;
-    around.jobs = std::move(answer->body);
+    around.jobs = read_list<Job>(std::move(answer->body));
     job["name"] = name;
     std::vector<Step> steps(1);
     steps.front().name = name;
-    steps.front().job = std::move(job);
+    steps.front().job = Job(std::move(job));
     for (const auto& warning : ports_shared_with_others(steps, around)) {
         warn(context, warning);
     }
@@ -135,7 +135,7 @@ Outcome<void> claim_data(Context& context, const RunWords& words, const Json& jo
                          const std::vector<HostFolder>& folders) {
     if (!words.ignore_docker) {
         std::vector<Step> steps(1);
-        steps.front().job = job;
+        steps.front().job = Job(job);
         auto safe = guard_against_docker(context, {"run the job"}, steps, folders);
         if (!safe) return safe;
     }
@@ -170,8 +170,9 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     warn_of_stale_folders(context, {}, jobs, *folders);
     const auto given = claim_data(context, words, jobs.front(), *folders);
     if (!given) return failed(given.error());
-    warn_of_unmet_protection(context, jobs);
-    if (const auto note = share_protection_note(jobs.front()); !note.empty()) warn(context, note);
+    const Job settled(jobs.front());
+    warn_of_unmet_protection(context, {settled});
+    if (const auto note = share_protection_note(settled); !note.empty()) warn(context, note);
     return std::move(jobs.front());
 }
 
@@ -212,7 +213,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     const auto made = create(context, words, *job);
     if (!made) return failed(made.error());
     warn_of_shared_ports(context, made->name, *job);
-    warn_if_nothing_is_protected(context, *job, made->answer);
+    warn_if_nothing_is_protected(context, Job(*job), made->answer);
     if (waits_for_end) return run_to_its_end(context, made->name, attached);
     return report_accepted(context, words, *made, job->contains("routes"));
 }

@@ -96,13 +96,13 @@ private:
 
     // Asks how the job is. That no node answers is not a failure yet: it may pass.
     Outcome<void> poll() {
-        auto answer = context_.client.call({.wanted = wanted(), .path = job_path(name_)});
+        auto answer = fetch_job(context_.client, name_, wanted());
         if (answer) {
-            job_ = std::move(answer->body);
+            job_ = std::move(*answer);
             silent_since_.reset();
             return {};
         }
-        const bool known = !job_.is_null();
+        const bool known = !job_.json.is_null();
         const bool gone = known && answer.error().exit == Exit::Failed;
         if (!gone && tolerates_silence()) return {};
         return failed(answer.error());
@@ -115,27 +115,21 @@ private:
     }
 
     // Failed without a status: it never started here, and may elsewhere in a moment.
-    [[nodiscard]] bool has_ended(const Json& slot) {
-        const auto state = text_at(slot, "state");
-        if (state == "complete") return true;
-        if (state != "failed") return false;
-        if (count_at(slot, "exit_code") != 0) return true;
+    [[nodiscard]] bool has_ended(const api::Slot& slot) {
+        if (slot.state == "complete") return true;
+        if (slot.state != "failed") return false;
+        if (slot.exit_code > 0) return true;
         if (!failed_since_) failed_since_ = now();
         return now() - *failed_since_ >= Settling::kGivenUp;
     }
 
     [[nodiscard]] bool is_over() {
-        const auto& slots = items_at(job_, "slots");
-        return !slots.empty() && slots.size() >= count_at(job_, "replicas") &&
-               std::all_of(slots.begin(), slots.end(),
-                           [this](const Json& slot) { return has_ended(slot); });
+        return !job_.slots.empty() && job_.slots.size() >= job_.replicas &&
+               std::ranges::all_of(job_.slots,
+                                   [this](const api::Slot& slot) { return has_ended(slot); });
     }
 
-    [[nodiscard]] bool is_pending() const {
-        const auto& slots = items_at(job_, "slots");
-        return std::any_of(slots.begin(), slots.end(),
-                           [](const Json& slot) { return text_at(slot, "state") == "pending"; });
-    }
+    [[nodiscard]] bool is_pending() const { return api::any_in_state(job_.slots, {"pending"}); }
 
     Outcome<Exit> timed_out() {
         if (!is_pending()) {
@@ -157,23 +151,21 @@ private:
 
     // The worst of all replicas'.
     Outcome<Exit> verdict() {
-        std::uint64_t worst = 0;
-        for (const auto& slot : items_at(job_, "slots")) {
-            const auto code = count_at(slot, "exit_code");
+        std::int64_t worst = 0;
+        for (const auto& slot : job_.slots) {
+            const auto code = slot.exit_code.value_or(0);
             worst = std::max(worst, code);
-            if (text_at(slot, "state") != "failed") continue;
-            const auto& detail = text_at(slot, "detail");
-            if (code == 0) {
+            if (slot.state != "failed") continue;
+            if (code <= 0) {
                 return failed(
-                    {Exit::Unhealthy, wanted(), slot_name(name_, slot) + ": " + detail, {}});
+                    {Exit::Unhealthy, wanted(), slot_name(name_, slot) + ": " + slot.detail, {}});
             }
             if (context_.talkative()) {
-                context_.world.err
-                    << fmt::format("{} exited on {}: {}\n", slot_name(name_, slot),
-                                   printable(text_at(slot, "node")), printable(detail));
+                context_.world.err << fmt::format("{} exited on {}: {}\n", slot_name(name_, slot),
+                                                  printable(slot.node), printable(slot.detail));
             }
         }
-        return static_cast<Exit>(std::min<std::uint64_t>(worst, 255));
+        return static_cast<Exit>(std::min<std::int64_t>(worst, 255));
     }
 
     // A command whose output is not exact has not succeeded, whatever its status was.
@@ -190,8 +182,8 @@ private:
     }
 
     AttachedOutput::Progress copy_page() {
-        const auto& slots = items_at(job_, "slots");
-        return slots.empty() ? AttachedOutput::Progress::Idle : attached_->copy_page(slots.front());
+        return job_.slots.empty() ? AttachedOutput::Progress::Idle
+                                  : attached_->copy_page(job_.slots.front());
     }
 
     // Copies until the node says that the output is complete. A node that never says so is done
@@ -221,15 +213,14 @@ private:
     }
 
     [[nodiscard]] bool is_from_runtime(const LogLine& line) const {
-        const auto& slots = items_at(job_, "slots");
-        return std::any_of(slots.begin(), slots.end(), [&](const Json& slot) {
-            return count_at(slot, "index") == line.slot && is_runtime_error(slot, line);
+        return std::ranges::any_of(job_.slots, [&](const api::Slot& slot) {
+            return slot.index == line.slot && is_runtime_error(slot, line);
         });
     }
 
     // One replica's words are passed on as they are, to where they belong.
     void print(const LogLine& line) {
-        const bool alone = count_at(job_, "replicas") <= 1;
+        const bool alone = job_.replicas <= 1;
         if (!alone || !context_.talkative()) {
             printer_.print(line);
             return;
@@ -243,9 +234,9 @@ private:
 
     // False: there was nothing.
     bool show_written() {
-        for (const auto& slot : items_at(job_, "slots")) {
-            if (text_at(slot, "node").empty()) continue;
-            first_epochs_.try_emplace(count_at(slot, "index"), count_at(slot, "epoch"));
+        for (const auto& slot : job_.slots) {
+            if (slot.node.empty()) continue;
+            first_epochs_.try_emplace(slot.index, slot.epoch);
         }
         if (first_epochs_.empty()) return false;
         knows_nodes_ = nodes_.discover().has_value();
@@ -262,17 +253,16 @@ private:
 
     // True if the last show_written() did not reach a node on which a replica has ended.
     [[nodiscard]] bool misses_output() const {
-        const auto& slots = items_at(job_, "slots");
-        return std::any_of(slots.begin(), slots.end(), [this](const Json& slot) {
-            const bool ended = slot.contains("exit_code") || text_at(slot, "state") == "complete";
-            return ended && (!knows_nodes_ || nodes_.is_away(text_at(slot, "node")));
+        return std::ranges::any_of(job_.slots, [this](const api::Slot& slot) {
+            const bool ended = slot.exit_code || slot.state == "complete";
+            return ended && (!knows_nodes_ || nodes_.is_away(slot.node));
         });
     }
 
     // The last words may come to their file a moment after the end, and the agent that has them may
     // be restarting just then.
     void show_rest() {
-        if (job_.is_null()) return;
+        if (job_.json.is_null()) return;
         while (context_.world.pause(kRunPoll)) {
             if (misses_output()) nodes_.retry_at_once();
             if (show_written()) continue;
@@ -309,7 +299,7 @@ private:
     LogPrinter printer_;
     Reasons reasons_;
     std::optional<AttachedOutput> attached_{};
-    Json job_{};
+    Job job_{};
     bool incomplete_ = false;
     std::map<std::uint64_t, std::uint64_t> first_epochs_{};  // by slot
     bool knows_nodes_ = true;  // the last question for the list of nodes was answered

@@ -45,8 +45,8 @@ std::string folder_below(const FolderOwner& owner, const std::string& volume,
 
 // Only a project that is named after its directory records that directory.
 std::string project_directory(Context& context, const std::string& project) {
-    for (const auto& job : jobs_of_project(context, project).value_or(std::vector<Json>{})) {
-        auto folder = text_at(member(job, "labels"), compose::kFolderLabel);
+    for (const auto& job : jobs_of_project(context, project).value_or(std::vector<Job>{})) {
+        auto folder = value_in(job.labels, compose::kFolderLabel);
         if (!folder.empty()) return folder;
     }
     return {};
@@ -54,8 +54,8 @@ std::string project_directory(Context& context, const std::string& project) {
 
 class MovedFolder {
 public:
-    MovedFolder(Context& context, const FolderOwner& asking, const Json& row)
-        : volume_(text_at(row, "volume")) {
+    MovedFolder(Context& context, const FolderOwner& asking, const Volume& row)
+        : volume_(row.volume) {
         const auto dots = volume_.find("..-");  // `run` names a directory after a node.
         owner_.project =
             volume_.substr(0, dots == std::string::npos ? volume_.find('.') : dots + 1);
@@ -126,11 +126,11 @@ void warn_of_stale_folders(Context& context, const FolderOwner& owner,
                            const std::set<std::string>& copied) {
     const auto paths = paths_read(jobs, folders, copied);
     if (paths.empty()) return;
-    const auto volumes = context.client.call({.path = "/v1/volumes"});
+    const auto volumes = fetch_volumes(context.client);
     if (!volumes) return;
-    for (const auto& row : volumes->body) {
-        const bool has_folder_name = text_at(row, "volume").find('.') != std::string::npos;
-        if (!has_folder_name || !is_main_row(row) || row.contains("path")) continue;
+    for (const auto& row : *volumes) {
+        const bool has_folder_name = row.volume.find('.') != std::string::npos;
+        if (!has_folder_name || !is_main_row(row) || !row.path.empty()) continue;
         const MovedFolder moved{context, owner, row};
         for (const auto& [path, is_new] : paths) {
             if (const auto text = moved.warning(path, is_new)) warn(context, *text);

@@ -65,9 +65,9 @@ bool is_done(Context& context, const std::vector<Step>& steps) {
 
 // What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
-    return std::any_of(steps.begin(), steps.end(), [](const Step& step) {
+    return std::ranges::any_of(steps, [](const Step& step) {
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
-        return changes && (is_global(step.there) || count_at(step.there, "replicas") > 0);
+        return changes && (is_global(step.there) || step.there.replicas > 0);
     });
 }
 
@@ -167,7 +167,7 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
     std::vector<Step> writes;
     std::vector<Step> removals;
     for (const auto& step : steps) {
-        if (!step.there.is_null() && release_state(step.there).empty()) {
+        if (!step.there.json.is_null() && release_state(step.there).empty()) {
             return failed({Exit::Conflict, bringing_up(file),
                            "--rollback: the agent runs an older shoal, which keeps no history",
                            "upgrade it, or leave out --rollback"});

@@ -28,14 +28,14 @@ void keep_unselected_jobs(std::vector<Step>& steps) {
     });
 }
 
-bool is_inactive_job(const compose::Project& project, const Json& job) {
-    return std::any_of(project.inactive.begin(), project.inactive.end(), [&](const auto& name) {
+bool is_inactive_job(const compose::Project& project, const Job& job) {
+    return std::ranges::any_of(project.inactive, [&](const auto& name) {
         const auto inactive = compose::job_name(project.name, name);
-        return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
+        return job.name == inactive || service_of_hook(job) == inactive;
     });
 }
 
-Outcome<void> check_project_directory(const ComposeFile& file, const std::vector<Json>& existing) {
+Outcome<void> check_project_directory(const ComposeFile& file, const std::vector<Job>& existing) {
     if (file.project.named_by != compose::NamedBy::Folder) return {};
     return check_folder(existing, file.project.name, file.folder);
 }
@@ -44,7 +44,7 @@ Outcome<void> check_project_directory(const ComposeFile& file, const std::vector
 Outcome<void> check_comparable(Context& context, const std::vector<Step>& steps) {
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Change) continue;
-        if (dump(step.there).find("\"(hidden)\"") == std::string::npos) continue;
+        if (dump(step.there.json).find("\"(hidden)\"") == std::string::npos) continue;
         auto readable =
             check_token_may_read(context.client, "compare job '" + step.name + "' with the file",
                                  "/v1/diffs/" + url_escaped(step.name));
@@ -86,7 +86,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     warn_of_stale_folders(context, owner, wanted, *folders, copied);
     const auto all_existing = *existing;
     // Services that are in the file but not selected stay as they are.
-    std::erase_if(*existing, [&](const Json& job) { return is_inactive_job(project, job); });
+    std::erase_if(*existing, [&](const Job& job) { return is_inactive_job(project, job); });
     const auto digests = digests_for(context, *existing);
     if (!digests) return failed(digests.error());
     for (auto& job : wanted) {
@@ -116,9 +116,9 @@ Outcome<std::vector<std::string>> check_privileges(Context& context, const Compo
         }
     }
     if (lines.empty()) return lines;
-    const auto nodes = context.client.call({.wanted = wanted, .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client, wanted);
     if (!nodes) return failed(nodes.error());
-    if (allows_privileges(nodes->body)) return std::vector<std::string>{};
+    if (allows_privileges(*nodes)) return std::vector<std::string>{};
     if (asks_this_machine(context)) {
         for (auto& line : lines) {
             line += "; so it runs only on this node";

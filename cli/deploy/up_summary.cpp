@@ -25,14 +25,14 @@ std::string down_again(const ComposeFile& file, const ComposeWords& words) {
 
 void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWords& words,
                       const std::vector<std::string>& names) {
-    std::vector<Json> jobs;
+    std::vector<Job> jobs;
     for (const auto& name : names) {
-        auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
-        if (job) jobs.push_back(std::move(job->body));
+        auto job = fetch_job(context.client, name, "inspect " + name);
+        if (job) jobs.push_back(std::move(*job));
     }
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     auto& out = context.world.out;
-    if (nodes) out << list_of_places(file.project, jobs, nodes->body);
+    if (nodes) out << list_of_places(file.project, jobs, *nodes);
     out << printable(fmt::format("next: shoal ps · shoal logs -f {} · {}",
                                  names.size() == 1 ? names.front() : file.project.name,
                                  down_again(file, words)))
@@ -42,10 +42,10 @@ void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWo
 Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::vector<Step>& steps,
                         const ComposeWords& words, bool with_jobs) {
     View view{Json::array(), {}, {}, {}};
-    std::vector<Json> jobs;
+    std::vector<Job> jobs;
     std::string hints;
     for (const auto& step : steps) {
-        if (with_jobs) view.document.push_back(step.there);
+        if (with_jobs) view.document.push_back(step.there.json);
         view.names.push_back(step.name);
         jobs.push_back(step.there);
         if (has_exited_replicas(step.there)) hints += printable(rerun_hint(step.there)) + "\n";

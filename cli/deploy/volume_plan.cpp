@@ -20,32 +20,33 @@ enum class VolumeScope : std::uint8_t { Replica, Node, Shared };
 using VolumeNodes = std::map<std::string, std::string>;  // "shop_data.0" -> the node that holds it
 
 // The slots of global jobs, and so their volumes, have numbers above those of all replicas.
-VolumeNodes nodes_of_volume(const Json& volumes, const std::string& name, bool of_global_job) {
+VolumeNodes nodes_of_volume(const std::vector<Volume>& volumes, const std::string& name,
+                            bool of_global_job) {
     VolumeNodes out;
     for (const auto& volume : volumes) {
-        if (text_at(volume, "volume") != name || !is_set(volume, "holder")) continue;
-        if ((count_at(volume, "index") >= api::kReplicasMax) != of_global_job) continue;
-        out[text_at(volume, "name")] = text_at(volume, "node");
+        if (volume.volume != name || !volume.holder) continue;
+        if ((volume.index >= api::kReplicasMax) != of_global_job) continue;
+        out[volume.name] = volume.node;
     }
     return out;
 }
 
 // Nothing if the job does not mount the volume.
-std::optional<VolumeScope> scope_in(const Json& job, const std::string& name) {
+std::optional<VolumeScope> scope_in(const Job& job, const std::string& name) {
     for (const auto& mount : volume_mounts(job)) {
-        if (text_at(mount, "source") != name) continue;
+        if (mount.source != name) continue;
         if (is_global(job)) return VolumeScope::Node;
-        return is_set(mount, "shared") ? VolumeScope::Shared : VolumeScope::Replica;
+        return mount.shared ? VolumeScope::Shared : VolumeScope::Replica;
     }
     return std::nullopt;
 }
 
 // How the volume has been used. If no replica mounts it, as after `down`, its numbers tell.
 std::optional<VolumeScope> scope_before(const Step& step, const std::string& name,
-                                        const Json& volumes) {
+                                        const std::vector<Volume>& volumes) {
     if (const auto scope = scope_in(step.there, name)) return scope;
-    const bool is_mounted = std::any_of(volumes.begin(), volumes.end(), [&](const Json& volume) {
-        return text_at(volume, "volume") == name && !items_at(volume, "slots").empty();
+    const bool is_mounted = std::ranges::any_of(volumes, [&](const Volume& volume) {
+        return volume.volume == name && !volume.slots.empty();
     });
     if (is_mounted) return std::nullopt;
     for (const bool global : {is_global(step.job), !is_global(step.job)}) {
@@ -67,7 +68,7 @@ std::string left_behind(const VolumeNodes& stored) {
 
 // Empty if every replica keeps its data.
 std::string change_of_scope(const Step& step, const std::string& name, VolumeScope before,
-                            const Json& volumes) {
+                            const std::vector<Volume>& volumes) {
     auto stored = nodes_of_volume(volumes, name, before == VolumeScope::Node);
     const auto after = scope_in(step.job, name);
     if (after == before) return {};
@@ -78,7 +79,7 @@ std::string change_of_scope(const Step& step, const std::string& name, VolumeSco
             is_global(step.job) ? "global" : "replicated", left_behind(stored));
     }
     if (after == VolumeScope::Replica) {
-        if (count_at(step.job, "replicas") < 2) return {};
+        if (step.job.replicas < 2) return {};
         return fmt::format(
             "it is no longer shared, so only replica 0 keeps the data in {0}.0; "
             "each other replica mounts its own ({0}.1 and so on), which is empty or "
@@ -86,24 +87,22 @@ std::string change_of_scope(const Step& step, const std::string& name, VolumeSco
             name);
     }
     stored.erase(name + ".0");
-    if (stored.empty() && count_at(step.there, "replicas") < 2) return {};
+    if (stored.empty() && step.there.replicas < 2) return {};
     return fmt::format(
         "it becomes shared, since it is external or several services name it, so "
         "all replicas mount {}.0 and run on its node; {}",
         name, left_behind(stored));
 }
 
-void add_held_replicas(const Step& step, const Json& mount, const Json& nodes, const Json& volumes,
+void add_held_replicas(const Step& step, const api::JobMount& mount,
+                       const std::vector<ClusterNode>& nodes, const std::vector<Volume>& volumes,
                        std::vector<std::string>& out) {
-    const auto name = text_at(mount, "source");
+    const auto& name = mount.source;
     const auto stored = nodes_of_volume(volumes, name, false);
-    for (std::uint64_t index = 0; index < count_at(step.job, "replicas"); ++index) {
-        const auto held =
-            stored.find(fmt::format("{}.{}", name, is_set(mount, "shared") ? 0 : index));
+    for (std::uint64_t index = 0; index < step.job.replicas; ++index) {
+        const auto held = stored.find(fmt::format("{}.{}", name, mount.shared ? 0 : index));
         if (held == stored.end()) continue;
-        const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const Json& one) {
-            return text_at(one, "name") == held->second;
-        });
+        const auto node = std::ranges::find(nodes, held->second, &api::Node::name);
         const auto unmet = node == nodes.end() ? std::string{} : unmet_constraint(step.job, *node);
         if (unmet.empty()) continue;
         out.push_back(fmt::format(
@@ -116,22 +115,23 @@ void add_held_replicas(const Step& step, const Json& mount, const Json& nodes, c
 
 }  // namespace
 
-std::vector<Json> volume_mounts(const Json& job) {
-    std::vector<Json> out;
-    for (const auto& mount : items_at(job, "mounts")) {
+std::vector<api::JobMount> volume_mounts(const Job& job) {
+    std::vector<api::JobMount> out;
+    for (const auto& mount : job.mounts) {
         const bool is_known = std::ranges::any_of(
-            out, [&](const Json& one) { return member(one, "source") == member(mount, "source"); });
-        if (text_at(mount, "type") == "volume" && !is_known) out.push_back(mount);
+            out, [&](const api::JobMount& one) { return one.source == mount.source; });
+        if (mount.type == "volume" && !is_known) out.push_back(mount);
     }
     return out;
 }
 
-std::vector<std::string> volume_changes(const std::vector<Step>& steps, const Json& volumes) {
+std::vector<std::string> volume_changes(const std::vector<Step>& steps,
+                                        const std::vector<Volume>& volumes) {
     std::vector<std::string> out;
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Create && step.kind != Step::Kind::Change) continue;
         for (const auto& mount : volume_mounts(step.job)) {
-            const auto name = text_at(mount, "source");
+            const auto& name = mount.source;
             const auto before = scope_before(step, name, volumes);
             const auto text = before ? change_of_scope(step, name, *before, volumes) : "";
             if (!text.empty())
@@ -142,7 +142,8 @@ std::vector<std::string> volume_changes(const std::vector<Step>& steps, const Js
 }
 
 std::vector<std::string> replicas_held_by_volumes(const std::vector<Step>& steps,
-                                                  const Neighbours& around, const Json& volumes) {
+                                                  const Neighbours& around,
+                                                  const std::vector<Volume>& volumes) {
     std::vector<std::string> out;
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove || is_global(step.job)) continue;
@@ -154,19 +155,19 @@ std::vector<std::string> replicas_held_by_volumes(const std::vector<Step>& steps
 }
 
 std::vector<std::string> missing_external_volumes(const std::vector<Step>& steps,
-                                                  const Json& volumes) {
+                                                  const std::vector<Volume>& volumes) {
     std::set<std::string> external;
     std::set<std::string> available;
     for (const auto& volume : volumes) {
-        if (is_set(volume, "holder")) available.insert(text_at(volume, "volume"));
+        if (volume.holder) available.insert(volume.volume);
     }
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove) continue;
         // `up` itself creates the volumes of host directories, which have this prefix.
         const auto prefix = step.name.substr(0, step.name.find('/')) + ".";
         for (const auto& mount : volume_mounts(step.job)) {
-            const auto name = text_at(mount, "source");
-            const bool must_exist = is_set(mount, "external") && !name.starts_with(prefix);
+            const auto& name = mount.source;
+            const bool must_exist = mount.external && !name.starts_with(prefix);
             (must_exist ? external : available).insert(name);
         }
     }

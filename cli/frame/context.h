@@ -1,7 +1,7 @@
 // One run of one command: what was asked on the command line, the world, and the node to ask.
 #pragma once
 
-#include "cli/client/client.h"
+#include "cli/client/responses.h"
 #include "cli/frame/world.h"
 #include "cli/text/output.h"
 #include "cli/text/table.h"

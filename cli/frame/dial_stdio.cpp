@@ -3,6 +3,7 @@
 #include "cli/frame/dial_stdio.h"
 
 #include "cli/frame/commands.h"
+#include "node/os/write_all.h"
 
 #include <fmt/format.h>
 
@@ -20,16 +21,6 @@
 namespace shoal::cli {
 namespace {
 
-bool write_all(int to, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const auto written = ::write(to, bytes.data(), bytes.size());
-        if (written < 0 && errno == EINTR) continue;
-        if (written <= 0) return false;
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-    }
-    return true;
-}
-
 enum class Copied { Some, End, Failed };
 
 Copied copy(int from, int to) {
@@ -37,8 +28,8 @@ Copied copy(int from, int to) {
     const auto count = ::read(from, buffer.data(), buffer.size());
     if (count < 0) return errno == EINTR ? Copied::Some : Copied::Failed;
     if (count == 0) return Copied::End;
-    return write_all(to, {buffer.data(), static_cast<std::size_t>(count)}) ? Copied::Some
-                                                                           : Copied::Failed;
+    return os::write_all(to, {buffer.data(), static_cast<std::size_t>(count)}) ? Copied::Some
+                                                                               : Copied::Failed;
 }
 
 int connect_to(const std::string& path) {

@@ -88,7 +88,7 @@ void remove_unused_route_secrets(Context& context, const std::string& project,
                                  const std::vector<Step>& steps) {
     // A job keeps the secrets of its previous routes for a rollback, even if it has no route now.
     const auto may_free_secrets = [](const Step& step) {
-        return step.kind == Step::Kind::Remove || !items_at(step.there, "routes").empty();
+        return step.kind == Step::Kind::Remove || !items_at(step.there.json, "routes").empty();
     };
     if (std::ranges::none_of(steps, may_free_secrets)) return;
     const auto secrets =

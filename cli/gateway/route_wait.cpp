@@ -115,12 +115,12 @@ Outcome<Exit> report_routes(Context& context, const std::vector<Json>& routes) {
 }  // namespace
 
 Outcome<std::vector<std::string>> living_nodes(Context& context) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     std::vector<std::string> out;
-    for (const auto& node : nodes->body) {
-        if (text_at(node, "standing") != "alive") continue;
-        out.insert(is_set(node, "self") ? out.begin() : out.end(), text_at(node, "name"));
+    for (const auto& node : *nodes) {
+        if (node.standing != "alive") continue;
+        out.insert(node.self ? out.begin() : out.end(), node.name);
     }
     return out;
 }

@@ -68,32 +68,31 @@ Outcome<Exit> remove_image(Context& context, const std::string& name) {
 // Every node that is there, one after the other; those that do not answer are named.
 Outcome<Exit> prune(Context& context) {
     const std::string wanted = "remove unused images";
-    const auto nodes = context.client.call({.wanted = wanted, .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client, wanted);
     if (!nodes) return failed(nodes.error());
     View view{Json::array(), {}, {}, {}};
     std::uint64_t count = 0;
     std::uint64_t bytes = 0;
-    for (const auto& node : nodes->body) {
-        const auto name = text_at(node, "name");
-        if (text_at(node, "standing") != "alive") continue;
+    for (const auto& node : *nodes) {
+        if (node.standing != "alive") continue;
         // That node itself has answered, by whichever of its names it was called.
-        if (!context.flags.node.empty() && !is_set(node, "self")) continue;
+        if (!context.flags.node.empty() && !node.self) continue;
         const auto answer = context.client.call_at(
-            name, {.wanted = wanted, .method = "POST", .path = "/v1/images/prune"});
+            node.name, {.wanted = wanted, .method = "POST", .path = "/v1/images/prune"});
         if (!answer && is_access_denial(answer.error())) return failed(answer.error());
         if (!answer) {
-            warn(context, name + ": " + answer.error().happened);
+            warn(context, node.name + ": " + answer.error().happened);
             continue;
         }
         const auto removed = texts_at(answer->body, "removed");
-        Json one = {{"node", name}};
+        Json one = {{"node", node.name}};
         one.update(answer->body);
         view.document.push_back(std::move(one));
         count += removed.size();
         bytes += count_at(answer->body, "bytes");
         for (const auto& digest : removed) {
             view.names.push_back(digest);
-            view.text += fmt::format("{}: {} removed\n", printable(name), short_image(digest));
+            view.text += fmt::format("{}: {} removed\n", printable(node.name), short_image(digest));
         }
     }
     view.text += fmt::format("{} removed, {} freed\n", counted(count, "image"), human_size(bytes));

@@ -71,8 +71,8 @@ Outcome<JobFile> converted_app(Context& context, JobFile file, const std::string
         if (file.job[at.key()] == *at) file.job.erase(at.key());
     }
     if (std::ranges::any_of(app.spec.container.mounts, job::is_docker_socket)) {
-        const auto there = context.client.call({.wanted = wanted, .path = job_path(app.spec.name)});
-        if (there) keep_host_docker_socket(context, file.job, std::vector<Json>(1, there->body));
+        const auto there = fetch_job(context.client, app.spec.name, wanted);
+        if (there) keep_host_docker_socket(context, file.job, {*there});
     }
     return file;
 }

@@ -1,7 +1,7 @@
 // What the commands that list and wait for jobs need to know of batches and scheduled jobs.
 #pragma once
 
-#include "cli/text/json.h"
+#include "cli/client/responses.h"
 
 #include <algorithm>
 #include <string>
@@ -10,21 +10,19 @@
 namespace shoal::cli {
 
 // An agent reports `attempt` for the replicas of a batch only.
-[[nodiscard]] inline bool is_batch_replica(const Json& slot) {
-    return slot.contains("attempt");
+[[nodiscard]] inline bool is_batch_replica(const api::Slot& slot) {
+    return slot.attempt.has_value();
 }
 
 // Whether the job's replicas are to become complete rather than healthy.
-[[nodiscard]] inline bool has_batch_replicas(const Json& job) {
-    const auto& slots = items_at(job, "slots");
-    return std::any_of(slots.begin(), slots.end(), is_batch_replica);
+[[nodiscard]] inline bool has_batch_replicas(const Job& job) {
+    return std::ranges::any_of(job.slots, is_batch_replica);
 }
 
-[[nodiscard]] inline bool is_any_batch_running(const std::vector<Json>& jobs) {
-    return std::any_of(jobs.begin(), jobs.end(), [](const Json& job) {
-        const auto& slots = items_at(job, "slots");
-        return std::any_of(slots.begin(), slots.end(), [](const Json& slot) {
-            return is_batch_replica(slot) && text_at(slot, "state") == "healthy";
+[[nodiscard]] inline bool is_any_batch_running(const std::vector<Job>& jobs) {
+    return std::ranges::any_of(jobs, [](const Job& job) {
+        return std::ranges::any_of(job.slots, [](const api::Slot& slot) {
+            return is_batch_replica(slot) && slot.state == "healthy";
         });
     });
 }
@@ -36,23 +34,22 @@ namespace shoal::cli {
 }
 
 // Whether the run has failed, was lost or was missed.
-[[nodiscard]] inline bool is_bad_run(const Json& run) {
-    const auto state = text_at(run, "state");
-    return state == "failed" || state == "lost" || state == "missed";
+[[nodiscard]] inline bool is_bad_run(const api::JobRun& run) {
+    return run.state == "failed" || run.state == "lost" || run.state == "missed";
 }
 
 // How the job's last run went, and when it runs next; empty for a job without a trigger.
-[[nodiscard]] inline std::string describe_trigger(const Json& job) {
-    if (!job.contains("trigger")) return {};
-    if (is_set(job, "expired")) return "no further runs";
-    const auto last = text_at(member(job, "last_run"), "state");
+[[nodiscard]] inline std::string describe_trigger(const api::JobSummary& job) {
+    if (job.trigger.empty()) return {};
+    if (job.expired) return "no further runs";
+    const auto& last = or_empty(job.last_run).state;
     std::string out;
     if (!last.empty()) out = last == "running" ? "running, " : "last run " + last + ", ";
-    const auto requested = text_at(member(job, "requested_run"), "time");
+    const auto& requested = or_empty(job.requested_run).time;
     if (!requested.empty()) out += "run requested for " + requested + ", ";
-    if (job.contains("next_run")) return out + "next run " + text_at(job, "next_run");
-    if (text_at(job, "trigger") == "dependency") return out + "runs only as a dependency";
-    return out + (text_at(job, "trigger") == "manual" ? "no schedule" : "schedule suspended");
+    if (!job.next_run.empty()) return out + "next run " + job.next_run;
+    if (job.trigger == "dependency") return out + "runs only as a dependency";
+    return out + (job.trigger == "manual" ? "no schedule" : "schedule suspended");
 }
 
 }  // namespace shoal::cli

@@ -11,7 +11,7 @@ namespace shoal::cli {
 
 // "written on two sides at once; lost: the change at b (5m ago). ...", and what to do. Of a job
 // that is in conflict.
-[[nodiscard]] std::string conflict_of(const Json& job, WallTime now);
+[[nodiscard]] std::string conflict_of(const Job& job, WallTime now);
 
 // A line for each job that is in conflict; of many, the first.
 [[nodiscard]] std::vector<std::string> conflicts(Context& context);

@@ -4,6 +4,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/replicas.h"
 
 #include <fmt/format.h>
 
@@ -44,7 +45,7 @@ public:
         for (const auto& slot : away_) {
             warn(context_,
                  fmt::format("{} may still run on {}, which is {}; it stops when that node is back",
-                             name_of(slot), text_at(slot, "node"), text_at(slot, "standing")));
+                             name_of(slot), slot.node, slot.standing));
         }
         return Exit::Ok;
     }
@@ -52,7 +53,9 @@ public:
 private:
     [[nodiscard]] milliseconds now() const { return context_.world.now(); }
 
-    static std::string name_of(const Json& slot) { return slot_name(text_at(slot, "job"), slot); }
+    static std::string name_of(const Received<api::EndingSlot>& slot) {
+        return api::replica_name(slot.job, slot.index, slot.node);
+    }
 
     // Asks what is still ending. That no node answers is not a failure yet: it may pass.
     Outcome<void> poll() {
@@ -69,11 +72,11 @@ private:
         silent_since_.reset();
         running_.clear();
         away_.clear();
-        for (const auto& slot : answer->body) {
-            if (!is_meant_(text_at(slot, "job"))) continue;
+        for (const auto& slot : read_list<Received<api::EndingSlot>>(answer->body)) {
+            if (!is_meant_(slot.job)) continue;
             // Agents of 0.1.0 do not know the question, and tell of the jobs that are wanted.
-            if (!slot.contains("reachable")) continue;
-            (is_set(slot, "reachable") ? running_ : away_).push_back(slot);
+            if (!slot.json.contains("reachable")) continue;
+            (slot.reachable ? running_ : away_).push_back(slot);
         }
         return {};
     }
@@ -81,7 +84,7 @@ private:
     [[nodiscard]] std::vector<Progress::Line> lines() const {
         std::vector<Progress::Line> out;
         for (const auto& slot : running_) {
-            out.push_back({name_of(slot), "draining", "stops on " + text_at(slot, "node")});
+            out.push_back({name_of(slot), "draining", "stops on " + slot.node});
         }
         return out;
     }
@@ -113,8 +116,8 @@ private:
     const IsMeant& is_meant_;
     std::string wanted_;
     Progress progress_;
-    std::vector<Json> running_{};
-    std::vector<Json> away_{};
+    std::vector<Received<api::EndingSlot>> running_{};
+    std::vector<Received<api::EndingSlot>> away_{};
     std::optional<milliseconds> silent_since_{};
     std::string silence_{};  // why the last question got no answer
     bool shown_ = false;

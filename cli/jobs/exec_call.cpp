@@ -21,45 +21,38 @@ namespace {
 constexpr std::array kRunning{"healthy", "unhealthy", "starting"};
 
 // Says why no node can be asked about this replica.
-Failure without_node(const Json& replica, const std::string& wanted) {
-    const auto job = text_at(replica, "job");
-    const auto name = slot_name(job, replica);
-    const auto node = text_at(replica, "last_node");
-    if (node.empty()) {
-        const auto detail = text_at(replica, "detail");
+Failure without_node(const Replica& replica, const std::string& wanted) {
+    const auto name = slot_name(replica.job, replica);
+    if (replica.last_node.empty()) {
         return {Exit::Failed, wanted,
-                name + " is not running on any node" + (detail.empty() ? "" : ": " + detail),
-                "shoal ps " + job};
+                name + " is not running on any node" +
+                    (replica.detail.empty() ? "" : ": " + replica.detail),
+                "shoal ps " + replica.job};
     }
     return {Exit::Failed, wanted,
             fmt::format("{} was last on node {}, whose agent does not answer; the container may "
                         "still run there",
-                        name, node),
-            fmt::format("start the agent on {0}; shoal node inspect {0}", node)};
+                        name, replica.last_node),
+            fmt::format("start the agent on {0}; shoal node inspect {0}", replica.last_node)};
 }
 
-Outcome<Json> replica_that_runs(Context& context, const std::string& job,
-                                const std::string& wanted) {
-    const auto answer = ask_of_job(context, job, [&](const std::string& name) {
-        return context.client.call({.wanted = wanted, .path = job_path(name)});
-    });
+Outcome<Replica> replica_that_runs(Context& context, const std::string& job,
+                                   const std::string& wanted) {
+    const auto answer = fetch_named_job(context, job, wanted);
     if (!answer) return failed(answer.error());
-    const auto slots = slots_of(answer->body);
+    const auto slots = slots_of(*answer);
     for (const std::string state : kRunning) {
-        const auto found = std::find_if(slots.begin(), slots.end(), [&](const Json& slot) {
-            return text_at(slot, "state") == state;
-        });
+        const auto found = std::ranges::find(slots, state, &Replica::state);
         if (found == slots.end()) continue;
         if (slots.size() > 1 && context.talkative()) {
-            context.world.err << printable(fmt::format("{} on {}",
-                                                       slot_name(text_at(*found, "job"), *found),
-                                                       text_at(*found, "node")))
+            context.world.err << printable(fmt::format("{} on {}", slot_name(found->job, *found),
+                                                       found->node))
                               << std::endl;
         }
         return *found;
     }
     for (const auto& slot : slots) {
-        if (slot.contains("last_node")) return failed(without_node(slot, wanted));
+        if (!slot.last_node.empty()) return failed(without_node(slot, wanted));
     }
     return failed({Exit::Failed, wanted, "the job has no running replica", "shoal ps " + job});
 }
@@ -76,30 +69,31 @@ bool is_broken_relay(const Failure& failure, const std::string& node) {
 
 }  // namespace
 
-Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted) {
+Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
+                                const std::string& wanted) {
     const auto word = replica_word(name);
     if (!word.is_one()) return replica_that_runs(context, word.job, wanted);
     auto replica = find_replica(context, word, wanted);
-    if (replica && text_at(*replica, "node").empty()) return failed(without_node(*replica, wanted));
+    if (replica && replica->node.empty()) return failed(without_node(*replica, wanted));
     return replica;
 }
 
-Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::string& wanted,
+Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::string& wanted,
                           Json body) {
-    const auto node = text_at(replica, "node");
-    const auto slot = fmt::format("{}.{}", text_at(replica, "job"), count_at(replica, "index"));
-    body["epoch"] = count_at(replica, "epoch");
+    const auto slot = fmt::format("{}.{}", replica.job, replica.index);
+    body["epoch"] = replica.epoch;
     const Request request{.wanted = wanted,
                           .method = "POST",
                           .path = "/v1/slots/" + url_escaped(slot) + "/exec",
-                          .query = {{"node", node}},
+                          .query = {{"node", replica.node}},
                           .body = std::move(body),
                           .upgrade = api::kExecProtocol};
     auto line = open_exec_line(context.client.verified_settings(), request);
-    if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
+    if (!line && is_broken_relay(line.error(), replica.node))
+        return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;
     auto failure = line.error();
-    failure.happened = "node " + node + " runs an older shoal, which has no exec";
+    failure.happened = "node " + replica.node + " runs an older shoal, which has no exec";
     failure.hint = "update shoal there";
     return failed(std::move(failure));
 }

@@ -10,10 +10,11 @@ namespace shoal::cli {
 
 // "web", "web.2", "logs@b": the replica, or of several the one that is best off; that one is named
 // on standard error.
-Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted);
+Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
+                                const std::string& wanted);
 
 // Starts the command that `body` says (docs/reference/api.md, "exec") in the replica's container.
-Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::string& wanted,
+Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::string& wanted,
                           Json body);
 
 }  // namespace shoal::cli

@@ -27,51 +27,49 @@ namespace {
 constexpr std::size_t kTroublesMax = 3;
 
 // The explanation with the troubles of this slot alone, and how the slot stands.
-Json about_slot(Json explanation, const Json& slot) {
+Explanation about_slot(Explanation explanation, const Replica& slot) {
     Json pending = Json::array();
-    for (const auto& one : items_at(explanation, "pending")) {
-        if (count_at(one, "index") == count_at(slot, "index")) pending.push_back(one);
+    for (const auto& one : items_at(explanation.json, "pending")) {
+        if (count_at(one, "index") == slot.index) pending.push_back(one);
     }
-    explanation["pending"] = std::move(pending);
-    explanation["slot"] = slot;
-    return explanation;
+    explanation.json["pending"] = std::move(pending);
+    explanation.json["slot"] = slot.json;
+    return Explanation(std::move(explanation.json));
 }
 
 // Why a replica does not run that has a place: how it ended, and what it wrote before.
-std::string trouble_of(Context& context, const std::string& job, const Json& slot) {
-    const auto state = text_at(slot, "state");
-    const bool waits = state == "starting" && !text_at(slot, "detail").empty();
-    if (state != "failed" && state != "backoff" && state != "unhealthy" && !waits) return {};
+std::string trouble_of(Context& context, const std::string& job, const api::Slot& slot) {
+    const bool waits = slot.state == "starting" && !slot.detail.empty();
+    if (slot.state != "failed" && slot.state != "backoff" && slot.state != "unhealthy" && !waits)
+        return {};
     const auto said = last_words(context, job, slot);
-    return fmt::format("{} {} on {}: {}{}\n", printable(slot_name(job, slot)), state,
-                       printable(text_at(slot, "node")), printable(text_at(slot, "detail")),
+    return fmt::format("{} {} on {}: {}{}\n", printable(slot_name(job, slot)), slot.state,
+                       printable(slot.node), printable(slot.detail),
                        said.empty() ? "" : "; last output:" + said);
 }
 
 // For a replica whose image is on its way: how far it is, and from which node or registry it comes.
-std::string progress_of(const Context& context, const std::string& job, const Json& slot) {
-    if (text_at(slot, "state") != "pulling") return {};
+std::string progress_of(const Context& context, const std::string& job, const api::Slot& slot) {
+    if (slot.state != "pulling") return {};
     return fmt::format("{} pulling on {} for {}: {}\n", printable(slot_name(job, slot)),
-                       printable(text_at(slot, "node")),
-                       age_of(text_at(slot, "since"), context.world.wall()),
-                       printable(text_at(slot, "detail")));
+                       printable(slot.node), age_of(slot.since, context.world.wall()),
+                       printable(slot.detail));
 }
 
 // What is wrong with the first replicas that have a place and do not run yet, and with the first
 // that are not well.
-std::string troubles_of(Context& context, const Json& explanation) {
-    const bool well = count_at(explanation, "healthy") >= count_at(explanation, "wanted");
+std::string troubles_of(Context& context, const api::Explanation& explanation) {
+    const bool well = explanation.healthy >= explanation.wanted;
     if (well || !context.talkative()) return {};
-    const auto name = text_at(explanation, "name");
-    const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
+    const auto job = fetch_job(context.client, explanation.name, "inspect " + explanation.name);
     if (!job) return {};
     std::string out;
     std::size_t coming = 0;
     std::size_t told = 0;
-    for (const auto& slot : items_at(job->body, "slots")) {
-        const auto progress = progress_of(context, name, slot);
+    for (const auto& slot : job->slots) {
+        const auto progress = progress_of(context, explanation.name, slot);
         if (!progress.empty() && ++coming <= kTroublesMax) out += progress;
-        const auto trouble = trouble_of(context, name, slot);
+        const auto trouble = trouble_of(context, explanation.name, slot);
         out += trouble;
         if (!trouble.empty() && ++told == kTroublesMax) break;
     }
@@ -80,7 +78,7 @@ std::string troubles_of(Context& context, const Json& explanation) {
 
 Outcome<View> explain_view(Context& context, const std::string& word) {
     const auto subject = replica_word(word);
-    Json slot;
+    Replica slot;
     if (subject.is_one()) {
         auto found = find_replica(context, subject, "explain " + word);
         if (!found) return failed(found.error());
@@ -90,77 +88,68 @@ Outcome<View> explain_view(Context& context, const std::string& word) {
                              [&](const std::string& job) { return explanation(context, job); });
     if (!answer) return failed(answer.error());
     if (!subject.is_one()) {
-        return View{*answer,
-                    {text_at(*answer, "name")},
+        return View{answer->json,
+                    {answer->name},
                     troubles_of(context, *answer) + explained(context, *answer),
                     {}};
     }
     auto told = about_slot(std::move(*answer), slot);
-    const auto trouble =
-        context.talkative() ? trouble_of(context, text_at(slot, "job"), slot) : std::string{};
-    std::vector<Json> slots;  // Braces would take the slot for a list of slots.
-    slots.push_back(std::move(slot));
+    const auto trouble = context.talkative() ? trouble_of(context, slot.job, slot) : std::string{};
+    const std::vector<Replica> slots{slot};
     auto text = replica_table(context, slots) + "\n" + trouble + explained(context, told);
-    return View{std::move(told), names_of(slots), std::move(text), {}};
+    return View{std::move(told.json), names_of(slots), std::move(text), {}};
 }
 
 }  // namespace
 
-Outcome<Json> explanation(Context& context, const std::string& job) {
+Outcome<Explanation> explanation(Context& context, const std::string& job) {
     const Request request{.wanted = "explain job '" + job + "'",
                           .path = job_path(job) + "/explain"};
-    auto here = context.client.call(request);
+    auto here = received<Explanation>(context.client.call(request));
     if (!here) return failed(here.error());
-    const auto coordinator = text_at(here->body, "coordinator");
-    if (!context.flags.node.empty() || coordinator.empty()) return std::move(here->body);
+    if (!context.flags.node.empty() || here->coordinator.empty()) return here;
     // Only the coordinator has asked everybody; what others heard may have gaps.
-    const auto status = context.client.call({.wanted = request.wanted, .path = "/v1/status"});
-    if (status && text_at(status->body, "node") == coordinator) return std::move(here->body);
-    auto there = context.client.call_at(coordinator, request);
-    return there ? std::move(there->body) : std::move(here->body);
+    const auto status = fetch_status(context.client, request.wanted);
+    if (status && status->node == here->coordinator) return here;
+    auto there = received<Explanation>(context.client.call_at(here->coordinator, request));
+    return there ? there : here;
 }
 
-std::vector<std::string> pending_sentences(const Json& explanation) {
+std::vector<std::string> pending_sentences(const api::Explanation& explanation) {
     std::vector<std::string> out;
-    for (const auto& slot : items_at(explanation, "pending")) {
-        const auto owner = text_at(slot, "of");
-        const auto which =
-            owner.empty() ? fmt::format("replica {}", count_at(slot, "index")) : "on " + owner;
-        out.push_back(which + ": " + text_at(slot, "sentence"));
+    for (const auto& slot : explanation.pending) {
+        const auto& owner = slot.of;
+        const auto which = owner.empty() ? fmt::format("replica {}", slot.index) : "on " + owner;
+        out.push_back(which + ": " + slot.sentence);
     }
     return out;
 }
 
-std::string explained(const Context& context, const Json& explanation) {
-    const auto healthy = count_at(explanation, "healthy");
-    const auto wanted = count_at(explanation, "wanted");
-    const auto coordinator = text_at(explanation, "coordinator");
-    std::string text =
-        fmt::format("{}: {} of {} healthy, coordinated by {}\n",
-                    printable(text_at(explanation, "name")), healthy, counted(wanted, "replica"),
-                    coordinator.empty() ? "nobody" : printable(coordinator));
-    if (const auto release = text_at(member(explanation, "release"), "summary"); !release.empty()) {
+std::string explained(const Context& context, const api::Explanation& explanation) {
+    std::string text = fmt::format(
+        "{}: {} of {} healthy, coordinated by {}\n", printable(explanation.name),
+        explanation.healthy, counted(explanation.wanted, "replica"),
+        explanation.coordinator.empty() ? "nobody" : printable(explanation.coordinator));
+    if (const auto& release = or_empty(explanation.release).summary; !release.empty()) {
         text += printable(release) + "\n";
     }
     for (const auto& sentence : pending_sentences(explanation)) {
         text += printable(sentence) + "\n";
     }
-    if (const auto remark = text_at(explanation, "remark"); !remark.empty()) {
+    if (const auto remark = explanation.remark; !remark.empty()) {
         text += printable(remark) + "\n";
     }
-    const auto& nodes = items_at(explanation, "nodes");
-    if (nodes.empty()) return text + "no node has been asked yet\n";
+    if (explanation.nodes.empty()) return text + "no node has been asked yet\n";
     Table table{{"NODE", "BIDS", "PRICE", "HEARD", "REASONS"}};
     table.wrap_last_column(context.width());
-    for (const auto& node : nodes) {
-        const bool bids = is_set(node, "bids");
-        const auto age =
-            std::chrono::milliseconds{static_cast<std::int64_t>(number_at(node, "age_s") * 1000)};
-        table.row({{text_at(node, "node")},
+    for (const auto& node : explanation.nodes) {
+        const bool bids = node.bids;
+        const auto age = std::chrono::milliseconds{static_cast<std::int64_t>(node.age_s * 1000)};
+        table.row({{node.node},
                    {bids ? "yes" : "no", bids ? Tone::Good : Tone::Warning},
-                   {bids ? fmt::format("{:.6g}", number_at(node, "price")) : "-"},
+                   {bids ? fmt::format("{:.6g}", static_cast<double>(node.price)) : "-"},
                    {short_age(age) + " ago"},
-                   {join(texts_at(node, "reasons"), "\n")}});
+                   {join(node.reasons, "\n")}});
     }
     return text + "\n" + context.printed(table);
 }

@@ -8,13 +8,15 @@
 
 namespace shoal::cli {
 
+using Explanation = Received<api::Explanation>;
+
 // The coordinator's account if it can be had, otherwise that of the node that answers.
-Outcome<Json> explanation(Context& context, const std::string& job);
+Outcome<Explanation> explanation(Context& context, const std::string& job);
 
 // "slot 3: no node has room", one for each slot nobody runs.
-[[nodiscard]] std::vector<std::string> pending_sentences(const Json& explanation);
+[[nodiscard]] std::vector<std::string> pending_sentences(const api::Explanation& explanation);
 
 // One row a node, with all its reasons.
-[[nodiscard]] std::string explained(const Context& context, const Json& explanation);
+[[nodiscard]] std::string explained(const Context& context, const api::Explanation& explanation);
 
 }  // namespace shoal::cli

@@ -41,23 +41,22 @@ bool declares_service(const compose::Source& source, const std::string& service)
 
 // Whether `up -p` of these files would leave the job's image, command, environment and ports as
 // they are.
-bool matches_files(Context& context, compose::Source source, const Json& job) {
-    const auto name = text_at(job, "name");
-    source.project = text_at(member(job, "labels"), compose::kProjectLabel);
-    source.services = {text_at(member(job, "labels"), compose::kServiceLabel)};
+bool matches_files(Context& context, compose::Source source, const Job& job) {
+    source.project = value_in(job.labels, compose::kProjectLabel);
+    source.services = {value_in(job.labels, compose::kServiceLabel)};
     const auto project = compose::load(source);
-    const std::vector<Json> existing(1, job);
+    const std::vector<Job> existing{job};
     const auto digests = digests_for(context, existing);
     if (!project || !digests) return false;
     std::vector<Json> wanted;
     for (const auto& service : project->services) {
-        if (compose::job_name(project->name, service.name) != name) continue;
+        if (compose::job_name(project->name, service.name) != job.name) continue;
         wanted.push_back(compose::job_of(*project, service, {}));
     }
     const auto steps = plan_project(wanted, existing, *digests, project->name);
     if (wanted.empty() || !steps || steps->empty()) return false;
     const auto& differences = steps->front().differences;
-    return std::none_of(differences.begin(), differences.end(), [](const auto& change) {
+    return std::ranges::none_of(differences, [](const auto& change) {
         const auto key = change.field.substr(0, change.field.find('.'));
         return key == "image" || key == "entrypoint" || key == "command" || key == "environment" ||
                key == "ports";
@@ -67,11 +66,11 @@ bool matches_files(Context& context, compose::Source source, const Json& job) {
 // Only a project that is named after its folder has the folder as a label. One that was named with
 // -p is recognized by its definition.
 bool is_from_folder(Context& context, const ProjectName& project, const std::string& name) {
-    const auto job = context.client.call({.path = job_path(name)});
+    const auto job = fetch_job(context.client, name);
     if (!job) return false;
-    const auto folder = text_at(member(job->body, "labels"), compose::kFolderLabel);
+    const auto folder = value_in(job->labels, compose::kFolderLabel);
     if (!folder.empty()) return folder == project.source->directory;
-    return matches_files(context, *project.source, job->body);
+    return matches_files(context, *project.source, *job);
 }
 
 }  // namespace

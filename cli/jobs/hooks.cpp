@@ -18,19 +18,13 @@ std::uint64_t hook_revision(const Json& job) {
     return count_at(member(job, "hooks"), "revision");
 }
 
-bool has_replica_in_state(const Json& job, const char* state) {
-    const auto& slots = items_at(job, "slots");
-    return std::any_of(slots.begin(), slots.end(),
-                       [&](const Json& slot) { return text_at(slot, "state") == state; });
-}
-
 // `group` is a service and its hook jobs.
 bool must_run_hooks(const std::vector<Step*>& group) {
-    const auto stored = hook_revision(group.front()->there);
-    return stored == 0 || std::any_of(group.begin(), group.end(), [&](const Step* step) {
+    const auto stored = hook_revision(group.front()->there.json);
+    return stored == 0 || std::ranges::any_of(group, [&](const Step* step) {
                const bool has_failed = !service_of_hook(step->there).empty() &&
-                                       has_replica_in_state(step->there, "failed");
-               return has_failed || hook_revision(step->there) != stored ||
+                                       api::any_in_state(step->there.slots, {"failed"});
+               return has_failed || hook_revision(step->there.json) != stored ||
                       changes_containers(*step);
            });
 }
@@ -56,34 +50,33 @@ void start_hook_revision(const std::vector<Step*>& group, WallTime now) {
     // The time keeps a project that is created again from reusing a revision.
     auto revision = static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1));
     for (const Step* step : group) {
-        revision = std::max(revision, hook_revision(step->there) + 1);
+        revision = std::max(revision, hook_revision(step->there.json) + 1);
     }
     for (Step* step : group) {
-        step->job["hooks"]["revision"] = revision;
+        step->job.json["hooks"]["revision"] = revision;
         if (step->kind == Step::Kind::Create) continue;
         step->kind = Step::Kind::Change;
-        if (hook_revision(step->there) == 0) hide_attachment(*step);
+        if (hook_revision(step->there.json) == 0) hide_attachment(*step);
         step->differences.push_back(
             {.field = "hooks",
              .visibility = api::FieldChange::Visibility::Always,
-             .before = hook_revision(step->there) == 0 ? "none" : "previous run",
+             .before = hook_revision(step->there.json) == 0 ? "none" : "previous run",
              .after = "new run"});
     }
 }
 
 }  // namespace
 
-std::string service_of_hook(const Json& job) {
-    if (text_at(member(job, "hooks"), "kind").empty()) return {};
-    const auto name = text_at(job, "name");
-    return name.substr(0, name.rfind('/'));
+std::string service_of_hook(const api::JobSummary& job) {
+    if (text_at(job.hooks, "kind").empty()) return {};
+    return job.name.substr(0, job.name.rfind('/'));
 }
 
-Json with_stored_revision(Json wanted, const std::vector<Json>& existing) {
+Json with_stored_revision(Json wanted, const std::vector<Job>& existing) {
     if (hook_revision(wanted) == 0) return wanted;
-    for (const Json& job : existing) {
-        if (member(job, "name") != member(wanted, "name") || hook_revision(job) == 0) continue;
-        wanted["hooks"]["revision"] = hook_revision(job);
+    for (const Job& job : existing) {
+        if (job.name != text_at(wanted, "name") || hook_revision(job.json) == 0) continue;
+        wanted["hooks"]["revision"] = hook_revision(job.json);
     }
     return wanted;
 }
@@ -95,7 +88,7 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now) {
         std::erase_if(step.differences, [](const api::FieldChange& change) {
             return change.field == "hooks.revision";
         });
-        if (step.kind == Step::Kind::Remove || hook_revision(step.job) == 0) continue;
+        if (step.kind == Step::Kind::Remove || hook_revision(step.job.json) == 0) continue;
         const auto service = service_of_hook(step.job);
         groups[service.empty() ? step.name : service].push_back(&step);
     }
@@ -104,25 +97,24 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now) {
     }
 }
 
-void skip_waiting_verify_jobs(std::vector<Json>& jobs) {
-    for (Json& job : jobs) {
-        if (text_at(member(job, "hooks"), "kind") != "verify") continue;
+void skip_waiting_verify_jobs(std::vector<Job>& jobs) {
+    for (Job& job : jobs) {
+        if (text_at(job.hooks, "kind") != "verify") continue;
         const auto service = service_of_hook(job);
-        const bool is_judged = std::any_of(jobs.begin(), jobs.end(), [&](const Json& other) {
-            return text_at(other, "name") == service &&
-                   (awaits_verdict(other) || has_canaries(other));
+        const bool is_judged = std::ranges::any_of(jobs, [&](const Job& other) {
+            return other.name == service && (awaits_verdict(other) || has_canaries(other));
         });
-        if (!is_judged || !has_replica_in_state(job, "waiting")) continue;
-        job["replicas"] = std::uint64_t{0};
-        job["slots"] = Json::array();
-        job.erase("release");
+        if (!is_judged || !api::any_in_state(job.slots, {"waiting"})) continue;
+        job.replicas = 0;
+        job.slots.clear();
+        job.release.reset();
     }
 }
 
-void remove_hook_jobs(std::vector<std::string>& names, const Json& listed) {
+void remove_hook_jobs(std::vector<std::string>& names, const std::vector<JobLine>& listed) {
     auto others = names;
-    for (const Json& job : listed) {
-        if (!service_of_hook(job).empty()) std::erase(others, text_at(job, "name"));
+    for (const api::JobSummary& job : listed) {
+        if (!service_of_hook(job).empty()) std::erase(others, job.name);
     }
     if (!others.empty()) names = std::move(others);
 }
@@ -132,16 +124,15 @@ Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::strin
     const auto is_in_project = [](const std::string& name) {
         return name.find('/') != std::string::npos;
     };
-    if (std::none_of(services.begin(), services.end(), is_in_project)) return {};
-    const auto all = context.client.call({.wanted = "find the hook jobs", .path = "/v1/jobs"});
+    if (std::ranges::none_of(services, is_in_project)) return {};
+    const auto all = fetch_jobs(context.client, "find the hook jobs");
     if (!all) return failed(all.error());
-    for (const Json& job : all->body) {
-        if (std::count(services.begin(), services.end(), service_of_hook(job)) == 0) continue;
-        const auto name = text_at(job, "name");
-        const auto answer = send(context, removal_request(name));
+    for (const api::JobSummary& job : *all) {
+        if (std::ranges::count(services, service_of_hook(job)) == 0) continue;
+        const auto answer = send(context, removal_request(job.name));
         if (!answer) return failed(answer.error());
         if (context.talkative())
-            context.world.err << "hook job '" << printable(name) << "' deleted\n";
+            context.world.err << "hook job '" << printable(job.name) << "' deleted\n";
     }
     return {};
 }

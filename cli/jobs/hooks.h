@@ -11,10 +11,10 @@
 namespace shoal::cli {
 
 // Returns "shop/web" for the hook job "shop/web/pre-1", and an empty string for any other job.
-[[nodiscard]] std::string service_of_hook(const Json& job);
+[[nodiscard]] std::string service_of_hook(const api::JobSummary& job);
 
 // Gives a job the revision that it has in the cluster, so that an unchanged job compares as equal.
-[[nodiscard]] Json with_stored_revision(Json wanted, const std::vector<Json>& existing);
+[[nodiscard]] Json with_stored_revision(Json wanted, const std::vector<Job>& existing);
 
 // Gives a new revision to each service whose hooks must run, and to its hook jobs. They run when
 // the containers of the service or of a hook change, and after a hook has failed.
@@ -22,10 +22,10 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now);
 
 // Removes the replicas from each verify job that has not started while its service awaits a
 // verdict. The verdict includes its result, and a release that is held never starts it.
-void skip_waiting_verify_jobs(std::vector<Json>& jobs);
+void skip_waiting_verify_jobs(std::vector<Job>& jobs);
 
 // Removes the hook jobs from `names`, unless there is no other job. `listed` is GET /v1/jobs.
-void remove_hook_jobs(std::vector<std::string>& names, const Json& listed);
+void remove_hook_jobs(std::vector<std::string>& names, const std::vector<JobLine>& listed);
 
 // Deletes the hook jobs of these services, which have been deleted.
 Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::string>& services);

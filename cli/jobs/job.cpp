@@ -33,21 +33,19 @@ namespace shoal::cli {
 namespace {
 
 Outcome<View> job_list(Context& context) {
-    auto answer = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
-    if (!answer) return failed(answer.error());
-    const auto& jobs = answer->body;
+    const auto jobs = fetch_jobs(context.client);
+    if (!jobs) return failed(jobs.error());
     Table table{{"NAME", "IMAGE", "REPLICAS", "PENDING", "GENERATION", "NOTE"}};
-    for (const auto& job : jobs) {
-        const auto pending = count_at(job, "pending");
-        table.row({{text_at(job, "name")},
-                   {short_image(text_at(job, "image"))},
-                   replicas_cell(count_at(job, "healthy"), count_at(job, "replicas")),
-                   {std::to_string(pending), pending > 0 ? Tone::Warning : Tone::Plain},
-                   {std::to_string(count_at(job, "generation"))},
-                   is_set(job, "conflict") ? Cell{"CONFLICT", Tone::Bad}
-                                           : Cell{expiry_note(job, context.world.wall())}});
+    for (const auto& job : *jobs) {
+        table.row({{job.name},
+                   {short_image(job.image)},
+                   replicas_cell(job.healthy, job.replicas),
+                   {std::to_string(job.pending), job.pending > 0 ? Tone::Warning : Tone::Plain},
+                   {std::to_string(job.generation)},
+                   job.conflict ? Cell{"CONFLICT", Tone::Bad}
+                                : Cell{expiry_note(job, context.world.wall())}});
     }
-    return View{jobs, texts_of(jobs, "name"), context.printed(table), {}};
+    return View{json_of(*jobs), column(*jobs, &JobLine::name), context.printed(table), {}};
 }
 
 // "volume shop_data at /data, read only"; a file has no source.
@@ -109,76 +107,73 @@ std::string setting_of(const Json& job, const char* name) {
     return join(lines, "\n");
 }
 
-std::string jobs_before(const Json& job) {
+std::string jobs_before(const Job& job) {
     std::vector<std::string> lines;
-    for (const auto& one : items_at(job, "after")) {
-        lines.push_back(text_at(one, "job") + " is " + text_at(one, "condition") +
-                        (is_set(one, "required") ? "" : ", if it exists"));
+    for (const auto& one : job.after) {
+        lines.push_back(one.job + " is " + one.condition + (one.required ? "" : ", if it exists"));
     }
     return join(lines, "\n");
 }
 
 // What differs from the usual, and what people look for: what happens when a replica ends or is out
 // of reach.
-std::vector<const char*> members_to_show(const Json& job) {
+std::vector<const char*> members_to_show(const Job& job) {
     std::vector<const char*> out;
     static const job::Spec kAny{};
     job::each_member(kAny, [&](const job::Member& row, const auto&...) {
         const std::string_view name = row.name;
         if (name == "name" || name == "replicas" || name == "after") return;  // shown otherwise
         const bool always = name == "restart" || name == "on_partition";
-        if (always || member(job, row.name) != usual(row.name)) out.push_back(row.name);
+        if (always || member(job.json, row.name) != usual(row.name)) out.push_back(row.name);
     });
     return out;
 }
 
 // What the check of each replica said last, of those that have one.
-std::string checks(const Context& context, const Json& job) {
+std::string checks(const Context& context, const Job& job) {
     Table table{{"SLOT", "CHECK", "FAILED", "LAST OUTPUT"}};
     table.wrap_last_column(context.width());
     bool any = false;
-    for (const auto& slot : items_at(job, "slots")) {
-        const auto health = text_at(slot, "health");
-        const auto output = text_at(slot, "check_output");
-        if ((health.empty() || health == "none") && output.empty()) continue;
+    for (const auto& slot : job.slots) {
+        if ((slot.health.empty() || slot.health == "none") && slot.check_output.empty()) continue;
         any = true;
-        table.row({{std::to_string(count_at(slot, "index"))},
-                   slot_cell(health),
-                   {std::to_string(count_at(slot, "check_failures"))},
-                   {output}});
+        table.row({{std::to_string(slot.index)},
+                   slot_cell(slot.health),
+                   {std::to_string(slot.check_failures)},
+                   {slot.check_output}});
     }
     return any ? "\n" + context.printed(table) : std::string{};
 }
 
-std::string detail(const Context& context, const Json& job) {
+std::string detail(const Context& context, const Job& job) {
     Table table;
-    table.row({{"name"}, {text_at(job, "name")}});
-    table.row({{"replicas"}, replicas_cell(count_at(job, "healthy"), count_at(job, "replicas"))});
-    table.row({{"generation"}, {std::to_string(count_at(job, "generation"))}});
-    if (is_set(job, "conflict")) {
+    table.row({{"name"}, {job.name}});
+    table.row({{"replicas"}, replicas_cell(job.healthy, job.replicas)});
+    table.row({{"generation"}, {std::to_string(job.generation)}});
+    if (job.conflict) {
         table.row(
             {{"conflict"}, {"CONFLICT: " + conflict_of(job, context.world.wall()), Tone::Bad}});
     }
-    if (job.contains("expires")) table.row({{"expires"}, {text_at(job, "expires")}});
-    if (const Cell release = release_cell(member(job, "release")); !release.text.empty()) {
+    if (!job.expires.empty()) table.row({{"expires"}, {job.expires}});
+    if (const Cell release = release_cell(or_empty(job.release)); !release.text.empty()) {
         table.row({{"release"}, release});
     }
     for (const char* shown : members_to_show(job)) {
-        auto text = setting_of(job, shown);
+        auto text = setting_of(job.json, shown);
         if (!text.empty()) table.row({{shown}, {std::move(text)}});
     }
     if (auto before = jobs_before(job); !before.empty()) table.row({{"after"}, {before}});
     Table slots{{"SLOT", "STATE", "NODE", "AGE", "RESTARTS", "EPOCH", "PORTS", "DETAIL"}};
     slots.wrap_last_column(context.width());
-    for (const auto& slot : items_at(job, "slots")) {
-        slots.row({{std::to_string(count_at(slot, "index"))},
-                   slot_cell(text_at(slot, "state")),
-                   {text_at(slot, "node")},
-                   {age_of(text_at(slot, "since"), context.world.wall())},
-                   {std::to_string(count_at(slot, "restarts"))},
-                   {std::to_string(count_at(slot, "epoch"))},
+    for (const auto& slot : job.slots) {
+        slots.row({{std::to_string(slot.index)},
+                   slot_cell(slot.state),
+                   {slot.node},
+                   {age_of(slot.since, context.world.wall())},
+                   {std::to_string(slot.restarts)},
+                   {std::to_string(slot.epoch)},
                    {ports_of(slot)},
-                   {text_at(slot, "detail")}});
+                   {slot.detail}});
     }
     return context.printed(table) + "\n" + context.printed(slots) + checks(context, job);
 }
@@ -205,22 +200,18 @@ Outcome<Exit> remove_by_name(Context& context, const std::string& name) {
 
 // A global job has no slot for such a node, although its container may still run.
 bool is_silent_node(Context& context, const std::string& name) {
-    const auto nodes = context.client.call({.path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return false;
-    return std::any_of(nodes->body.begin(), nodes->body.end(), [&](const Json& node) {
-        const auto standing = text_at(node, "standing");
-        return text_at(node, "name") == name && standing != "alive" && standing != "suspect" &&
-               standing != "left";
+    return std::ranges::any_of(*nodes, [&](const api::Node& node) {
+        return node.name == name && !api::is_present(node.standing) && node.standing != "left";
     });
 }
 
-Outcome<Json> find_canary(const Json& slot, const std::string& wanted) {
+Outcome<Replica> find_canary(const Replica& slot, const std::string& wanted) {
     auto canary = canary_of(slot);
-    if (canary.is_object()) return canary;
-    const auto job = text_at(slot, "job");
-    return failed({Exit::Failed, wanted,
-                   fmt::format("{}.{} has no canary", job, count_at(slot, "index")),
-                   "shoal ps " + job});
+    if (canary.canary) return canary;
+    return failed({Exit::Failed, wanted, fmt::format("{}.{} has no canary", slot.job, slot.index),
+                   "shoal ps " + slot.job});
 }
 
 }  // namespace
@@ -235,10 +226,10 @@ const Json& usual(const char* name) {
     return member(all, name);
 }
 
-std::string expiry_note(const Json& job, WallTime now) {
-    const auto expires = api::parse_time(text_at(job, "expires"));
+std::string expiry_note(const api::JobSummary& job, WallTime now) {
+    const auto expires = api::parse_time(job.expires);
     if (!expires) return {};
-    if (is_set(job, "expired")) return "expired";
+    if (job.expired) return "expired";
     return "expires in " + time_span(std::chrono::milliseconds{expires->ms - now.ms});
 }
 
@@ -247,12 +238,9 @@ std::string job_path(const std::string& name) {
 }
 
 Outcome<View> job_view(Context& context, const std::string& name) {
-    const auto answer = ask_of_job(context, job_word(name), [&](const std::string& job) {
-        return context.client.call({.wanted = "inspect job '" + name + "'", .path = job_path(job)});
-    });
-    if (!answer) return failed(answer.error());
-    const auto& job = answer->body;
-    return View{job, {text_at(job, "name")}, detail(context, job), {}};
+    const auto job = fetch_named_job(context, job_word(name), "inspect job '" + name + "'");
+    if (!job) return failed(job.error());
+    return View{job->json, {job->name}, detail(context, *job), {}};
 }
 
 ReplicaWord replica_word(const std::string& word) {
@@ -269,15 +257,13 @@ ReplicaWord replica_word(const std::string& word) {
     return {job_word(word.substr(0, dot)), slot, {}, canary};
 }
 
-Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std::string& wanted) {
-    const auto answer = ask_of_job(context, word.job, [&](const std::string& job) {
-        return context.client.call({.wanted = wanted, .path = job_path(job)});
-    });
+Outcome<Replica> find_replica(Context& context, const ReplicaWord& word,
+                              const std::string& wanted) {
+    const auto answer = fetch_named_job(context, word.job, wanted);
     if (!answer) return failed(answer.error());
-    const auto slots = slots_of(answer->body);
+    const auto slots = slots_of(*answer);
     for (const auto& slot : slots) {
-        const bool same =
-            word.slot ? count_at(slot, "index") == *word.slot : text_at(slot, "of") == word.node;
+        const bool same = word.slot ? slot.index == *word.slot : slot.of == word.node;
         if (same && word.canary) return find_canary(slot, wanted);
         if (same) return slot;
     }

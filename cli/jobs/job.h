@@ -32,14 +32,14 @@ struct ReplicaWord {
 [[nodiscard]] ReplicaWord replica_word(const std::string& word);
 
 // The one replica a word means, as the job has it now. `wanted`: what for.
-[[nodiscard]] Outcome<Json> find_replica(Context& context, const ReplicaWord& word,
-                                         const std::string& wanted);
+[[nodiscard]] Outcome<Replica> find_replica(Context& context, const ReplicaWord& word,
+                                            const std::string& wanted);
 
 // What a job is where it does not say so, member by member; null for one that has to be said.
 [[nodiscard]] const Json& usual(const char* member);
 
 // "expires in 1h59m" or "expired"; empty for a job without a time to live.
-[[nodiscard]] std::string expiry_note(const Json& job, WallTime now);
+[[nodiscard]] std::string expiry_note(const api::JobSummary& job, WallTime now);
 
 struct ScaleWord {
     std::string name{};

@@ -17,9 +17,8 @@ constexpr std::uint64_t kLines = 10;
 
 // A clause of a detail or a reason begins with "[init ]container NAME: " if it is about an
 // additional container of a pod. Returns an empty string for the main container.
-std::string container_at_fault(const Json& replica) {
-    const auto text = text_at(replica, replica.contains("detail") ? "detail" : "reason");
-    for (auto clause : split(text, ':')) {
+std::string container_at_fault(const api::Slot& replica) {
+    for (auto clause : split(replica.detail, ':')) {
         clause = trim(clause.substr(clause.rfind(';') + 1), " ");
         const auto name = clause.substr(clause.rfind(' ') + 1);
         const auto kind = clause.substr(0, clause.size() - name.size());
@@ -28,15 +27,15 @@ std::string container_at_fault(const Json& replica) {
     return {};
 }
 
-std::string last_lines_as_text(Context& context, const std::string& job, const Json& replica,
+std::string last_lines_as_text(Context& context, const std::string& job, const api::Slot& replica,
                                std::optional<std::uint64_t> epoch) {
     const LogWish wish{.job = job,
-                       .slot = count_at(replica, "index"),
+                       .slot = replica.index,
                        .tail = kLines,
                        .epoch = epoch,
                        .container = container_at_fault(replica)};
     std::string out;
-    for (const auto& line : last_log_lines(context, wish, text_at(replica, "node"))) {
+    for (const auto& line : last_log_lines(context, wish, replica.node)) {
         out += fmt::format("\n  {} {}", line.stream == "stderr" ? '!' : '|',
                            printable(tame(line.text)));
     }
@@ -45,19 +44,20 @@ std::string last_lines_as_text(Context& context, const std::string& job, const J
 
 }  // namespace
 
-std::string log_arguments(const std::string& replica, const Json& slot) {
+std::string log_arguments(const std::string& replica, const api::Slot& slot) {
     const auto container = container_at_fault(slot);
     return container.empty() ? replica : replica + " -c " + container;
 }
 
-std::string last_words(Context& context, const std::string& job, const Json& slot) {
+std::string last_words(Context& context, const std::string& job, const api::Slot& slot) {
     // During an update, the slot's other lines are those of other versions.
-    if (is_set(slot, "outdated")) return last_words_of_epoch(context, job, slot);
+    if (slot.outdated) return last_words_of_epoch(context, job, slot);
     return last_lines_as_text(context, job, slot, std::nullopt);
 }
 
-std::string last_words_of_epoch(Context& context, const std::string& job, const Json& replica) {
-    return last_lines_as_text(context, job, replica, count_at(replica, "epoch"));
+std::string last_words_of_epoch(Context& context, const std::string& job,
+                                const api::Slot& replica) {
+    return last_lines_as_text(context, job, replica, replica.epoch);
 }
 
 }  // namespace shoal::cli

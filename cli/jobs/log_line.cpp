@@ -40,17 +40,17 @@ std::size_t colour_at(std::string_view text, std::size_t at) {
 
 }  // namespace
 
-LogLine read_log_line(const std::string& job, const std::string& node, const Json& item) {
+LogLine read_log_line(const std::string& job, const std::string& node, const api::LogLine& item) {
     LogLine line{.job = job,
-                 .slot = count_at(item, "slot"),
-                 .epoch = count_at(item, "epoch"),
+                 .slot = item.slot,
+                 .epoch = item.epoch,
                  .node = node,
-                 .stream = text_at(item, "stream"),
-                 .at = text_at(item, "at"),
-                 .text = text_at(item, "text"),
-                 .partial = is_set(item, "partial")};
-    if (item.contains("text_base64")) {
-        line.text = api::from_base64(text_at(item, "text_base64")).value_or(line.text);
+                 .stream = item.stream,
+                 .at = item.at,
+                 .text = item.text,
+                 .partial = item.partial};
+    if (item.text_base64) {
+        line.text = api::from_base64(*item.text_base64).value_or(line.text);
     }
     return line;
 }

@@ -23,7 +23,7 @@ struct LogLine {
 
 // An item of "lines" in an answer of `node`.
 [[nodiscard]] LogLine read_log_line(const std::string& job, const std::string& node,
-                                    const Json& item);
+                                    const api::LogLine& item);
 
 // True if both lines are from the same stream of the same container, and `later` is the next one
 // there.

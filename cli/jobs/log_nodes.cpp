@@ -31,10 +31,10 @@ Request request_for(const LogWish& wish) {
     return out;
 }
 
-std::string last_written(const Json& page) {
+std::string last_written(const api::LogPage& page) {
     std::string out;
-    for (const auto& container : items_at(page, "containers")) {
-        out = std::max(out, text_at(container, "written"));
+    for (const auto& container : page.containers) {
+        out = std::max(out, container.written);
     }
     return out;
 }
@@ -47,13 +47,12 @@ LogNodes::LogNodes(Context& context, LogWish wish, Until until)
       until_(until),
       started_ms_(context.world.wall().ms) {}
 
-LogNodes::Node& LogNodes::node_of(const Json& member) {
-    const auto id = text_at(member, "id");
-    const auto same = [&](const Node& node) { return node.id == id; };
-    const auto found = std::find_if(nodes_.begin(), nodes_.end(), same);
+LogNodes::Node& LogNodes::node_of(const api::Node& member) {
+    const auto same = [&](const Node& node) { return node.id == member.id; };
+    const auto found = std::ranges::find_if(nodes_, same);
     if (found != nodes_.end()) return *found;
     Node fresh;
-    fresh.id = id;
+    fresh.id = member.id;
     nodes_.push_back(std::move(fresh));
     return nodes_.back();
 }
@@ -61,33 +60,31 @@ LogNodes::Node& LogNodes::node_of(const Json& member) {
 // The nodes that have replicas of the job now; none if no node says so.
 std::set<std::string> LogNodes::nodes_of_job() const {
     std::set<std::string> out;
-    const auto job = context_.client.call({.path = job_path(wish_.job)});
+    const auto job = fetch_job(context_.client, wish_.job);
     if (!job) return out;
-    for (const auto& slot : items_at(job->body, "slots")) {
-        out.insert(text_at(slot, "node"));
+    for (const auto& slot : job->slots) {
+        out.insert(slot.node);
     }
     return out;
 }
 
 Outcome<void> LogNodes::discover() {
-    const auto members =
-        context_.client.call({.wanted = request_for(wish_).wanted, .path = "/v1/nodes"});
+    const auto members = fetch_nodes(context_.client, request_for(wish_).wanted);
     if (!members) return failed(members.error());
-    const auto& all = members->body;
+    const auto& all = *members;
     const bool few = all.size() <= kSmallCluster;
     const auto places = few || !begun_ ? std::set<std::string>{} : nodes_of_job();
     for (auto& node : nodes_) {
         node.present = false;
     }
     for (const auto& member : all) {
-        const auto standing = text_at(member, "standing");
-        if (standing == "left") continue;
+        if (member.standing == "left") continue;
         auto& node = node_of(member);
-        node.name = text_at(member, "name");
-        node.present = standing == "alive" || standing == "suspect";
+        node.name = member.name;
+        node.present = api::is_present(member.standing);
         const bool first = !node.cursor;
         node.expected = few || first || node.had_containers || places.contains(node.name);
-        if (!node.present) tell_away(node, "its agent does not answer (" + standing + ")");
+        if (!node.present) tell_away(node, "its agent does not answer (" + member.standing + ")");
     }
     return {};
 }
@@ -119,20 +116,19 @@ void LogNodes::tell_away(Node& node, const std::string& why) {
          fmt::format("{} cannot be queried, so its log lines are missing: {}", node.name, why));
 }
 
-void LogNodes::learn(Node& node, const Json& page) {
+void LogNodes::learn(Node& node, const api::LogPage& page) {
     if (!node.cursor) node.written = last_written(page);
     node.away = false;
-    const auto& lines = items_at(page, "lines");
-    node.more = is_set(page, "more") && !lines.empty();
-    if (node.more && until_ == Until::Now) node.more = text_at(lines.back(), "at") <= node.written;
-    node.cursor = text_at(page, "cursor");
-    node.had_containers = node.had_containers || !items_at(page, "containers").empty();
-    for (const auto& gap : items_at(page, "gaps")) {
-        warn(context_, fmt::format("{}.{}@{}: {} of {} were dropped before they were read",
-                                   wish_.job, count_at(gap, "slot"), node.name,
-                                   human_size(count_at(gap, "bytes")), text_at(gap, "stream")));
+    node.more = page.more && !page.lines.empty();
+    if (node.more && until_ == Until::Now) node.more = page.lines.back().at <= node.written;
+    node.cursor = page.cursor;
+    node.had_containers = node.had_containers || !page.containers.empty();
+    for (const auto& gap : page.gaps) {
+        warn(context_,
+             fmt::format("{}.{}@{}: {} of {} were dropped before they were read", wish_.job,
+                         gap.slot, node.name, human_size(gap.bytes), gap.stream));
     }
-    for (const auto& item : lines) {
+    for (const auto& item : page.lines) {
         node.lines.push_back(read_log_line(wish_.job, node.name, item));
     }
 }
@@ -141,7 +137,7 @@ void LogNodes::learn(Node& node, const Json& page) {
 bool LogNodes::ask(Node& node, milliseconds wait) {
     const auto answer = context_.client.call_at(node.id, question(node, wait));
     if (answer) {
-        learn(node, answer->body);
+        learn(node, api::read_response<api::LogPage>(answer->body));
         return true;
     }
     node.ask_after = context_.world.now() + kAskAway;
@@ -232,7 +228,7 @@ std::vector<LogLine> last_log_lines(Context& context, const LogWish& wish,
     if (wish.tail) request.query.emplace_back("tail", std::to_string(*wish.tail));
     const auto answer = context.client.call_at(node, request);
     if (!answer) return out;
-    for (const auto& item : items_at(answer->body, "lines")) {
+    for (const auto& item : api::read_response<api::LogPage>(answer->body).lines) {
         auto line = read_log_line(wish.job, node, item);
         if (!out.empty() && out.back().partial && is_of_same_stream(out.back(), line)) {
             out.back().text += line.text;

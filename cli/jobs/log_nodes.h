@@ -80,12 +80,12 @@ private:
         std::deque<LogLine> lines{};
     };
 
-    Node& node_of(const Json& member);
+    Node& node_of(const api::Node& member);
     [[nodiscard]] std::set<std::string> nodes_of_job() const;
     [[nodiscard]] Request question(const Node& node, std::chrono::milliseconds wait) const;
     bool ask(Node& node, std::chrono::milliseconds wait);
     void complete(Node& node, LogLine& line);
-    void learn(Node& node, const Json& page);
+    void learn(Node& node, const api::LogPage& page);
     void tell_away(Node& node, const std::string& why);
 
     Context& context_;

@@ -12,8 +12,8 @@ namespace shoal::cli {
 namespace {
 
 std::vector<std::string> listed_jobs(Context& context) {
-    const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
-    return all ? texts_of(all->body, "name") : std::vector<std::string>{};
+    const auto all = fetch_jobs(context.client);
+    return all ? column(*all, &JobLine::name) : std::vector<std::string>{};
 }
 
 Outcome<LogTarget> log_target(Context& context, const std::string& name) {
@@ -22,8 +22,8 @@ Outcome<LogTarget> log_target(Context& context, const std::string& name) {
     if (!replica.node.empty() || replica.canary) {
         const auto found = find_replica(context, replica, "read logs");
         if (!found) return failed(found.error());
-        out.slot = count_at(*found, "index");
-        if (replica.canary) out.epoch = count_at(*found, "epoch");
+        out.slot = found->index;
+        if (replica.canary) out.epoch = found->epoch;
     }
     if (out.name.find('/') == std::string::npos) {
         out.jobs = jobs_meant(context, listed_jobs(context), out.name);

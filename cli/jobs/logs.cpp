@@ -146,8 +146,8 @@ private:
 
     // Called if no node has logs: fails if that is because there is no such job.
     Outcome<void> exists(const LogTarget& target) {
-        const auto job = context_.client.call({.wanted = "read the logs of '" + target.name + "'",
-                                               .path = job_path(target.jobs.front())});
+        const auto job = fetch_job(context_.client, target.jobs.front(),
+                                   "read the logs of '" + target.name + "'");
         if (job) {
             if (target.slot) {
                 const auto replica =
@@ -243,12 +243,12 @@ Outcome<void> select_run(Context& context, const std::vector<LogTarget>& targets
         return failed(usage("--run applies to a single job", "shoal logs shop/report --run last"));
     }
     const auto& name = targets.front().jobs.front();
-    const auto job = context.client.call({.wanted = "read logs", .path = job_path(name)});
+    const auto job = fetch_job(context.client, name, "read logs");
     if (!job) return failed(job.error());
-    const auto run = find_started_run(job->body, word);
+    const auto run = find_started_run(*job, word);
     if (!run) return failed(run.error());
-    wish.first_epoch = count_at(*run, "first_epoch");
-    wish.last_epoch = count_at(*run, "last_epoch");
+    wish.first_epoch = run->first_epoch.value_or(0);
+    wish.last_epoch = run->last_epoch.value_or(0);
     return {};
 }
 

@@ -46,8 +46,8 @@ public:
         answered_at_ = begun;
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
-            if (run_.is_object() && text_at(run_, "state") != "running") return finish();
-            if (is_set(job_, "expired")) return failed(job_is_gone());
+            if (run_.json.is_object() && run_.state != "running") return finish();
+            if (job_.expired) return failed(job_is_gone());
             if (was_cancelled()) {
                 return failed({Exit::Conflict, wanted(),
                                "the request was cancelled, because the job was stopped or changed "
@@ -75,8 +75,8 @@ private:
     [[nodiscard]] std::string history_hint() const { return "shoal history " + name_ + " -o wide"; }
 
     [[nodiscard]] Failure job_is_gone() const {
-        const auto expires = api::parse_time(text_at(job_, "expires"));
-        if (is_set(job_, "expired") || (expires && *expires <= context_.world.wall())) {
+        const auto expires = api::parse_time(job_.expires);
+        if (job_.expired || (expires && *expires <= context_.world.wall())) {
             return {Exit::Failed,
                     {},
                     name_ + ": the job expired before the run had a result",
@@ -86,27 +86,27 @@ private:
     }
 
     Outcome<void> poll() {
-        auto answer = context_.client.call({.wanted = wanted(), .path = job_path(name_)});
+        auto answer = fetch_job(context_.client, name_, wanted());
         if (!answer) {
             const bool may_return = answer.error().exit == Exit::Unreachable &&
                                     context_.world.now() - answered_at_ < kManualRunSilenceMax;
             if (may_return) return {};
-            if (job_.is_object() && answer.error().happened.starts_with("there is no job '")) {
+            if (job_.json.is_object() && answer.error().happened.starts_with("there is no job '")) {
                 return failed(job_is_gone());
             }
             return failed(answer.error());
         }
         answered_at_ = context_.world.now();
-        job_ = std::move(answer->body);
-        for (const auto& run : items_at(job_, "runs")) {
-            if (count_at(run, "request") == request_) run_ = run;
+        job_ = std::move(*answer);
+        for (const auto& run : read_list<Received<api::JobRun>>(member(job_.json, "runs"))) {
+            if (run.request == request_) run_ = run;
         }
         return {};
     }
 
     [[nodiscard]] bool was_cancelled() const {
-        return !run_.is_object() && count_at(job_, "generation") >= request_ &&
-               count_at(member(job_, "requested_run"), "request") != request_;
+        return !run_.json.is_object() && job_.generation >= request_ &&
+               or_empty(job_.requested_run).request != request_;
     }
 
     void say(const std::string& text) {
@@ -116,15 +116,14 @@ private:
 
     // Tells why the run has no replica yet.
     void show_progress() {
-        const auto& slots = items_at(job_, "slots");
-        if (!run_.is_object() || slots.empty()) return;
-        const auto detail = text_at(slots.front(), "detail");
-        if (text_at(slots.front(), "node").empty() && !detail.empty()) say(detail);
+        if (!run_.json.is_object() || job_.slots.empty()) return;
+        const auto detail = job_.slots.front().detail;
+        if (job_.slots.front().node.empty() && !detail.empty()) say(detail);
     }
 
     // The output of a single replica is passed on without a prefix, each stream to its own.
     void show_line(const LogLine& line) {
-        if (text_at(job_, "mode") == "global" || count_at(job_, "replicas") > 1) {
+        if (job_.mode == "global" || job_.replicas > 1) {
             return printer_.print(line);
         }
         const bool is_error = line.stream == "stderr";
@@ -136,11 +135,11 @@ private:
 
     // Returns true if there was any.
     bool show_output() {
-        if (!context_.talkative() || !run_.is_object()) return false;
+        if (!context_.talkative() || !run_.json.is_object()) return false;
         if (!logs_) {
             const LogWish wish{.job = name_,
-                               .first_epoch = count_at(run_, "first_epoch"),
-                               .last_epoch = count_at(run_, "last_epoch")};
+                               .first_epoch = run_.first_epoch.value_or(0),
+                               .last_epoch = run_.last_epoch.value_or(0)};
             logs_.emplace(context_, wish, Until::Stopped);
         }
         if (!logs_->discover()) return false;
@@ -160,21 +159,19 @@ private:
         while (more) {
             more = context_.world.pause(kManualRunPoll) && show_output();
         }
-        const auto state = text_at(run_, "state");
-        const auto time = text_at(run_, "time");
         if (!context_.talkative()) {
-            print(View{run_, {time}, {}, {}}, context_.flags.shape, context_.world.out);
+            print(View{run_.json, {run_.time}, {}, {}}, context_.flags.shape, context_.world.out);
         }
-        if (is_set(run_, "twice")) warn(context_, "a replica of this run was started on two nodes");
-        if (state == "complete" || state == "twice") {
-            say("run " + time + " is complete");
+        if (run_.twice) warn(context_, "a replica of this run was started on two nodes");
+        if (run_.state == "complete" || run_.state == "twice") {
+            say("run " + run_.time + " is complete");
             return Exit::Ok;
         }
-        const auto code = std::min<std::uint64_t>(count_at(run_, "exit_code"), 255);
+        const auto code = std::clamp<std::int64_t>(run_.exit_code.value_or(0), 0, 255);
         return failed(
             {code == 0 ? Exit::Unhealthy : static_cast<Exit>(code),
              {},
-             fmt::format("{}: run {} did not complete: {}", name_, time, text_at(run_, "detail")),
+             fmt::format("{}: run {} did not complete: {}", name_, run_.time, run_.detail),
              history_hint()});
     }
 
@@ -183,37 +180,35 @@ private:
     std::uint64_t request_;
     LogPrinter printer_;
     std::optional<LogNodes> logs_{};
-    Json job_{};
-    Json run_{};  // null until it has started
+    Job job_{};
+    Received<api::JobRun> run_{};  // null until it has started
     std::string last_said_{};
     std::chrono::milliseconds answered_at_{};
 };
 
 Outcome<Exit> start_manual_run(Context& context, const ManualRunOptions& options) {
     const auto wanted = "run job '" + options.name + "'";
-    const auto job = ask_of_job(context, job_word(options.name), [&](const std::string& name) {
-        return context.client.call({.wanted = wanted, .path = job_path(name)});
-    });
+    const auto job = fetch_named_job(context, job_word(options.name), wanted);
     if (!job) return failed(job.error());
-    const auto name = text_at(job->body, "name");
     // An older agent does not know the route, and has no job with a trigger.
-    if (!job->body.contains("trigger")) {
+    if (job->trigger.empty()) {
         return failed({Exit::Conflict, wanted, "only scheduled and manual jobs have runs",
-                       "to start its replicas again: shoal restart " + name});
+                       "to start its replicas again: shoal restart " + job->name});
     }
     Json body = Json::object();
     if (!options.at.empty()) body["at"] = options.at;
     if (options.no_deps) body["no_deps"] = true;
-    const auto answer =
-        write(context,
-              {.wanted = wanted, .method = "POST", .path = job_path(name) + "/run", .body = body});
+    const auto answer = write(
+        context,
+        {.wanted = wanted, .method = "POST", .path = job_path(job->name) + "/run", .body = body});
     if (!answer) return failed(answer.error());
     if (options.detach) {
-        show_written(context, *answer, name, fmt::format("run of '{}' requested", printable(name)));
+        show_written(context, *answer, job->name,
+                     fmt::format("run of '{}' requested", printable(job->name)));
         return Exit::Ok;
     }
     if (context.world.heed_interrupt) context.world.heed_interrupt();
-    return ManualRunFollower{context, name, count_at(*answer, "generation")}.follow();
+    return ManualRunFollower{context, job->name, count_at(*answer, "generation")}.follow();
 }
 
 }  // namespace

@@ -42,14 +42,14 @@ std::vector<std::string> jobs_meant(Context& context, const std::vector<std::str
 Outcome<std::vector<std::string>> jobs_to_change(Context& context,
                                                  const std::vector<std::string>& words,
                                                  const std::string& verb) {
-    const auto answer = context.client.call({.wanted = verb + " jobs", .path = "/v1/jobs"});
+    const auto answer = fetch_jobs(context.client, verb + " jobs");
     if (!answer) return failed(answer.error());
-    const auto jobs = texts_of(answer->body, "name");
+    const auto jobs = column(*answer, &JobLine::name);
     std::vector<std::string> out;
     for (const auto& word : words) {
         const auto wanted = verb + " '" + word + "'";
         auto meant = jobs_meant(context, jobs, job_word(word));
-        remove_hook_jobs(meant, answer->body);  // Restarting a project repeats no migration.
+        remove_hook_jobs(meant, *answer);  // Restarting a project repeats no migration.
         if (meant.empty()) {
             const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
             return failed({Exit::Failed, wanted,
@@ -61,24 +61,30 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
             return failed(
                 {Exit::Usage, wanted, std::move(several), "use the full name of one job"});
         }
-        if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
+        if (std::ranges::find(jobs, meant.front()) == jobs.end()) {
             return failed(
                 {Exit::Failed, wanted, "there is no job '" + meant.front() + "'", "shoal ls"});
         }
         for (const auto& job : meant) {
-            if (std::find(out.begin(), out.end(), job) == out.end()) out.push_back(job);
+            if (std::ranges::find(out, job) == out.end()) out.push_back(job);
         }
     }
     return out;
+}
+
+Outcome<Job> fetch_named_job(Context& context, const std::string& name, const std::string& wanted) {
+    return ask_of_job(context, name, [&](const std::string& job) {
+        return fetch_job(context.client, job, wanted);
+    });
 }
 
 Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why) {
     // A name without a project is outside the projects of every deploy token.
     const bool is_outside = is_access_denial(why) && name.find('/') == std::string::npos;
     if (!is_outside && !why.happened.starts_with("there is no job '")) return failed(why);
-    const auto answer = context.client.call({.wanted = why.wanted, .path = "/v1/jobs"});
+    const auto answer = fetch_jobs(context.client, why.wanted);
     if (!answer) return failed(why);
-    auto meant = jobs_meant(context, texts_of(answer->body, "name"), name);
+    auto meant = jobs_meant(context, column(*answer, &JobLine::name), name);
     if (auto several = ambiguity_of(meant); !several.empty()) {
         return failed(
             {Exit::Failed, why.wanted, std::move(several), "use the full name of one job"});

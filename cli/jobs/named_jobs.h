@@ -41,4 +41,7 @@ auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
     return whole ? ask(*whole) : decltype(out){failed(whole.error())};
 }
 
+// Reads the job that the name means, which may be a service without its project.
+Outcome<Job> fetch_named_job(Context& context, const std::string& name, const std::string& wanted);
+
 }  // namespace shoal::cli

@@ -95,20 +95,18 @@ void Progress::say(const std::string& text) {
     picture_.clear();
 }
 
-Progress::Line progress_line(const std::string& job, const Json& slot, const std::string& why) {
-    const auto state = text_at(slot, "state");
-    const auto node = text_at(slot, "node");
-    auto text = node.empty() ? state : state + " on " + node;
-    const auto detail = text_at(slot, "detail");
+Progress::Line progress_line(const std::string& job, const api::Slot& slot,
+                             const std::string& why) {
+    const auto& state = slot.state;
+    auto text = slot.node.empty() ? state : state + " on " + slot.node;
     const auto& reason =
-        detail.empty() && (state == "pending" || state == "outdated") ? why : detail;
+        slot.detail.empty() && (state == "pending" || state == "outdated") ? why : slot.detail;
     if (state == "waiting" && !reason.empty()) {
         text = reason;  // It says so itself.
     } else if (!reason.empty() && !is_well(slot)) {
         text += ": " + reason;
     }
-    const auto restarts = count_at(slot, "restarts");
-    if (restarts > 0) text += fmt::format(" ({})", counted(restarts, "restart"));
+    if (slot.restarts > 0) text += fmt::format(" ({})", counted(slot.restarts, "restart"));
     return {slot_name(job, slot), state, std::move(text)};
 }
 

@@ -43,7 +43,7 @@ private:
 };
 
 // What there is to say of one slot; `why` explains one that waits.
-[[nodiscard]] Progress::Line progress_line(const std::string& job, const Json& slot,
+[[nodiscard]] Progress::Line progress_line(const std::string& job, const api::Slot& slot,
                                            const std::string& why);
 
 }  // namespace shoal::cli

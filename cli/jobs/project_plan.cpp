@@ -18,13 +18,12 @@
 namespace shoal::cli {
 namespace {
 
-std::string label_of(const Json& job, const char* label) {
-    return text_at(member(job, "labels"), label);
+std::string label_of(const Job& job, const char* label) {
+    return value_in(job.labels, label);
 }
 
-const Json* find_job(const std::vector<Json>& jobs, const std::string& name) {
-    const auto found = std::find_if(jobs.begin(), jobs.end(),
-                                    [&](const Json& job) { return text_at(job, "name") == name; });
+const Job* find_job(const std::vector<Job>& jobs, const std::string& name) {
+    const auto found = std::ranges::find(jobs, name, &Job::name);
     return found == jobs.end() ? nullptr : &*found;
 }
 
@@ -68,12 +67,12 @@ Json as_told(Json files, const Json& there) {
 
 // What writing a job does to its failed release. The job has the failed version, or after a
 // rollback the last good one. Only the agent knows whether a change leads to the other of the two.
-api::FieldChange release_change(const Json& existing, const std::vector<api::FieldChange>& others) {
+api::FieldChange release_change(const Job& existing, const std::vector<api::FieldChange>& others) {
     const std::string state = release_state(existing);
     const bool reloads = std::ranges::any_of(others, &api::FieldChange::reloads_containers);
-    const bool differs =
-        reloads || std::any_of(others.begin(), others.end(),
-                               [](const auto& change) { return change.replaces_containers; });
+    const bool differs = reloads || std::ranges::any_of(others, [](const auto& change) {
+                             return change.replaces_containers;
+                         });
     const bool retries = state == "failed" && !differs;
     const char* unchanged = retries ? "tried again" : "current";
     return {.field = "release",
@@ -84,29 +83,29 @@ api::FieldChange release_change(const Json& existing, const std::vector<api::Fie
 }
 
 // Compares the jobs after giving `wanted` the notation that a node answers in.
-std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
+std::vector<api::FieldChange> differences_of(Json wanted, const Job& existing,
                                              const Digests& digests) {
-    pin_images_like(wanted, existing, digests);
+    pin_images_like(wanted, existing.json, digests);
     for (const char* key : {"ports", "expose"}) {
-        if (name_same_ports(items_at(wanted, key), items_at(existing, key))) wanted.erase(key);
+        if (name_same_ports(items_at(wanted, key), items_at(existing.json, key))) wanted.erase(key);
     }
     if (wanted.contains("files")) {
-        wanted["files"] = as_told(member(wanted, "files"), member(existing, "files"));
+        wanted["files"] = as_told(member(wanted, "files"), member(existing.json, "files"));
     }
     wanted.erase("hold");  // Flags can override it, so plan_canaries() applies it to the plan.
-    auto out = api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
-    if (is_set(existing, "timezone_outdated")) {
+    auto out = api::diff_jobs(nlohmann::json(existing.json), nlohmann::json(wanted));
+    if (existing.timezone_outdated) {
         // Submitting the job again stores the current rules. No container is replaced.
         out.push_back({.field = "timezone_rules",
                        .visibility = api::FieldChange::Visibility::Always,
                        .before = "outdated",
                        .after = "current"});
     }
-    if (is_set(existing, "platforms_outdated")) {
+    if (existing.platforms_outdated) {
         // Submitting the job again stores the variants of its image. No container is replaced.
         out.push_back({.field = "platforms",
                        .visibility = api::FieldChange::Visibility::Always,
-                       .before = join(texts_at(existing, "platforms"), ", "),
+                       .before = join(existing.platforms, ", "),
                        .after = "all of the image"});
     }
     // After a rollback, the changes to the running version say all.
@@ -117,7 +116,7 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
 
 // Keeps the folder that a project was first brought up from. Another folder in its label would be
 // another template, and replace all that runs for nothing.
-Json with_folder_of(Json wanted, const Json& existing) {
+Json with_folder_of(Json wanted, const Job& existing) {
     const auto folder = label_of(existing, compose::kFolderLabel);
     auto& labels = wanted["labels"];
     labels.erase(compose::kFolderLabel);
@@ -126,15 +125,11 @@ Json with_folder_of(Json wanted, const Json& existing) {
 }
 
 // Keeps the projects that a Docker socket shows. A node has filled them in from an access token.
-Json with_socket_projects_of(Json wanted, const Json& existing) {
-    const auto is_socket = [](const Json& mount) {
-        return text_at(mount, "type") == "docker-socket";
-    };
-    const auto& stored = items_at(existing, "mounts");
-    const auto socket = std::find_if(stored.begin(), stored.end(), is_socket);
-    if (socket == stored.end() || !wanted.contains("mounts")) return wanted;
+Json with_socket_projects_of(Json wanted, const Job& existing) {
+    const auto socket = std::ranges::find(existing.mounts, "docker-socket", &api::JobMount::type);
+    if (socket == existing.mounts.end() || !wanted.contains("mounts")) return wanted;
     for (Json& mount : wanted["mounts"]) {
-        if (is_socket(mount)) mount["source"] = text_at(*socket, "source");
+        if (text_at(mount, "type") == socket->type) mount["source"] = socket->source;
     }
     return wanted;
 }
@@ -157,20 +152,20 @@ std::string_view to_string(Step::Kind kind) {
     return "keep";
 }
 
-bool belongs_to(const Json& job, const std::string& project) {
+bool belongs_to(const Job& job, const std::string& project) {
     return label_of(job, compose::kProjectLabel) == project;
 }
 
-Outcome<std::vector<Json>> jobs_of_project(Context& context, const std::string& project) {
+Outcome<std::vector<Job>> jobs_of_project(Context& context, const std::string& project) {
     const auto wanted = "inspect project '" + project + "'";
-    const auto all = context.client.call({.wanted = wanted, .path = "/v1/jobs"});
+    const auto all = fetch_jobs(context.client, wanted);
     if (!all) return failed(all.error());
-    std::vector<Json> out;
-    for (const auto& name : texts_of(all->body, "name")) {
+    std::vector<Job> out;
+    for (const auto& name : column(*all, &JobLine::name)) {
         if (!name.starts_with(project + "/")) continue;
-        auto job = context.client.call({.wanted = wanted, .path = job_path(name)});
+        auto job = fetch_job(context.client, name, wanted);
         if (!job) return failed(job.error());
-        out.push_back(std::move(job->body));
+        out.push_back(std::move(*job));
     }
     if (!out.empty()) return out;
     // The list omits the projects that an access token does not cover.
@@ -180,11 +175,10 @@ Outcome<std::vector<Json>> jobs_of_project(Context& context, const std::string& 
     return out;
 }
 
-Outcome<Digests> digests_for(Context& context, const std::vector<Json>& jobs) {
+Outcome<Digests> digests_for(Context& context, const std::vector<Job>& jobs) {
     Digests out;
-    const bool pinned = std::any_of(jobs.begin(), jobs.end(), [](const Json& job) {
-        return text_at(job, "image").find('@') != std::string::npos;
-    });
+    const bool pinned = std::ranges::any_of(
+        jobs, [](const Job& job) { return job.image.find('@') != std::string::npos; });
     if (!pinned) return out;
     const auto images = context.client.call({.wanted = "list the images", .path = "/v1/images"});
     if (!images) return failed(images.error());
@@ -194,7 +188,7 @@ Outcome<Digests> digests_for(Context& context, const std::vector<Json>& jobs) {
     return out;
 }
 
-Outcome<void> check_folder(const std::vector<Json>& existing, const std::string& project,
+Outcome<void> check_folder(const std::vector<Job>& existing, const std::string& project,
                            const std::string& folder) {
     for (const auto& job : existing) {
         const auto other = label_of(job, compose::kFolderLabel);
@@ -207,20 +201,20 @@ Outcome<void> check_folder(const std::vector<Json>& existing, const std::string&
     return {};
 }
 
-Json as_scaled(Json wanted, const std::vector<Json>& existing, const std::string& project) {
+Json as_scaled(Json wanted, const std::vector<Job>& existing, const std::string& project) {
     const auto* there = find_job(existing, text_at(wanted, "name"));
     if (there == nullptr || !belongs_to(*there, project) || is_global(*there)) return wanted;
     const auto stopped = parse_number(label_of(*there, api::kStoppedLabel));
-    const auto replicas = stopped.value_or(count_at(*there, "replicas"));
+    const auto replicas = stopped.value_or(there->replicas);
     if (replicas > 0 && wanted.contains("replicas")) wanted["replicas"] = replicas;
     return wanted;
 }
 
-void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<Json>& existing) {
+void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<Job>& existing) {
     const auto name = text_at(wanted, "name");
     const auto* there = find_job(existing, name);
     if (there == nullptr || !wanted.contains("mounts")) return;
-    for (const Json& old : items_at(*there, "mounts")) {
+    for (const Json& old : items_at(there->json, "mounts")) {
         if (!api::names_host_docker_socket(text_at(old, "source"))) continue;
         for (Json& mount : wanted["mounts"]) {
             const bool is_same_place = text_at(mount, "target") == text_at(old, "target") &&
@@ -236,11 +230,12 @@ void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<J
 }
 
 Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
-                                        const std::vector<Json>& existing, const Digests& digests,
+                                        const std::vector<Job>& existing, const Digests& digests,
                                         const std::string& project) {
     std::vector<Step> out;
-    for (const auto& job : wanted) {
-        const auto name = text_at(job, "name");
+    const auto jobs = read_list<Job>(wanted);
+    for (const auto& job : jobs) {
+        const auto name = job.name;
         const auto* there = find_job(existing, name);
         if (there == nullptr) {
             out.push_back({.kind = Step::Kind::Create, .name = name, .job = job});
@@ -252,22 +247,20 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                  "job '" + name + "' exists and does not belong to this project",
                  "shoal inspect " + name + "; shoal rm " + name + ", or another -p NAME"});
         }
-        auto next = with_socket_projects_of(with_folder_of(job, *there), *there);
+        auto next = with_socket_projects_of(with_folder_of(job.json, *there), *there);
         auto differences = differences_of(next, *there, digests);
-        const bool same =
-            differences.empty() && !is_set(*there, "conflict") && !is_set(*there, "expired");
-        out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, std::move(next),
-                       count_at(*there, "generation"), *there, std::move(differences)});
+        const bool same = differences.empty() && !there->conflict && !there->expired;
+        out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, Job(std::move(next)),
+                       there->generation, *there, std::move(differences)});
     }
     for (const auto& job : existing) {
-        const auto name = text_at(job, "name");
-        if (find_job(wanted, name) != nullptr || !belongs_to(job, project)) continue;
-        out.push_back({Step::Kind::Remove, name, job, count_at(job, "generation"), job});
+        if (find_job(jobs, job.name) != nullptr || !belongs_to(job, project)) continue;
+        out.push_back({Step::Kind::Remove, job.name, job, job.generation, job});
     }
     return out;
 }
 
-void start_exited_servers(std::vector<Step>& steps, std::vector<Json> existing) {
+void start_exited_servers(std::vector<Step>& steps, std::vector<Job> existing) {
     for (const auto& step : steps) {
         existing.push_back(step.job);  // A dependency may be new in the file.
     }

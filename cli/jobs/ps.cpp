@@ -14,42 +14,26 @@
 namespace shoal::cli {
 namespace {
 
-Outcome<std::vector<Json>> all_slots(Context& context) {
-    const auto answer = context.client.call({.wanted = "list the replicas", .path = "/v1/slots"});
-    if (!answer) return failed(answer.error());
-    std::vector<Json> out;
-    for (const auto& slot : answer->body) {
-        if (slot.is_object()) out.push_back(slot);
-    }
-    return out;
-}
-
 // Of the project that has this name, or of the services that projects call so.
-std::vector<Json> those_of(Context& context, const std::vector<Json>& slots,
-                           const std::string& name) {
-    std::vector<std::string> jobs;
+std::vector<Replica> those_of(Context& context, const std::vector<Replica>& slots,
+                              const std::string& name) {
+    const auto meant = jobs_meant(context, column(slots, &Replica::job), name);
+    std::vector<Replica> out;
     for (const auto& slot : slots) {
-        jobs.push_back(text_at(slot, "job"));
-    }
-    const auto meant = jobs_meant(context, jobs, name);
-    std::vector<Json> out;
-    for (const auto& slot : slots) {
-        const auto job = text_at(slot, "job");
-        if (std::find(meant.begin(), meant.end(), job) != meant.end()) out.push_back(slot);
+        if (std::ranges::find(meant, slot.job) != meant.end()) out.push_back(slot);
     }
     return out;
 }
 
 // The replicas of a job, or of whatever else has this name.
-Outcome<std::vector<Json>> slots_from(Context& context, const std::string& word) {
-    if (word.empty()) return all_slots(context);
+Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& word) {
+    if (word.empty()) return fetch_slots(context.client, "list the replicas");
     const auto job = job_word(word);
-    const auto answer = context.client.call(
-        {.wanted = "list the replicas of '" + word + "'", .path = job_path(job)});
-    if (answer) return slots_of(answer->body);
+    const auto answer = fetch_job(context.client, job, "list the replicas of '" + word + "'");
+    if (answer) return slots_of(*answer);
     if (answer.error().exit == Exit::Failed) {
-        const auto all = all_slots(context);
-        auto meant = all ? those_of(context, *all, job) : std::vector<Json>{};
+        const auto all = fetch_slots(context.client, "list the replicas");
+        auto meant = all ? those_of(context, *all, job) : std::vector<Replica>{};
         if (!meant.empty()) return meant;
     }
     return failed(answer.error());
@@ -58,7 +42,7 @@ Outcome<std::vector<Json>> slots_from(Context& context, const std::string& word)
 Outcome<View> replicas_view(Context& context, const std::string& job) {
     auto slots = slots_from(context, job);
     if (!slots) return failed(slots.error());
-    return View{Json(*slots), names_of(*slots), replica_table(context, *slots), {}};
+    return View{json_of(*slots), names_of(*slots), replica_table(context, *slots), {}};
 }
 
 }  // namespace

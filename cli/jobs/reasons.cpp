@@ -9,60 +9,49 @@ namespace {
 
 constexpr std::chrono::milliseconds kAskEvery{2'000};
 
-bool has_slot_in_state(const Json& job, const char* state) {
-    const auto& slots = items_at(job, "slots");
-    return std::any_of(slots.begin(), slots.end(),
-                       [&](const Json& slot) { return text_at(slot, "state") == state; });
-}
-
 // Nodes may bid for such a replica, but none can start it. The texts are those of Pins::of().
-bool cannot_get_volumes(const Json& pending) {
-    const auto sentence = text_at(pending, "sentence");
-    return sentence.find("is external and which no node holds") != std::string::npos ||
-           sentence.find("to start empty instead") != std::string::npos ||
-           sentence.find("one node with all its volumes") != std::string::npos;
+bool cannot_get_volumes(const api::Pending& pending) {
+    return pending.sentence.find("is external and which no node holds") != std::string::npos ||
+           pending.sentence.find("to start empty instead") != std::string::npos ||
+           pending.sentence.find("one node with all its volumes") != std::string::npos;
 }
 
 }  // namespace
 
-void Reasons::ask(const std::vector<Json>& jobs) {
+void Reasons::ask(const std::vector<Job>& jobs) {
     known_.clear();
     for (const auto& job : jobs) {
-        const bool is_pending = has_slot_in_state(job, "pending");
-        if (!is_pending && !has_slot_in_state(job, "outdated")) continue;
-        const auto name = text_at(job, "name");
-        auto told = explanation(context_, name);
-        if (told && (is_pending || told->contains("remark"))) known_[name] = std::move(*told);
+        const bool is_pending = api::any_in_state(job.slots, {"pending"});
+        if (!is_pending && !api::any_in_state(job.slots, {"outdated"})) continue;
+        auto told = explanation(context_, job.name);
+        if (told && (is_pending || !told->remark.empty())) known_[job.name] = std::move(*told);
     }
 }
 
-void Reasons::refresh(const std::vector<Json>& jobs) {
+void Reasons::refresh(const std::vector<Job>& jobs) {
     if (context_.world.now() < again_) return;
     again_ = context_.world.now() + kAskEvery;
     ask(jobs);
 }
 
-std::string Reasons::sentence(const std::string& job, const Json& slot) const {
+std::string Reasons::sentence(const std::string& job, const api::Slot& slot) const {
     const auto found = known_.find(job);
     if (found == known_.end()) return {};
-    if (text_at(slot, "state") == "outdated") return text_at(found->second, "remark");
-    for (const auto& pending : items_at(found->second, "pending")) {
-        if (count_at(pending, "index") == count_at(slot, "index")) {
-            return text_at(pending, "sentence");
+    if (slot.state == "outdated") return found->second.remark;
+    for (const auto& pending : found->second.pending) {
+        if (pending.index == slot.index) {
+            return pending.sentence;
         }
     }
     return {};
 }
 
 bool Reasons::nobody_bids() const {
-    return std::any_of(known_.begin(), known_.end(), [](const auto& entry) {
-        if (entry.second.contains("remark")) return false;  // All its slots have a node.
-        const auto& pending = items_at(entry.second, "pending");
-        if (std::any_of(pending.begin(), pending.end(), cannot_get_volumes)) return true;
-        const auto& nodes = items_at(entry.second, "nodes");
-        return !nodes.empty() && std::none_of(nodes.begin(), nodes.end(), [](const Json& node) {
-            return is_set(node, "bids");
-        });
+    return std::ranges::any_of(known_, [](const auto& entry) {
+        if (!entry.second.remark.empty()) return false;  // All its slots have a node.
+        if (std::ranges::any_of(entry.second.pending, cannot_get_volumes)) return true;
+        return !entry.second.nodes.empty() &&
+               std::ranges::none_of(entry.second.nodes, &api::Bid::bids);
     });
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "cli/jobs/explain.h"
 
 #include <chrono>
 #include <map>
@@ -15,15 +16,15 @@ public:
     explicit Reasons(Context& context) : context_(context) {}
 
     // Asks for each of `jobs` (as the API shows them) that has a pending or outdated slot.
-    void ask(const std::vector<Json>& jobs);
+    void ask(const std::vector<Job>& jobs);
 
     // ask(), unless that was done a moment ago.
-    void refresh(const std::vector<Json>& jobs);
+    void refresh(const std::vector<Job>& jobs);
 
     void forget() { known_.clear(); }
 
     // The sentence for a slot; empty if nobody knows one.
-    [[nodiscard]] std::string sentence(const std::string& job, const Json& slot) const;
+    [[nodiscard]] std::string sentence(const std::string& job, const api::Slot& slot) const;
 
     // True if some job has no bidder among all nodes, or needs an external volume that is missing.
     [[nodiscard]] bool nobody_bids() const;
@@ -33,7 +34,7 @@ public:
 
 private:
     Context& context_;
-    std::map<std::string, Json> known_{};  // by job
+    std::map<std::string, Explanation> known_{};  // by job
     std::chrono::milliseconds again_{};
 };
 

@@ -33,11 +33,11 @@ struct ReleaseWrites {
     std::string text{};
 };
 
-bool can_be_paused(const Json& job) {
+bool can_be_paused(const Job& job) {
     return release_state(job) == "rolling" || release_state(job) == "paused" || has_canaries(job);
 }
 
-bool can_be_resumed(const Json& job) {
+bool can_be_resumed(const Job& job) {
     return release_state(job) == "paused" || has_failed_release(job);
 }
 
@@ -45,21 +45,21 @@ bool can_be_resumed(const Json& job) {
 Outcome<std::vector<std::string>> releases_to_change(Context& context,
                                                      const std::vector<std::string>& words,
                                                      const std::string& verb,
-                                                     bool (*applies)(const Json&)) {
+                                                     bool (*applies)(const Job&)) {
     const auto names = jobs_to_change(context, words, verb);
     if (!names) return failed(names.error());
     std::vector<std::string> out;
     for (const auto& name : *names) {
         const auto wanted = fmt::format("{} the release of '{}'", verb, name);
-        const auto job = context.client.call({.wanted = wanted, .path = job_path(name)});
+        const auto job = fetch_job(context.client, name, wanted);
         if (!job) return failed(job.error());
-        if (release_state(job->body).empty()) {
+        if (release_state(*job).empty()) {
             return failed(
                 {Exit::Conflict, wanted,
                  fmt::format("the agent runs an older shoal, which cannot {} a release", verb),
                  "upgrade it; to stop or start replicas: shoal stop, shoal start"});
         }
-        if (applies(job->body)) out.push_back(name);
+        if (applies(*job)) out.push_back(name);
     }
     return out;
 }
@@ -146,120 +146,114 @@ Outcome<Exit> promote_releases(Context& context, const ReleaseArguments& argumen
 
 }  // namespace
 
-std::string release_state(const Json& job) {
-    return text_at(member(job, "release"), "state");
+std::string release_state(const Job& job) {
+    return or_empty(job.release).state;
 }
 
-bool has_failed_release(const Json& job) {
+bool has_failed_release(const Job& job) {
     const auto state = release_state(job);
     return state == "failed" || state == "rolled-back";
 }
 
-bool awaits_verdict(const Json& job) {
-    return is_set(member(job, "release"), "awaits_verdict");
+bool awaits_verdict(const Job& job) {
+    return or_empty(job.release).awaits_verdict;
 }
 
-bool fails_on_crashes(const Json& job) {
-    return awaits_verdict(job) && text_at(member(job, "update"), "failure_action") != "continue";
+bool fails_on_crashes(const Job& job) {
+    return awaits_verdict(job) &&
+           text_at(member(job.json, "update"), "failure_action") != "continue";
 }
 
-bool is_rolling_back(const Json& job) {
-    const auto& slots = items_at(job, "slots");
+bool is_rolling_back(const Job& job) {
     return release_state(job) == "rolled-back" &&
-           std::any_of(slots.begin(), slots.end(),
-                       [](const Json& slot) { return is_set(slot, "outdated") || !is_well(slot); });
+           std::ranges::any_of(
+               job.slots, [](const api::Slot& slot) { return slot.outdated || !is_well(slot); });
 }
 
-Cell release_cell(const Json& release) {
-    const auto state = text_at(release, "state");
-    if (state == "current") return {};
-    const bool has_failed = state == "failed" || state == "rolled-back";
-    return {text_at(release, "summary"), has_failed ? Tone::Bad : Tone::Warning};
+Cell release_cell(const api::ReleaseLine& release) {
+    if (release.state == "current") return {};
+    const bool has_failed = release.state == "failed" || release.state == "rolled-back";
+    return {release.summary, has_failed ? Tone::Bad : Tone::Warning};
 }
 
-std::chrono::milliseconds configured_wait(const std::vector<Json>& jobs) {
+std::chrono::milliseconds configured_wait(const std::vector<Job>& jobs) {
     constexpr std::uint64_t kLongest = std::uint64_t{365} * 24 * 3'600'000;
     std::uint64_t sum = 0;  // Jobs that depend on each other are released one after another.
     for (const auto& job : jobs) {
-        sum += std::min(count_at(member(job, "release"), "wait_ms"), kLongest);
+        sum += std::min(or_empty(job.release).wait_ms, kLongest);
     }
     return std::chrono::milliseconds{static_cast<std::int64_t>(std::min(sum, kLongest))};
 }
 
-Json with_any_version(Json job) {
+Job with_any_version(Job job) {
     const auto state = release_state(job);
     if (state != "paused" && state != "failed" && state != "canary") return job;
-    job.erase("release");
-    for (auto& slot : job["slots"]) {
-        if (slot.is_object()) slot.erase("outdated");
+    job.release.reset();
+    for (auto& slot : job.slots) {
+        slot.outdated = false;
     }
     return job;
 }
 
-bool has_canaries(const Json& job) {
-    return member(member(job, "release"), "canary").is_object();
+bool has_canaries(const Job& job) {
+    return job.release && job.release->canary;
 }
 
-Json with_canaries_only(Json job) {
+Job with_canaries_only(Job job) {
     if (!has_canaries(job)) return job;
-    const Json canary = member(member(job, "release"), "canary");
-    const auto wanted = count_at(canary, "wanted");
-    auto slots = Json::array();
-    for (const auto& slot : items_at(job, "slots")) {
-        if (count_at(slot, "index") < wanted) slots.push_back(slot);
-    }
-    job["slots"] = std::move(slots);
-    job["replicas"] = wanted;
-    auto& release = job["release"];
-    release["wanted"] = wanted;
-    release["healthy"] = std::min(wanted, count_at(release, "healthy"));
-    release["awaits_verdict"] = count_at(canary, "ready") < wanted;
+    auto& release = *job.release;
+    std::erase_if(job.slots,
+                  [&](const api::Slot& slot) { return slot.index >= release.canary->wanted; });
+    job.replicas = release.wanted = release.canary->wanted;
+    release.healthy = std::min(release.canary->wanted, release.healthy);
+    release.awaits_verdict = release.canary->ready < release.canary->wanted;
     return job;
 }
 
-void print_canary_hints(Context& context, const std::vector<Json>& jobs) {
+void print_canary_hints(Context& context, const std::vector<Job>& jobs) {
     for (const auto& job : jobs) {
         if (!context.talkative() || !has_canaries(job)) continue;
         context.world.err << fmt::format(
             "{0}: {1}; to continue: shoal promote {0}; to go back: shoal rollback {0}\n",
-            printable(text_at(job, "name")), printable(text_at(member(job, "release"), "summary")));
+            printable(job.name), printable(or_empty(job.release).summary));
     }
 }
 
-std::string paused_hint(const Json& job) {
+std::string paused_hint(const Job& job) {
     if (release_state(job) != "paused") return {};
-    return fmt::format("{0}: {1}; to continue: shoal resume {0}", text_at(job, "name"),
-                       text_at(member(job, "release"), "summary"));
+    return fmt::format("{0}: {1}; to continue: shoal resume {0}", job.name,
+                       or_empty(job.release).summary);
 }
 
-Failure release_failure(Context& context, const Json& job) {
-    const auto name = text_at(job, "name");
-    const auto& release = member(job, "release");
+Failure release_failure(Context& context, const Job& job) {
+    const auto& name = job.name;
+    const auto& release = or_empty(job.release);
     if (!has_failed_release(job)) {
-        return {
-            Exit::Conflict, "update " + name,
-            fmt::format("{}: {}, and the replicas keep running", name, text_at(release, "summary")),
-            "shoal resume " + name};
+        return {Exit::Conflict, "update " + name,
+                fmt::format("{}: {}, and the replicas keep running", name, release.summary),
+                "shoal resume " + name};
     }
-    const auto& failure = member(release, "failure");
-    const auto good = count_at(member(job, "before"), "release");
+    const auto& failure = or_empty(release.failure);
+    const api::Slot replica{
+        {.node = failure.node, .epoch = failure.epoch, .detail = failure.reason}, failure.index};
+    const auto good = or_empty(job.before).release;
     const bool is_paused = release_state(job) == "failed";
     auto outcome = fmt::format("rolled back to release {}", good);
     if (is_paused) outcome = "the update is paused";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
     auto hint = fmt::format("shoal logs {}; to try again, run 'shoal resume {}'",
-                            log_arguments(name, failure), name);
-    const auto hook = text_at(failure, "hook");
-    if (!hook.empty()) hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", hook);
+                            log_arguments(name, replica), name);
+    if (!failure.hook.empty())
+        hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", failure.hook);
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
-    const auto reason = text_at(failure, "reason");
     // The container of a failed reload keeps running, and its log says nothing about the failure.
-    const auto log = reason.find(": could not reload its files: ") == std::string::npos
-                         ? last_words_of_epoch(context, hook.empty() ? name : hook, failure)
-                         : std::string{};
+    const auto log =
+        failure.reason.find(": could not reload its files: ") == std::string::npos
+            ? last_words_of_epoch(context, failure.hook.empty() ? name : failure.hook, replica)
+            : std::string{};
     return {Exit::Unhealthy, "update " + name,
-            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, reason, log, outcome,
-                        count_at(job, "healthy"), count_at(job, "replicas")),
+            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, failure.reason, log,
+                        outcome, job.healthy, job.replicas),
             std::move(hint)};
 }
 

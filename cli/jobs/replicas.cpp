@@ -15,47 +15,46 @@ namespace shoal::cli {
 namespace {
 
 // Adds an item for each canary, after the old replica that it runs beside.
-std::vector<Json> with_canary_rows(const std::vector<Json>& slots) {
-    std::vector<Json> out;
+std::vector<Replica> with_canary_rows(const std::vector<Replica>& slots) {
+    std::vector<Replica> out;
     for (const auto& slot : slots) {
         out.push_back(slot);
-        if (is_set(member(slot, "successor"), "canary")) out.push_back(canary_of(slot));
-        Json& last = out.back();
-        if (is_set(last, "canary") && text_at(last, "state") == "healthy") last["state"] = "canary";
+        if (or_empty(slot.successor).canary) out.push_back(canary_of(slot));
+        Replica& last = out.back();
+        if (last.canary && last.state == "healthy") last.state = "canary";
     }
     return out;
 }
 
-std::string name_in_row(const Json& slot) {
-    auto name = slot_name(text_at(slot, "job"), slot);
-    if (is_set(slot, "canary")) name += kCanarySuffix;
+std::string name_in_row(const Replica& slot) {
+    auto name = slot_name(slot.job, slot);
+    if (slot.canary) name += kCanarySuffix;
     return name;
 }
 
 }  // namespace
 
-Json canary_of(const Json& slot) {
-    const Json& successor = member(slot, "successor");
-    if (!is_set(successor, "canary")) return is_set(slot, "canary") ? slot : Json{};
-    Json out = slot;
+Replica canary_of(const Replica& slot) {
+    if (!or_empty(slot.successor).canary) return slot.canary ? slot : Replica{};
+    Json out = slot.json;
     out.erase("port_ranges");
     out.erase("successor");
-    out.update(successor);
-    return out;
+    out.update(member(slot.json, "successor"));
+    return Replica(std::move(out));
 }
 
-std::vector<Json> slots_of(const Json& job) {
-    std::vector<Json> out;
-    for (const auto& slot : items_at(job, "slots")) {
+std::vector<Replica> slots_of(const Job& job) {
+    std::vector<Replica> out;
+    for (const auto& slot : items_at(job.json, "slots")) {
         if (!slot.is_object()) continue;
-        Json one = {{"job", text_at(job, "name")}};
+        Json one = {{"job", job.name}};
         one.update(slot);
-        out.push_back(std::move(one));
+        out.emplace_back(std::move(one));
     }
     return out;
 }
 
-std::vector<std::string> names_of(const std::vector<Json>& slots) {
+std::vector<std::string> names_of(const std::vector<Replica>& slots) {
     std::vector<std::string> out;
     for (const auto& slot : with_canary_rows(slots)) {
         out.push_back(name_in_row(slot));
@@ -79,34 +78,33 @@ std::vector<std::string> joined_to_ranges(const std::vector<std::string>& ports)
     return out;
 }
 
-std::string ports_of(const Json& item) {
+std::string ports_of(const api::Slot& item) {
     const auto ports = host_ports_of(item);
-    return join(item.contains("port_ranges") ? joined_to_ranges(ports) : ports, ",");
+    return join(item.port_ranges ? joined_to_ranges(ports) : ports, ",");
 }
 
-std::string replica_table(const Context& context, const std::vector<Json>& slots) {
+std::string replica_table(const Context& context, const std::vector<Replica>& slots) {
     std::vector<std::string> header = {"REPLICA", "NODE", "STATE", "AGE", "RESTARTS", "PORTS"};
     if (context.wide()) header.insert(header.end(), {"ADDRESS", "CHECK", "EPOCH", "SINCE"});
     header.emplace_back("DETAIL");
     Table table{header};
     table.wrap_last_column(context.width());
     for (const auto& slot : with_canary_rows(slots)) {
-        const auto since = text_at(slot, "since");
         std::vector<Cell> row = {
             {name_in_row(slot)},
-            {text_at(slot, "node")},
-            slot_cell(text_at(slot, "state")),
-            {age_of(since, context.world.wall())},
-            {std::to_string(count_at(slot, "restarts"))},
+            {slot.node},
+            slot_cell(slot.state),
+            {age_of(slot.since, context.world.wall())},
+            {std::to_string(slot.restarts)},
             {ports_of(slot)},
         };
         if (context.wide()) {
-            row.push_back({text_at(slot, "address")});
-            row.push_back({text_at(slot, "health")});
-            row.push_back({std::to_string(count_at(slot, "epoch"))});
-            row.push_back({since});
+            row.push_back({slot.address});
+            row.push_back({slot.health});
+            row.push_back({std::to_string(slot.epoch)});
+            row.push_back({slot.since});
         }
-        row.push_back({text_at(slot, "detail")});
+        row.push_back({slot.detail});
         table.row(std::move(row));
     }
     return context.printed(table);

@@ -8,9 +8,9 @@
 namespace shoal::cli {
 
 // Prints the job's runs, the newest first, in the format that the flags ask for.
-Outcome<Exit> show_run_history(Context& context, const Json& job);
+Outcome<Exit> show_run_history(Context& context, const Job& job);
 
 // Returns the newest run that was started and that `word` names: "last", or its time.
-[[nodiscard]] Outcome<Json> find_started_run(const Json& job, const std::string& word);
+[[nodiscard]] Outcome<api::JobRun> find_started_run(const Job& job, const std::string& word);
 
 }  // namespace shoal::cli

@@ -124,18 +124,18 @@ constexpr Verb kStart{"start", "started",
 constexpr Verb kRestart{"restart", "restarting", "restart jobs with a rolling update"};
 
 // Returns the jobs that may depend on the job: those of its project, or all if it has no project.
-Outcome<std::vector<Json>> possible_dependents(Context& context, const std::string& name) {
+Outcome<std::vector<Job>> possible_dependents(Context& context, const std::string& name) {
     const auto wanted = "start job '" + name + "'";
-    const auto listed = context.client.call({.wanted = wanted, .path = "/v1/jobs"});
+    const auto listed = fetch_jobs(context.client, wanted);
     if (!listed) return failed(listed.error());
     const auto slash = name.find('/');
     const auto prefix = slash == std::string::npos ? std::string{} : name.substr(0, slash + 1);
-    std::vector<Json> out;
-    for (const auto& other : texts_of(listed->body, "name")) {
+    std::vector<Job> out;
+    for (const auto& other : column(*listed, &JobLine::name)) {
         if (!other.starts_with(prefix)) continue;
-        auto job = context.client.call({.wanted = wanted, .path = job_path(other)});
+        auto job = fetch_job(context.client, other, wanted);
         if (!job) return failed(job.error());
-        out.push_back(std::move(job->body));
+        out.push_back(std::move(*job));
     }
     return out;
 }
@@ -147,30 +147,29 @@ bool is_named_directly(const std::string& name, const std::vector<std::string>& 
     });
 }
 
-bool is_stopped_job(const Json& job) {
-    return job.contains("trigger") ? is_set(job, "suspended") : count_at(job, "replicas") == 0;
+bool is_stopped_job(const Job& job) {
+    return !job.trigger.empty() ? job.suspended : job.replicas == 0;
 }
 
 // Returns the error for a job that neither `start` nor `restart` runs; nothing for any other job.
-std::optional<Failure> refusal_to_run(const Verb& verb, const std::string& name, const Json& job) {
+std::optional<Failure> refusal_to_run(const Verb& verb, const std::string& name, const Job& job) {
     if (&verb == &kStart && is_stopped_job(job)) return std::nullopt;
     const auto wanted = fmt::format("{} job '{}'", verb.word, name);
     if (!service_of_hook(job).empty()) {
         return Failure{Exit::Conflict, wanted,
                        "it is a hook job, which runs when its service is deployed", "shoal up"};
     }
-    if (!job.contains("trigger")) return std::nullopt;
+    if (job.trigger.empty()) return std::nullopt;
     return Failure{Exit::Conflict, wanted, "the job runs only on its schedule or on request",
                    (is_stopped_job(job) ? "shoal start " : "shoal job run ") + name};
 }
 
 // A job whose replicas have exited is not stopped, so only a restart runs them again.
-Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Json& job,
+Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Job& job,
                             bool is_named) {
     if (is_stopped_job(job)) return kStart;
-    const auto& slots = items_at(job, "slots");
     const bool is_finished_batch =
-        is_named && has_batch_replicas(job) && std::all_of(slots.begin(), slots.end(), has_exited);
+        is_named && has_batch_replicas(job) && std::ranges::all_of(job.slots, has_exited);
     if (is_finished_batch || has_only_exited_replicas(job)) {
         const auto others = possible_dependents(context, name);
         if (!others) return failed(others.error());
@@ -179,7 +178,7 @@ Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Jso
         if (restarts) return Verb{kRestart.word, kStart.done, ""};
     }
     if (has_exited_replicas(job)) warn(context, rerun_hint(job));
-    if (has_batch_replicas(job) && std::any_of(slots.begin(), slots.end(), has_exited)) {
+    if (has_batch_replicas(job) && std::ranges::any_of(job.slots, has_exited)) {
         warn(context, "to run all replicas of the batch again: shoal restart " + name);
     }
     return Verb{kStart.word, "was not stopped", ""};
@@ -190,24 +189,24 @@ Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string
                            const std::vector<std::string>& words) {
     if (&verb == &kStop) return verb;
     const bool is_start = &verb == &kStart;
-    const auto answer = context.client.call(
-        {.wanted = fmt::format("{} job '{}'", verb.word, name), .path = job_path(name)});
+    const auto answer =
+        fetch_job(context.client, name, fmt::format("{} job '{}'", verb.word, name));
     if (!answer && is_start) return failed(answer.error());
     if (!answer) return verb;  // The restart reports its own error.
     const bool is_named = is_named_directly(name, words);
-    if (const auto refusal = refusal_to_run(verb, name, answer->body)) {
+    if (const auto refusal = refusal_to_run(verb, name, *answer)) {
         if (is_named) return failed(*refusal);
         return Verb{verb.word, "was not run", ""};
     }
     if (!is_start) return verb;
-    return verb_to_start(context, name, answer->body, is_named);
+    return verb_to_start(context, name, *answer, is_named);
 }
 
 // A restart is a new version of the job, and before a promotion only the canaries get that.
 void warn_of_canary_restarts(Context& context, const std::vector<std::string>& names) {
     for (const auto& name : names) {
-        const auto job = context.client.call({.path = job_path(name)});
-        if (!job || !has_canaries(job->body)) continue;
+        const auto job = fetch_job(context.client, name);
+        if (!job || !has_canaries(*job)) continue;
         warn(context, name +
                           " has canaries, so only they are restarted; to restart the other "
                           "replicas, promote or roll back the release first");

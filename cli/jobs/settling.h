@@ -5,7 +5,7 @@
 // when nothing changed for a while (api::kSteadyAfter) are they settled.
 #pragma once
 
-#include "cli/text/json.h"
+#include "cli/client/responses.h"
 #include "node/base/time.h"
 
 #include <chrono>
@@ -38,7 +38,7 @@ public:
     explicit Settling(std::vector<Awaited> awaited) : awaited_(std::move(awaited)) {}
 
     // One job each, in the order awaited; null for one this node does not know yet.
-    void observe(std::chrono::milliseconds now, const std::vector<Json>& jobs);
+    void observe(std::chrono::milliseconds now, const std::vector<Job>& jobs);
 
     [[nodiscard]] Stage stage() const { return stage_; }
 
@@ -61,7 +61,7 @@ private:
     };
 
     // False: it differs from the last time.
-    bool note(std::chrono::milliseconds now, const std::string& name, const Json& slot);
+    bool note(std::chrono::milliseconds now, const std::string& name, const api::Slot& slot);
     [[nodiscard]] bool crashes(std::chrono::milliseconds now, const Slot& slot) const;
 
     std::vector<Awaited> awaited_;
@@ -72,24 +72,24 @@ private:
 };
 
 // "web.0", or "logs@b"
-[[nodiscard]] std::string slot_name(const std::string& job, const Json& slot);
+[[nodiscard]] std::string slot_name(const std::string& job, const api::Slot& slot);
 
 // One replica on each node, instead of a number of them.
-[[nodiscard]] bool is_global(const Json& job);
+[[nodiscard]] bool is_global(const Job& job);
 
 // Healthy, or done with what it was for.
-[[nodiscard]] bool is_well(const Json& slot);
+[[nodiscard]] bool is_well(const api::Slot& slot);
 
 // How many replicas of the job's current version are healthy or complete.
-[[nodiscard]] std::uint64_t count_well(const Json& job);
+[[nodiscard]] std::uint64_t count_well(const Job& job);
 
 // The job with each slot as it is to become: where a replica still runs as the job was before it
 // changed, its successor stands, or "outdated" until there is one. The old ones serve on meanwhile,
 // but whoever waits for the change does not wait for them.
-[[nodiscard]] Json looking_ahead(Json job);
+[[nodiscard]] Job looking_ahead(Job job);
 
 // True if all of it runs as it is wanted, and has for so long that waiting would show nothing new.
 // `now` is used only for the answer of an older agent, which does not report this itself.
-[[nodiscard]] bool is_settled(const Json& job, WallTime now);
+[[nodiscard]] bool is_settled(const Job& job, WallTime now);
 
 }  // namespace shoal::cli

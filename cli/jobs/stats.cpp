@@ -8,6 +8,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/replicas.h"
 
 #include <fmt/format.h>
 
@@ -28,17 +29,16 @@ constexpr milliseconds kBetween{1'000};
 constexpr milliseconds kStatsPatience{5'000};  // with one node
 
 Outcome<std::vector<std::string>> present_nodes(Context& context) {
-    const auto members = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto members = fetch_nodes(context.client);
     if (!members) return failed(members.error());
     std::vector<std::string> out;
-    for (const auto& member : members->body) {
-        const auto standing = text_at(member, "standing");
-        if (standing == "left") continue;
-        if (standing == "alive" || standing == "suspect") {
-            out.push_back(text_at(member, "id"));
+    for (const auto& member : *members) {
+        if (member.standing == "left") continue;
+        if (api::is_present(member.standing)) {
+            out.push_back(member.id);
         } else {
-            warn(context, fmt::format("{} cannot be queried: it is {}",
-                                      printable(text_at(member, "name")), standing));
+            warn(context, fmt::format("{} cannot be queried: it is {}", printable(member.name),
+                                      member.standing));
         }
     }
     return out;
@@ -85,21 +85,12 @@ std::string both(const Json& container, const char* in, const char* out) {
     return human_size(count_at(container, in)) + " / " + human_size(count_at(container, out));
 }
 
-// The name of the job that is meant. No node would miss one that does not exist.
-Outcome<std::string> existing_job(Context& context, const std::string& word) {
-    const auto found = ask_of_job(context, word, [&](const std::string& job) {
-        return context.client.call(
-            {.wanted = "read the resource usage of '" + word + "'", .path = job_path(job)});
-    });
-    if (!found) return failed(found.error());
-    return text_at(found->body, "name");
-}
-
 View view_of(const Context& context, const std::vector<Json>& containers) {
     Table table{{"NAME", "NODE", "CPU", "MEMORY", "PROCESSES", "NET IN / OUT", "DISK IN / OUT"}};
     std::vector<std::string> names;
     for (const auto& one : containers) {
-        names.push_back(slot_name(text_at(one, "job"), one));
+        names.push_back(
+            api::replica_name(text_at(one, "job"), count_at(one, "index"), text_at(one, "node")));
         const auto& cores = member(one, "cores");
         const auto share =
             cores.is_number() ? fmt::format("{:.1f} %", cores.get<double>() * 100) : "";
@@ -120,9 +111,9 @@ Outcome<Request> stats_request(Context& context, const std::string& word,
     Request out{.wanted = "read the resource usage of '" + word + "'", .path = "/v1/stats"};
     if (!container.empty()) out.query.emplace_back("container", container);
     if (word.empty()) return out;
-    const auto job = existing_job(context, job_word(word));
+    const auto job = fetch_named_job(context, job_word(word), out.wanted);
     if (!job) return failed(job.error());
-    out.query.emplace_back("job", *job);
+    out.query.emplace_back("job", job->name);
     if (container.empty()) return out;
     if (const auto known = context.client.call(out); !known) return failed(known.error());
     return out;

@@ -10,7 +10,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/wait_messages.h"
 #include "cli/text/text.h"
-#include "node/api/release_status.h"
+#include "node/api/responses/progress.h"
 
 #include <fmt/format.h>
 
@@ -56,7 +56,7 @@ public:
         }
     }
 
-    [[nodiscard]] const std::vector<Json>& jobs() const { return jobs_; }
+    [[nodiscard]] const std::vector<Job>& jobs() const { return jobs_; }
 
     [[nodiscard]] const Reasons& reasons() const { return reasons_; }
 
@@ -74,27 +74,24 @@ private:
     }
 
     // The first job whose release was paused or has failed since it was written; null if none has.
-    [[nodiscard]] const Json* stopped_release() const {
+    [[nodiscard]] const Job* stopped_release() const {
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            const Json& job = ahead_[i];
+            const Job& job = ahead_[i];
             const bool has_stopped = has_failed_release(job) || release_state(job) == "paused";
-            if (has_stopped && count_at(job, "generation") >= awaited_[i].generation) {
+            if (has_stopped && job.generation >= awaited_[i].generation) {
                 return &jobs_[i];
             }
         }
         return nullptr;
     }
 
-    [[nodiscard]] bool is_monitored() const {
-        return std::any_of(ahead_.begin(), ahead_.end(), awaits_verdict);
-    }
+    [[nodiscard]] bool is_monitored() const { return std::ranges::any_of(ahead_, awaits_verdict); }
 
     // The cluster's verdict is waited for, because a rollback may follow it.
     [[nodiscard]] bool leaves_crashes_to_verdict() const {
         const auto name = replica_word(settling_.crashing()).job;
-        return std::any_of(ahead_.begin(), ahead_.end(), [&](const Json& job) {
-            return text_at(job, "name") == name && fails_on_crashes(job);
-        });
+        return std::ranges::any_of(
+            ahead_, [&](const Job& job) { return job.name == name && fails_on_crashes(job); });
     }
 
     // How the command ends; nothing while it goes on waiting.
@@ -103,7 +100,7 @@ private:
             return std::optional<Outcome<Exit>>{std::in_place, failed(std::move(failure))};
         };
         const Stage stage = settling_.stage();
-        if (const Json* job = stopped_release()) {
+        if (const Job* job = stopped_release()) {
             if (is_rolling_back(*job) && now() < deadline) return std::nullopt;
             return ends_with(release_failure(context_, *job));
         }
@@ -120,11 +117,10 @@ private:
     }
 
     // False: no node says anything of it, which may pass.
-    Outcome<bool> ask(const Awaited& one, Json& job) {
-        auto answer = context_.client.call(
-            {.wanted = messages().wanted(), .path = "/v1/jobs/" + url_escaped(one.name)});
+    Outcome<bool> ask(const Awaited& one, Job& job) {
+        auto answer = fetch_job(context_.client, one.name, messages().wanted());
         if (answer) {
-            job = std::move(answer->body);
+            job = std::move(*answer);
             return true;
         }
         const auto& failure = answer.error();
@@ -134,7 +130,7 @@ private:
             if (away) progress_.say(failure.happened + "; still waiting");
         }
         // A node asked instead may not have heard of the job yet; one that had was told of its end.
-        const bool unknown = failure.exit == Exit::Failed && job.is_null();
+        const bool unknown = failure.exit == Exit::Failed && job.json.is_null();
         if ((away || unknown) && now() - *silent_since_ < kSilenceMax) return false;
         return failed(failure);
     }
@@ -162,7 +158,7 @@ private:
     void show() {
         std::vector<Progress::Line> lines;
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            for (const auto& slot : items_at(ahead_[i], "slots")) {
+            for (const auto& slot : ahead_[i].slots) {
                 lines.push_back(progress_line(awaited_[i].name, slot,
                                               reasons_.sentence(awaited_[i].name, slot)));
             }
@@ -197,9 +193,8 @@ private:
         reasons_.ask(ahead_);
         if (settling_.pending_since()) return messages().not_settled(Exit::NotPlaced);
         for (const auto& job : ahead_) {
-            for (const auto& slot : items_at(job, "slots")) {
-                const auto state = text_at(slot, "state");
-                if (state == "unhealthy" || state == "failed") {
+            for (const auto& slot : job.slots) {
+                if (slot.state == "unhealthy" || slot.state == "failed") {
                     return messages().not_settled(Exit::Unhealthy);
                 }
             }
@@ -218,40 +213,38 @@ private:
     Settling settling_;
     Progress progress_;
     Reasons reasons_;
-    std::vector<Json> jobs_;   // as a node told them
-    std::vector<Json> ahead_;  // and as they are to become: what is waited for
+    std::vector<Job> jobs_;   // as a node told them
+    std::vector<Job> ahead_;  // and as they are to become: what is waited for
     std::optional<milliseconds> silent_since_{};
 };
 
 // True if all replicas have run to their end.
-bool is_complete(const Json& job) {
-    const auto& slots = items_at(job, "slots");
-    return !slots.empty() && std::all_of(slots.begin(), slots.end(), [](const Json& slot) {
-        return text_at(slot, "state") == "complete";
+bool is_complete(const Job& job) {
+    return !job.slots.empty() && std::ranges::all_of(job.slots, [](const api::Slot& slot) {
+        return slot.state == "complete";
     });
 }
 
 void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
     const bool has_answered = ending == Ending::Remarks || ending == Ending::Recovery;
     if (has_answered && !context.talkative()) return;
-    std::vector<Json> slots;
+    std::vector<Replica> slots;
     for (const auto& job : waiting.jobs()) {
         for (auto& slot : slots_of(job)) {
             slots.push_back(std::move(slot));
         }
     }
     const auto& jobs = waiting.jobs();
-    View view{ending == Ending::One ? jobs.front() : Json(jobs),
+    View view{ending == Ending::One ? jobs.front().json : json_of(jobs),
               waiting.messages().names(),
               replica_table(context, slots) + waiting.reasons().tables(),
               {}};
-    const auto has_trigger = [](const Json& job) { return job.contains("trigger"); };
+    const auto has_trigger = [](const Job& job) { return !job.trigger.empty(); };
     if (slots.empty() && std::ranges::all_of(jobs, has_trigger)) view.text.clear();
     print(view, context.flags.shape, context.world.out);
     for (const auto& job : jobs) {
-        if (!context.talkative() || !job.contains("trigger")) continue;
-        context.world.out << printable(
-                                 text_at(job, "name").append(": ").append(describe_trigger(job)))
+        if (!context.talkative() || job.trigger.empty()) continue;
+        context.world.out << printable(fmt::format("{}: {}", job.name, describe_trigger(job)))
                           << '\n';
     }
 }

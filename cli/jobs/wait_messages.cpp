@@ -22,42 +22,41 @@ namespace {
 
 constexpr std::string_view kOrderlyEnd = "exited with status 0";  // as agents report it
 
-std::string repeated_failure(const Json& slot) {
-    if (text_at(slot, "detail").find("is in use on this host") == std::string::npos) {
+std::string repeated_failure(const api::Slot& slot) {
+    if (slot.detail.find("is in use on this host") == std::string::npos) {
         return " keeps crashing";
     }
-    return " cannot start on " + text_at(slot, "node") +
+    return " cannot start on " + slot.node +
            ", where its port is in use; it moves if another node can run it";
 }
 
 // An older agent reports no state of a release for any job, and keeps no history.
-std::string rollback_advice(const Json& any_job, const std::string& name, Ending ending) {
+std::string rollback_advice(const Job& any_job, const std::string& name, Ending ending) {
     if (!release_state(any_job).empty()) return "'shoal rollback " + name + "'";
     return fmt::format("'shoal {}' with the previous file",
                        ending == Ending::Project ? "up" : "job apply");
 }
 
 // A hook job has no history, so its service is rolled back.
-std::string job_to_roll_back(const std::vector<Json>& jobs, const std::string& name) {
+std::string job_to_roll_back(const std::vector<Job>& jobs, const std::string& name) {
     for (const auto& job : jobs) {
         auto service = service_of_hook(job);
-        if (!service.empty() && text_at(job, "name") == name) return service;
+        if (!service.empty() && job.name == name) return service;
     }
     return name;
 }
 
 // The job serves, so the advice is never to remove it. Scaling down stops the highest replicas.
-std::string hint_beside_healthy_replicas(const std::string& name, const Json& job) {
+std::string hint_beside_healthy_replicas(const std::string& name, const Job& job) {
     auto hint = fmt::format(
         "shoal explain {}; shoal keeps trying, and the healthy replicas keep running", name);
-    const auto slots = slots_of(job);
-    const auto rest = std::find_if_not(slots.begin(), slots.end(), is_well);
-    if (is_global(job) || rest == slots.begin() || rest == slots.end() ||
-        std::any_of(rest, slots.end(), is_well) || is_batch_replica(*rest)) {
+    const auto rest = std::ranges::find_if_not(job.slots, is_well);
+    if (is_global(job) || rest == job.slots.begin() || rest == job.slots.end() ||
+        std::any_of(rest, job.slots.end(), is_well) || is_batch_replica(*rest)) {
         return hint;
     }
     return fmt::format("{}; to run only those: shoal scale {}={}", hint, name,
-                       rest - slots.begin());
+                       rest - job.slots.begin());
 }
 
 }  // namespace
@@ -78,8 +77,8 @@ std::string WaitMessages::wanted() const {
 // The name of the first job with a replica that is not healthy.
 const std::string& WaitMessages::lacking() const {
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
-        const auto slots = slots_of(ahead_[i]);
-        if (!std::all_of(slots.begin(), slots.end(), is_well)) return awaited_[i].name;
+        const auto& slots = ahead_[i].slots;
+        if (!std::ranges::all_of(slots, is_well)) return awaited_[i].name;
     }
     return awaited_.front().name;
 }
@@ -95,8 +94,8 @@ std::string WaitMessages::removal() const {
 std::uint64_t WaitMessages::still_serving() const {
     std::uint64_t count = 0;
     for (const auto& job : jobs_) {
-        for (const auto& slot : items_at(job, "slots")) {
-            if (is_set(slot, "outdated") && text_at(slot, "state") == "healthy") ++count;
+        for (const auto& slot : job.slots) {
+            if (slot.outdated && slot.state == "healthy") ++count;
         }
     }
     return count;
@@ -116,7 +115,7 @@ std::string WaitMessages::hint() const {
 // Adds a line for each replica of the job at `index` that is not healthy.
 void WaitMessages::add_problems(std::size_t index, std::vector<std::string>& lines) const {
     const auto& name = awaited_[index].name;
-    for (const auto& slot : items_at(ahead_[index], "slots")) {
+    for (const auto& slot : ahead_[index].slots) {
         if (is_well(slot)) continue;
         const auto line = progress_line(name, slot, reasons_.sentence(name, slot));
         lines.push_back(line.name + " " + line.text);
@@ -130,8 +129,8 @@ Failure WaitMessages::stuck_update(Exit exit, const std::string& headline,
     std::vector<std::string> lines{headline};
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
         const auto updated = count_well(ahead_[i]);
-        const auto all = count_at(ahead_[i], "replicas");
-        if (updated >= all || ahead_[i].contains("trigger")) continue;
+        const auto all = ahead_[i].replicas;
+        if (updated >= all || !ahead_[i].trigger.empty()) continue;
         unfinished.push_back(awaited_[i].name);
         lines.push_back(fmt::format("{}: {} of {} updated", awaited_[i].name, updated,
                                     counted(all, "replica")));
@@ -150,18 +149,17 @@ Failure WaitMessages::stuck_update(Exit exit, const std::string& headline,
 std::string WaitMessages::state_of_things() const {
     std::vector<std::string> lines;
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
-        if (ahead_[i].contains("trigger")) continue;
-        lines.push_back(fmt::format("{}: {}", awaited_[i].name,
-                                    replica_summary(std::vector<Json>(1, ahead_[i]))));
+        if (!ahead_[i].trigger.empty()) continue;
+        lines.push_back(fmt::format("{}: {}", awaited_[i].name, replica_summary({ahead_[i]})));
         add_problems(i, lines);
     }
     return join(lines, "\n");
 }
 
 // Returns null if no replica has that name any more.
-Json WaitMessages::slot_named(const std::string& name) const {
+api::Slot WaitMessages::slot_named(const std::string& name) const {
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
-        for (const auto& slot : items_at(ahead_[i], "slots")) {
+        for (const auto& slot : ahead_[i].slots) {
             if (slot_name(awaited_[i].name, slot) == name) return slot;
         }
     }
@@ -170,14 +168,13 @@ Json WaitMessages::slot_named(const std::string& name) const {
 
 Failure WaitMessages::crashing(Context& context, const std::string& name) const {
     const auto slot = slot_named(name);
-    const bool once = (count_at(slot, "restarts") == 0 || is_batch_replica(slot)) &&
-                      text_at(slot, "state") == "failed";
-    const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
+    const bool once = (slot.restarts == 0 || is_batch_replica(slot)) && slot.state == "failed";
+    const bool orderly = slot.detail.starts_with(kOrderlyEnd);
     const auto headline = name + (once      ? " has failed"
                                   : orderly ? " exits with status 0 and is restarted repeatedly"
                                             : repeated_failure(slot));
     const auto output =
-        slot.is_object() ? last_words(context, replica_word(name).job, slot) : std::string{};
+        !slot.state.empty() ? last_words(context, replica_word(name).job, slot) : std::string{};
     if (still_serving() > 0) {
         return stuck_update(Exit::Unhealthy, "the update failed: " + headline + output,
                             "shoal logs " + log_arguments(name, slot));

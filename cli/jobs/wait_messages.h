@@ -17,8 +17,8 @@ namespace shoal::cli {
 // `jobs` as a node reported them, and `ahead` as they are to become.
 class WaitMessages {
 public:
-    WaitMessages(const std::vector<Awaited>& awaited, Ending ending, const std::vector<Json>& jobs,
-                 const std::vector<Json>& ahead, const Reasons& reasons)
+    WaitMessages(const std::vector<Awaited>& awaited, Ending ending, const std::vector<Job>& jobs,
+                 const std::vector<Job>& ahead, const Reasons& reasons)
         : awaited_(awaited), ending_(ending), jobs_(jobs), ahead_(ahead), reasons_(reasons) {}
 
     [[nodiscard]] std::vector<std::string> names() const;
@@ -45,12 +45,12 @@ private:
     [[nodiscard]] Failure stuck_update(Exit exit, const std::string& headline,
                                        const std::string& command) const;
     [[nodiscard]] std::string state_of_things() const;
-    [[nodiscard]] Json slot_named(const std::string& name) const;
+    [[nodiscard]] api::Slot slot_named(const std::string& name) const;
 
     const std::vector<Awaited>& awaited_;
     Ending ending_;
-    const std::vector<Json>& jobs_;
-    const std::vector<Json>& ahead_;
+    const std::vector<Job>& jobs_;
+    const std::vector<Job>& ahead_;
     const Reasons& reasons_;
 };
 

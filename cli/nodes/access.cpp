@@ -2,6 +2,7 @@
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/nodes/drain.h"
+#include "cli/nodes/token.h"
 #include "cli/text/text.h"
 #include "node/api/access_token.h"
 #include "node/api/values.h"
@@ -69,12 +70,6 @@ Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments)
     return Exit::Ok;
 }
 
-Cell access_expiry_cell(const Json& token) {
-    if (is_set(token, "expired")) return {"expired", Tone::Bad};
-    const auto time = text_at(token, "expires");
-    return {time.empty() ? std::string{"never"} : time.substr(0, time.find('.')) + "Z"};
-}
-
 Outcome<View> access_token_list(Context& context) {
     const auto answer =
         context.client.call({.wanted = "list the access tokens", .path = "/v1/access"});
@@ -85,7 +80,7 @@ Outcome<View> access_token_list(Context& context) {
                    {text_at(token, "role")},
                    {join(texts_at(token, "projects"), ",")},
                    {join(texts_at(token, "kv"), ",")},
-                   access_expiry_cell(token)});
+                   token_expiry_cell(token)});
     }
     return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
 }

@@ -28,22 +28,22 @@ struct AuditedNode {
 Outcome<std::vector<AuditedNode>> nodes_to_audit(Context& context) {
     const auto& selected = context.flags.node;
     if (!selected.empty()) return std::vector<AuditedNode>{{selected, selected}};
-    const auto listed = context.client.call({.wanted = "read the audit log", .path = "/v1/nodes"});
+    const auto listed = fetch_nodes(context.client, "read the audit log");
     if (!listed) {
         // A node keeps its log after it has left its cluster.
         if (listed.error().happened != "this node is in no cluster") return failed(listed.error());
         return std::vector<AuditedNode>(1);
     }
     std::vector<AuditedNode> nodes;
-    for (const auto& node : listed->body) {
-        const auto status = text_at(node, "standing");
+    for (const auto& node : *listed) {
+        const auto& status = node.standing;
         if (status == "left") continue;
-        const auto name = text_at(node, "name");
-        if (text_at(node, "exclusion") == "revoked" && !is_set(node, "self")) {
-            warn(context, fmt::format("node {} is revoked, so its audit log is not read", name));
+        if (node.exclusion == "revoked" && !node.self) {
+            warn(context,
+                 fmt::format("node {} is revoked, so its audit log is not read", node.name));
             continue;
         }
-        nodes.push_back({text_at(node, "id"), name, status});
+        nodes.push_back({node.id, node.name, status});
     }
     return nodes;
 }
@@ -62,7 +62,7 @@ Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int6
                     .path = "/v1/audit",
                     .query = {{"since", std::to_string(since_ms)}, {"cursor", ""}},
                     .timeout = context.flags.timeout.value_or(kAuditPageTimeout)};
-    if (node.status != "alive" && node.status != "suspect") {
+    if (!api::is_present(node.status)) {
         return failed({Exit::Unreachable, request.wanted, "its status is " + node.status, {}});
     }
     for (int pages = 0; pages < kAuditPagesMax; ++pages) {

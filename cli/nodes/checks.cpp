@@ -44,12 +44,12 @@ bool has_line(std::string_view text, std::string_view word) {
 }
 
 // Sentences of the agent with one of these words in them.
-std::vector<std::string> warnings_with(const Json& status,
+std::vector<std::string> warnings_with(const Status& status,
                                        std::initializer_list<const char*> words) {
     std::vector<std::string> out;
-    for (const auto& text : texts_at(status, "warnings")) {
+    for (const auto& text : status.warnings) {
         const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
-        if (std::any_of(words.begin(), words.end(), has)) out.push_back(text);
+        if (std::ranges::any_of(words, has)) out.push_back(text);
     }
     return out;
 }
@@ -86,21 +86,19 @@ Check silent_agent(const Patient& patient) {
 
 Check agent(const Patient& patient) {
     const auto& status = patient.status;
-    if (status.is_null()) return silent_agent(patient);
-    const auto state = text_at(status, "state");
-    const auto says =
-        fmt::format("{} answers, version {}", text_at(status, "node"), text_at(status, "version"));
-    if (state == "member") return ok("agent", says);
-    if (state == "idle") {
+    if (status.json.is_null()) return silent_agent(patient);
+    const auto says = fmt::format("{} answers, version {}", status.node, status.version);
+    if (status.state == "member") return ok("agent", says);
+    if (status.state == "idle") {
         return warning("agent", says + ", in no cluster", "shoal init, or shoal join ADDR");
     }
-    return warning("agent", says + ", " + state, "shoal status");
+    return warning("agent", says + ", " + status.state, "shoal status");
 }
 
 Check data_dir(const Patient& patient) {
     const auto& path = patient.question.data_dir;
     const auto& folder = patient.facts.data;
-    if (folder.error == ENOENT && patient.status.is_null()) {
+    if (folder.error == ENOENT && patient.status.json.is_null()) {
         return ok("data", path + " does not exist yet; the agent creates it");
     }
     if (folder.error != 0 || !folder.is_folder) {
@@ -154,20 +152,19 @@ Check clock(const Patient& patient) {
 }
 
 // Sentences of the agent that speak of what does not arrive.
-std::vector<std::string> complaints_of_net(const Json& status) {
+std::vector<std::string> complaints_of_net(const Status& status) {
     auto out = warnings_with(status, {"UDP", "TCP"});
-    for (const auto& seed : items_at(status, "seeds")) {
-        const auto error = text_at(seed, "error");
-        if (!error.empty()) out.push_back(text_at(seed, "address") + ": " + error);
+    for (const auto& seed : status.seeds) {
+        if (!seed.error.empty()) out.push_back(seed.address + ": " + seed.error);
     }
-    const auto silent = count_at(member(status, "nodes"), "unreachable");
+    const auto silent = value_in(status.nodes, "unreachable");
     if (silent > 0) out.push_back(counted(silent, "node") + " cannot be reached from here");
     return out;
 }
 
 Check port(const Patient& patient) {
     const auto number = patient.question.port;
-    if (patient.status.is_null()) {
+    if (patient.status.json.is_null()) {
         if (patient.facts.port_free) {
             return ok("port", fmt::format("{} is free for UDP and TCP", number));
         }
@@ -176,17 +173,16 @@ Check port(const Patient& patient) {
                                "selects another port",
                                number));
     }
-    const auto state = text_at(patient.status, "state");
-    if (state == "revoked" || state == "excluded") {
+    if (patient.status.state == "revoked" || patient.status.state == "excluded") {
         return warning("port", "not checked, because the other nodes refuse this node",
                        "shoal status");
     }
-    if (!items_at(patient.status, "disputes").empty()) {
+    if (!patient.status.disputes.empty()) {
         return warning("port", "not checked, because the member lists differ", "shoal status");
     }
     const auto complaints = complaints_of_net(patient.status);
     if (complaints.empty()) {
-        const bool alone = count_at(member(patient.status, "nodes"), "alive") <= 1;
+        const bool alone = value_in(patient.status.nodes, "alive") <= 1;
         return ok("port", alone ? "no other node to reach yet"
                                 : "the nodes reach each other over UDP and TCP");
     }
@@ -197,8 +193,7 @@ Check port(const Patient& patient) {
 Check containerd(const Patient& patient) {
     const auto& path = patient.question.containerd_socket;
     const auto& facts = patient.facts;
-    const auto runtime = text_at(patient.status, "runtime");
-    const bool needed = runtime == "containerd";
+    const bool needed = patient.status.runtime == "containerd";
     const auto complain = [&](std::string finding, std::string fix) {
         return needed ? bad("containerd", std::move(finding), std::move(fix))
                       : warning("containerd", std::move(finding), std::move(fix));
@@ -286,13 +281,12 @@ Check overlay(const Patient& patient) {
 
 // A copy is made within minutes, where there is a place for it.
 Check images(const Patient& patient) {
-    const auto& alone = items_at(patient.status, "lone_images");
+    const auto& alone = patient.status.lone_images;
     if (alone.empty()) return ok("images", "no image that jobs need is stored on only one node");
     const auto& first = alone.front();
     const auto others = alone.size() - 1;
     return warning("images",
-                   fmt::format("{} is only on {}, and jobs need it{}", text_at(first, "image"),
-                               text_at(first, "node"),
+                   fmt::format("{} is only on {}, and jobs need it{}", first.image, first.node,
                                others == 0 ? "" : fmt::format("; {} more like it", others)),
                    "a copy is made within 5 minutes on a node with 20 % of its disk free");
 }

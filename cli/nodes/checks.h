@@ -1,6 +1,7 @@
 // What is fit and what is not on a machine that shall run shoal, each with what to do about it.
 #pragma once
 
+#include "cli/client/responses.h"
 #include "cli/frame/machine.h"
 #include "cli/text/failure.h"
 #include "cli/text/json.h"
@@ -26,7 +27,7 @@ struct Check {
 struct Patient {
     MachineQuestion question{};
     MachineFacts facts{};
-    Json status{};                     // of the agent; null: it did not answer
+    Status status{};                   // of the agent; null: it did not answer
     std::optional<Failure> silence{};  // why
 };
 

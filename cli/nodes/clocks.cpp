@@ -19,16 +19,16 @@ constexpr std::chrono::milliseconds kClockRequestTimeout{1000};
 constexpr std::chrono::milliseconds kClockCheckTimeout{2000};
 
 // A watch without a token is answered at once, and has the node's time since release 0.2.0.
-std::optional<ClockSample> sample_clock(Context& context, const Json& node) {
+std::optional<ClockSample> sample_clock(Context& context, const api::Node& node) {
     Request request{.path = "/v1/watch"};
     request.timeout = std::min(kClockRequestTimeout, context.client.settings().timeout);
     const auto sent = context.world.now();
-    const auto answer = context.client.call_at(text_at(node, "id"), request);
+    const auto answer = context.client.call_at(node.id, request);
     const std::int64_t half_trip = (context.world.now() - sent).count() / 2;
     if (!answer) return std::nullopt;
     const auto time = api::parse_time(text_at(answer->body, "as_of"));
     if (!time) return std::nullopt;
-    return ClockSample{text_at(node, "name"), time->ms - sent.count() - half_trip, half_trip};
+    return ClockSample{node.name, time->ms - sent.count() - half_trip, half_trip};
 }
 
 }  // namespace
@@ -53,12 +53,12 @@ std::vector<std::string> clock_warnings(std::vector<ClockSample> samples) {
 
 ClockCheck check_clocks(Context& context) {
     ClockCheck out;
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return out;
     const auto deadline = context.world.now() + kClockCheckTimeout;
     std::vector<ClockSample> samples;
-    for (const auto& node : nodes->body) {
-        if (text_at(node, "standing") != "alive") continue;
+    for (const auto& node : *nodes) {
+        if (node.standing != "alive") continue;
         if (context.world.now() >= deadline) {
             ++out.skipped;
         } else if (auto sample = sample_clock(context, node)) {

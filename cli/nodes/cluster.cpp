@@ -57,40 +57,38 @@ Outcome<Exit> init(Context& context, bool secure) {
 }
 
 // Replicas that could go nowhere else without what this node keeps for them.
-std::vector<std::string> bound_to(Client& client, const Json& volumes, const std::string& node,
-                                  bool moves) {
+std::vector<std::string> bound_to(Client& client, const std::vector<Volume>& volumes,
+                                  const std::string& node, bool moves) {
     std::vector<std::string> out;
     for (const auto& volume : volumes) {
-        if (text_at(volume, "node") != node || !is_set(volume, "holder")) continue;
+        if (volume.node != node || !volume.holder) continue;
         if (moves && has_usable_standby(volume)) continue;
-        for (const auto& slot : texts_at(volume, "slots")) {
-            const auto job = client.call({.path = job_path(replica_word(slot).job)});
-            const bool can_go = job && (is_global(job->body) ||
-                                        text_at(job->body, "on_volume_node_loss") == "recreate");
+        for (const auto& slot : volume.slots) {
+            const auto job = fetch_job(client, replica_word(slot).job);
+            const bool can_go = job && (is_global(*job) || job->on_volume_node_loss == "recreate");
             if (can_go) continue;
-            out.push_back(slot + " (volume " + text_at(volume, "name") + ")");
+            out.push_back(slot + " (volume " + volume.name + ")");
         }
     }
     return out;
 }
 
 // The data on this node that no replica will miss.
-std::vector<std::string> unmounted_data(const Json& volumes, const std::string& node, bool moves) {
+std::vector<std::string> unmounted_data(const std::vector<Volume>& volumes, const std::string& node,
+                                        bool moves) {
     std::vector<std::string> out;
     for (const auto& volume : volumes) {
-        const auto name = text_at(volume, "name");
-        const auto is_here = [&](const Json& row) { return text_at(row, "node") == node; };
-        if (std::ranges::any_of(items_at(volume, "kept"), is_here)) {
-            out.push_back("a kept copy of " + name);
-        } else if (has_only_copies(volume) &&
-                   std::ranges::any_of(items_at(volume, "standbys"), is_here)) {
-            out.push_back("a copy of " + name + ", which no node holds");
+        const auto is_here = [&](const api::VolumeLocation& row) { return row.node == node; };
+        if (std::ranges::any_of(volume.kept, is_here)) {
+            out.push_back("a kept copy of " + volume.name);
+        } else if (has_only_copies(volume) && std::ranges::any_of(volume.standbys, is_here)) {
+            out.push_back("a copy of " + volume.name + ", which no node holds");
         }
-        if (!is_here(volume) || !is_set(volume, "used")) continue;
-        if (!is_set(volume, "holder")) {
-            out.push_back("a stale copy of " + name);
-        } else if (items_at(volume, "slots").empty() && !(moves && has_usable_standby(volume))) {
-            out.push_back("volume " + name + ", which no replica mounts");
+        if (!is_here(volume) || !volume.used) continue;
+        if (!volume.holder) {
+            out.push_back("a stale copy of " + volume.name);
+        } else if (volume.slots.empty() && !(moves && has_usable_standby(volume))) {
+            out.push_back("volume " + volume.name + ", which no replica mounts");
         }
     }
     return out;
@@ -103,20 +101,19 @@ void warn_of_bound(Context& context, bool moves) {
     if (settings.addresses.size() != 1) return;
     settings.timeout = std::min(settings.timeout, kLookMax);
     Client client{std::move(settings)};
-    const auto status =
-        client.call({.wanted = "read the status of this node", .path = "/v1/status"});
-    const auto node = status ? text_at(status->body, "node") : std::string{};
+    const auto status = fetch_status(client, "read the status of this node");
+    const auto node = status ? status->node : std::string{};
     if (node.empty()) return;
-    const auto volumes = client.call({.path = "/v1/volumes"});
+    const auto volumes = fetch_volumes(client);
     if (!volumes) return;
-    if (const auto data = unmounted_data(volumes->body, node, moves); !data.empty()) {
+    if (const auto data = unmounted_data(*volumes, node, moves); !data.empty()) {
         warn(context,
              fmt::format("this data leaves the cluster with the node, and stays on its disk: {}. "
                          "To keep a volume, run 'shoal volume mv VOLUME' first; 'shoal volume "
                          "inspect VOLUME --node {}' shows the path of a kept copy",
                          join(data, "; "), node));
     }
-    const auto bound = bound_to(client, volumes->body, node, moves);
+    const auto bound = bound_to(client, *volumes, node, moves);
     if (bound.empty()) return;
     warn(context, fmt::format("{0} will wait for this node indefinitely; the volume data stays on "
                               "its disk, so move it first with 'shoal node drain {1} --volumes', "

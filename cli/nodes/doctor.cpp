@@ -48,17 +48,17 @@ std::optional<std::uint16_t> port_in(std::string_view text) {
 
 // What the agent says goes before what its environment would make it.
 MachineQuestion question_for(const Context& context, const DoctorArguments& arguments,
-                             const Json& status) {
+                             const Status& status) {
     const auto& world = context.world;
     const auto first = [](std::initializer_list<std::string> choices) {
         return *std::find_if(choices.begin(), choices.end() - 1,
                              [](const std::string& choice) { return !choice.empty(); });
     };
-    const auto port = port_in(text_at(status, "address"));
+    const auto port = port_in(status.address);
     return {.agent_socket = local_socket(context.client),
-            .data_dir = first({arguments.data_dir, text_at(status, "data_dir"),
-                               world.variable("SHOAL_DATA_DIR"), kDataDir}),
-            .containerd_socket = first({text_at(status, "containerd_socket"), kContainerd}),
+            .data_dir = first(
+                {arguments.data_dir, status.data_dir, world.variable("SHOAL_DATA_DIR"), kDataDir}),
+            .containerd_socket = first({status.containerd_socket, kContainerd}),
             .port = port ? *port : port_in(world.variable("SHOAL_PORT")).value_or(kPort)};
 }
 
@@ -114,7 +114,7 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     Patient patient;
     auto status = local_status(context);
     if (status) {
-        patient.status = std::move(status->body);
+        patient.status = Status(std::move(status->body));
     } else {
         patient.silence = status.error();
     }
@@ -132,9 +132,8 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
         checks.insert(checks.end(), writers.begin(), writers.end());
     }
     print(view_of(context, checks), context.flags.shape, context.world.out);
-    const bool sick = std::any_of(checks.begin(), checks.end(), [](const Check& check) {
-        return check.state == Check::State::Failed;
-    });
+    const bool sick = std::ranges::any_of(
+        checks, [](const Check& check) { return check.state == Check::State::Failed; });
     return sick ? Exit::Failed : Exit::Ok;
 }
 

@@ -32,98 +32,90 @@ constexpr milliseconds kNoPlacePatience{2'000};
 constexpr milliseconds kShutdownSlack{5'000};
 constexpr milliseconds kDrainEventsTimeout{2'000};
 
-bool has_replica_in(const Json& status, std::initializer_list<std::string_view> states) {
-    const auto& replicas = items_at(status, "replicas");
-    return std::any_of(replicas.begin(), replicas.end(), [&](const Json& replica) {
-        return std::find(states.begin(), states.end(), text_at(replica, "state")) != states.end();
-    });
-}
-
 void print_drain_line(Context& context, const std::string& line) {
     if (context.talkative()) context.world.out << printable(line) << std::endl;
 }
 
 // Prints a line for each replica that has left the node since `before`, and for each that the
 // drain begins to wait for.
-void print_drain_changes(Context& context, const Json& before, const Json& status) {
+void print_drain_changes(Context& context, const Drain& before, const Drain& status) {
     if (!context.talkative()) return;
-    for (const auto& replica : items_at(before, "replicas")) {
+    for (const auto& replica : before.replicas) {
         if (find_remaining(status, replica) != nullptr) continue;
         const auto node = current_node_of(context, replica);
-        const bool moved = !node.empty() && node != text_at(status, "name");
+        const bool moved = !node.empty() && node != status.name;
         print_drain_line(context, moved
                                       ? fmt::format("{} moved to {}", replica_label(replica), node)
                                       : replica_label(replica) + " has stopped");
     }
-    for (const auto& replica : items_at(status, "replicas")) {
-        const Json* earlier = find_remaining(before, replica);
-        const bool known = earlier != nullptr && text_at(*earlier, "state") == "running";
-        if (known || text_at(replica, "state") != "running") continue;
+    for (const auto& replica : status.replicas) {
+        const api::RemainingReplica* earlier = find_remaining(before, replica);
+        const bool known = earlier != nullptr && earlier->state == "running";
+        if (known || replica.state != "running") continue;
         print_drain_line(context, fmt::format("waiting for {} to finish", replica_label(replica)));
     }
 }
 
-std::string staying_line(const Json& replica) {
-    const auto state = text_at(replica, "state");
+std::string staying_line(const api::RemainingReplica& replica) {
     return fmt::format("{} {}: {}",
-                       state == "global" ? text_at(replica, "job") : replica_label(replica),
-                       state == "no-place" ? "has no place" : "stays", text_at(replica, "detail"));
+                       replica.state == "global" ? replica.job : replica_label(replica),
+                       replica.state == "no-place" ? "has no place" : "stays", replica.detail);
 }
 
 // Whether there is nothing more to wait for. `idle` is the time for which no replica has moved.
-bool is_drain_over(const Json& status, milliseconds idle) {
-    if (is_node_absent(status) || text_at(status, "mode") != "drained") return true;
-    if (!is_set(status, "applied")) return false;
-    if (has_replica_in(status, {"moving", "stopping", "running"})) return false;
-    if (member(status, "drain_deadline").is_string()) {
-        return !has_replica_in(status, {"pending", "no-place", "volume"});
-    }
-    if (has_replica_in(status, {"pending"})) return idle >= kPendingPatience;
-    return !has_replica_in(status, {"no-place"}) || idle >= kNoPlacePatience;
+bool is_drain_over(const Drain& status, milliseconds idle) {
+    if (is_node_absent(status) || status.mode != "drained") return true;
+    if (status.finished.value_or(api::is_drain_finished(status))) return true;
+    if (!status.applied || !status.drain_deadline.empty()) return false;
+    if (api::any_in_state(status.replicas, {"moving", "stopping", "running"})) return false;
+    if (api::any_in_state(status.replicas, {"pending"})) return idle >= kPendingPatience;
+    return api::any_in_state(status.replicas, {"no-place"}) && idle >= kNoPlacePatience;
 }
 
-Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const Json& status) {
-    const auto name = text_at(status, "name");
-    if (text_at(status, "mode") != "drained") {
+Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const Drain& status) {
+    if (status.mode != "drained") {
         return failed({Exit::Conflict, wanted, "another command has cancelled the drain", {}});
     }
     warn_if_absent(context, status);
-    if (const auto remark = text_at(status, "remark"); !remark.empty()) warn(context, remark);
+    if (const auto remark = status.remark; !remark.empty()) warn(context, remark);
     std::vector<std::string> unplaced;
-    for (const auto& replica : items_at(status, "replicas")) {
-        const auto state = text_at(replica, "state");
-        if (state == "volume" || state == "global") {
+    for (const auto& replica : status.replicas) {
+        if (replica.state == "volume" || replica.state == "global") {
             print_drain_line(context, staying_line(replica));
         } else if (!is_node_absent(status)) {
             unplaced.push_back(staying_line(replica));
         }
     }
-    if (context.talkative() && has_replica_in(status, {"volume"}) && !is_node_absent(status)) {
-        context.world.err << "to move the volumes too: shoal node drain " << printable(name)
+    if (context.talkative() && api::any_in_state(status.replicas, {"volume"}) &&
+        !is_node_absent(status)) {
+        context.world.err << "to move the volumes too: shoal node drain " << printable(status.name)
                           << " --volumes\n";
     }
-    const View view{status, {name}, unplaced.empty() ? printable(name) + " is drained\n" : "", {}};
+    const View view{status.json,
+                    {status.name},
+                    unplaced.empty() ? printable(status.name) + " is drained\n" : "",
+                    {}};
     print(view, context.flags.shape, context.world.out);
     if (unplaced.empty()) return Exit::Ok;
     return failed({Exit::NotPlaced, wanted, join(unplaced, "\n"),
                    fmt::format("they keep running, and move when a node can take them; "
                                "'shoal node drain {} --deadline 1m' stops them",
-                               name)});
+                               status.name)});
 }
 
 // The events of a node after the one numbered `since`; null if the node does not answer.
-Json events_of_node(Context& context, const Json& node, std::uint64_t since) {
-    if (is_node_absent(node)) return {};
+Json events_of_node(Context& context, const api::Node& node, std::uint64_t since) {
+    if (!api::is_present(node.standing)) return {};
     Request request{.wanted = "read the events", .path = "/v1/events"};
     request.query.emplace_back("since", std::to_string(since));
     request.timeout = kDrainEventsTimeout;
-    auto answer = context.client.call_at(text_at(node, "id"), request);
+    auto answer = context.client.call_at(node.id, request);
     if (!answer) return {};
     return std::move(answer->body);
 }
 
 // Only the node that ran a hook knows of its failure. `earlier` has its events before the drain.
-void warn_of_failed_stop_hooks(Context& context, const Json& node, const Json& earlier) {
+void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Json& earlier) {
     const auto& known = items_at(earlier, "events");
     if (known.empty()) return;
     const auto later = events_of_node(context, node, count_at(known.back(), "sequence"));
@@ -140,13 +132,13 @@ Outcome<void> move_volumes_after_runs(Context& context, const std::string& wante
     if (moved || moved.error().happened.find("would be interrupted") == std::string::npos) {
         return moved;
     }
-    Json before = Json::object();
-    const auto idle = await_node(context, wanted, id, context.flags.timeout, [&](const Json& now) {
+    Drain before;
+    const auto idle = await_node(context, wanted, id, context.flags.timeout, [&](const Drain& now) {
         print_drain_changes(context, std::exchange(before, now), now);
-        return text_at(now, "mode") != "drained" || !has_replica_in(now, {"running"});
+        return now.mode != "drained" || !api::any_in_state(now.replicas, {"running"});
     });
     if (!idle) return failed(idle.error());
-    return text_at(*idle, "mode") == "drained" ? move_volumes_away(context, wanted, id) : moved;
+    return idle->mode == "drained" ? move_volumes_away(context, wanted, id) : moved;
 }
 
 struct DrainArguments {
@@ -168,13 +160,11 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         }
         body["deadline_ms"] = deadline->count();
     }
-    const auto node =
-        context.client.call({.wanted = wanted, .path = "/v1/nodes/" + url_escaped(arguments.name)});
+    const auto node = fetch_node(context.client, arguments.name, wanted);
     if (!node) return failed(node.error());
-    const auto id = text_at(node->body, "id");
-    const auto events = arguments.detach ? Json{} : events_of_node(context, node->body, 0);
+    const auto events = arguments.detach ? Json{} : events_of_node(context, *node, 0);
     const auto volumes =
-        arguments.detach ? Outcome<std::vector<Json>>{} : main_volume_rows(context, wanted);
+        arguments.detach ? Outcome<std::vector<Volume>>{} : main_volume_rows(context, wanted);
     if (!volumes) return failed(volumes.error());
     const auto answer = change_node(context, wanted, arguments.name, "drain", std::move(body));
     if (!answer) return failed(answer.error());
@@ -184,23 +174,23 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         return Exit::Ok;
     }
     if (arguments.volumes) {
-        if (auto moved = move_volumes_after_runs(context, wanted, id); !moved)
+        if (auto moved = move_volumes_after_runs(context, wanted, node->id); !moved)
             return failed(moved.error());
     }
-    Json before = Json::object();
-    before["replicas"] = items_at(node->body, "slots");
+    Drain before;
+    before.replicas.assign(node->slots.begin(), node->slots.end());
     auto last_progress = context.world.now();
     const auto status =
-        await_node(context, wanted, id, context.flags.timeout, [&](const Json& now) {
+        await_node(context, wanted, node->id, context.flags.timeout, [&](const Drain& now) {
             print_drain_changes(context, std::exchange(before, now), now);
-            if (!is_set(now, "applied") || has_replica_in(now, {"moving", "stopping"})) {
+            if (!now.applied || api::any_in_state(now.replicas, {"moving", "stopping"})) {
                 last_progress = context.world.now();
             }
             return is_drain_over(now, context.world.now() - last_progress);
         });
-    warn_of_failed_stop_hooks(context, node->body, events);
+    warn_of_failed_stop_hooks(context, *node, events);
     if (!status) return failed(status.error());
-    if (auto running = await_moved_volumes(context, wanted, id, *volumes); !running)
+    if (auto running = await_moved_volumes(context, wanted, node->id, *volumes); !running)
         return failed(running.error());
     return conclude_drain(context, wanted, *status);
 }
@@ -217,17 +207,17 @@ Outcome<Json> change_node(Context& context, const std::string& wanted, const std
     return answer;
 }
 
-Outcome<Json> await_node(Context& context, const std::string& wanted, const std::string& node,
-                         std::optional<milliseconds> limit,
-                         const std::function<bool(const Json&)>& is_over) {
+Outcome<Drain> await_node(Context& context, const std::string& wanted, const std::string& node,
+                          std::optional<milliseconds> limit,
+                          const std::function<bool(const Drain&)>& is_over) {
     const Request request{.wanted = wanted, .path = "/v1/nodes/" + url_escaped(node) + "/drain"};
     const auto began = context.world.now();
     context.world.heed_interrupt();
     for (;;) {
-        auto status = context.client.call(request);
+        auto status = received<Drain>(context.client.call(request));
         if (!status) return failed(status.error());
-        if (is_over(status->body)) return std::move(status->body);
-        const auto hint = "shoal node inspect " + text_at(status->body, "name");
+        if (is_over(*status)) return status;
+        const auto hint = "shoal node inspect " + status->name;
         if (limit && context.world.now() - began >= *limit) {
             return failed({Exit::TimedOut, wanted,
                            "the change has not finished in time, and continues in the background",
@@ -240,41 +230,40 @@ Outcome<Json> await_node(Context& context, const std::string& wanted, const std:
     }
 }
 
-bool is_node_absent(const Json& status) {
-    const auto standing = text_at(status, "standing");
-    return standing != "alive" && standing != "suspect";
+bool is_node_absent(const Drain& status) {
+    return !api::is_present(status.standing);
 }
 
-void warn_if_absent(Context& context, const Json& status) {
+void warn_if_absent(Context& context, const Drain& status) {
     if (!is_node_absent(status)) return;
-    warn(context, fmt::format("{} is {}; the change takes effect when it returns",
-                              text_at(status, "name"), text_at(status, "standing")));
+    warn(context, fmt::format("{} is {}; the change takes effect when it returns", status.name,
+                              status.standing));
 }
 
-std::string replica_label(const Json& replica) {
-    return fmt::format("{}.{}{}", text_at(replica, "job"), count_at(replica, "index"),
-                       is_set(replica, "canary") ? kCanarySuffix : std::string_view{});
+std::string replica_label(const api::RemainingReplica& replica) {
+    return fmt::format("{}.{}{}", replica.job, replica.index,
+                       replica.canary ? kCanarySuffix : std::string_view{});
 }
 
-const Json* find_remaining(const Json& status, const Json& replica) {
-    for (const auto& other : items_at(status, "replicas")) {
-        if (count_at(other, "epoch") == count_at(replica, "epoch") &&
-            count_at(other, "index") == count_at(replica, "index") &&
-            text_at(other, "job") == text_at(replica, "job")) {
+const api::RemainingReplica* find_remaining(const Drain& status,
+                                            const api::RemainingReplica& replica) {
+    for (const auto& other : status.replicas) {
+        if (other.epoch == replica.epoch && other.index == replica.index &&
+            other.job == replica.job) {
             return &other;
         }
     }
     return nullptr;
 }
 
-std::string current_node_of(Context& context, const Json& replica) {
-    const auto name = text_at(replica, "job");
-    const auto answer = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
+std::string current_node_of(Context& context, const api::RemainingReplica& replica) {
+    const auto& name = replica.job;
+    const auto answer = fetch_job(context.client, name, "inspect " + name);
     if (!answer) return {};
-    for (const auto& slot : items_at(answer->body, "slots")) {
-        if (count_at(slot, "index") != count_at(replica, "index")) continue;
-        if (is_set(replica, "canary")) return text_at(canary_of(slot), "node");
-        if (!is_set(slot, "canary")) return text_at(slot, "node");
+    for (const auto& slot : slots_of(*answer)) {
+        if (slot.index != replica.index) continue;
+        if (replica.canary) return canary_of(slot).node;
+        if (!slot.canary) return slot.node;
     }
     return {};
 }
@@ -297,20 +286,21 @@ Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
         return Exit::Ok;
     }
     const milliseconds most{static_cast<std::int64_t>(count_at(begun->body, "drain_ms"))};
-    Json before = Json::object();
+    Drain before;
     const auto status =
-        await_node(local, request.wanted, id, most + kShutdownSlack, [&](const Json& now) {
+        await_node(local, request.wanted, id, most + kShutdownSlack, [&](const Drain& now) {
             print_drain_changes(local, std::exchange(before, now), now);
-            return text_at(now, "shutdown") == "finished";
+            return now.shutdown == "finished";
         });
     if (!status) return failed(status.error());
-    if (const auto remark = text_at(*status, "remark"); !remark.empty()) warn(local, remark);
-    for (const auto& replica : items_at(*status, "replicas")) {
+    if (const auto remark = status->remark; !remark.empty()) warn(local, remark);
+    for (const auto& replica : status->replicas) {
         print_drain_line(local, staying_line(replica));
     }
-    const auto name = text_at(*status, "name");
-    print(View{*status, {name}, printable(name) + " is ready to shut down\n", {}},
-          local.flags.shape, local.world.out);
+    print(
+        View{
+            status->json, {status->name}, printable(status->name) + " is ready to shut down\n", {}},
+        local.flags.shape, local.world.out);
     return Exit::Ok;
 }
 

@@ -16,34 +16,33 @@ namespace shoal::cli {
 namespace {
 
 // The standby that takes over; null if there is none.
-const Json* newest_standby(const Json& volume) {
-    const Json* out = nullptr;
-    for (const auto& copy : items_at(volume, "standbys")) {
-        if (!is_set(copy, "usable") || is_left_out_of_standbys(volume)) continue;
-        if (out == nullptr || count_at(copy, "age_s") < count_at(*out, "age_s")) out = &copy;
+const api::VolumeCopy* newest_standby(const Volume& volume) {
+    const api::VolumeCopy* out = nullptr;
+    for (const auto& copy : volume.standbys) {
+        if (!copy.usable || is_left_out_of_standbys(volume)) continue;
+        if (out == nullptr || copy.age_s.value_or(0) < out->age_s.value_or(0)) out = &copy;
     }
     return out;
 }
 
-std::string fate_of_volume(const Json& volume) {
-    const auto name = text_at(volume, "name");
-    const Json* copy = newest_standby(volume);
-    auto out = fmt::format("volume {} has no standby, so its data is lost", name);
+std::string fate_of_volume(const Volume& volume) {
+    const api::VolumeCopy* copy = newest_standby(volume);
+    auto out = fmt::format("volume {} has no standby, so its data is lost", volume.name);
     if (copy != nullptr) {
-        out = fmt::format("volume {} continues from the copy on {}, which is {} old", name,
-                          text_at(*copy, "node"), copy_age(*copy));
+        out = fmt::format("volume {} continues from the copy on {}, which is {} old", volume.name,
+                          copy->node, copy_age(copy->age_s));
     }
-    const auto& backup = member(volume, "backup");
-    if (!backup.contains("age_s")) return out;
-    if (copy != nullptr && count_at(*copy, "age_s") <= count_at(backup, "age_s")) return out;
-    return out +
-           fmt::format("; its backup is {} old: shoal backup restore {}", copy_age(backup), name);
+    const auto& backup = or_empty(volume.backup);
+    if (!backup.age_s) return out;
+    if (copy != nullptr && copy->age_s.value_or(0) <= backup.age_s.value_or(0)) return out;
+    return out + fmt::format("; its backup is {} old: shoal backup restore {}",
+                             copy_age(backup.age_s), volume.name);
 }
 
 // A failure to list them is left to the request itself.
 void warn_of_lost_volumes(Context& context, const std::string& wanted, const std::string& node) {
-    for (const auto& volume : main_volume_rows(context, wanted).value_or(std::vector<Json>{})) {
-        if (is_on_node(volume, node) && !is_on_present_node(volume) && is_set(volume, "used")) {
+    for (const auto& volume : main_volume_rows(context, wanted).value_or(std::vector<Volume>{})) {
+        if (is_on_node(volume, node) && !is_on_present_node(volume) && volume.used) {
             warn(context, fate_of_volume(volume));
         }
     }

@@ -67,16 +67,16 @@ Outcome<std::string> token_text(Context& context, const JoinArguments& arguments
 }
 
 // One line for each seed: what the agent found, or that it has not tried yet.
-std::string tried(const std::vector<std::string>& seeds, const Json& status) {
+std::string tried(const std::vector<std::string>& seeds, const Status& status) {
     std::vector<std::string> lines;
     std::vector<std::string> reported;
-    for (const auto& seed : items_at(status, "seeds")) {
-        const auto error = text_at(seed, "error");
-        reported.push_back(text_at(seed, "address"));
-        lines.push_back(reported.back() + ": " + (error.empty() ? "no answer yet" : error));
+    for (const auto& seed : status.seeds) {
+        reported.push_back(seed.address);
+        lines.push_back(reported.back() + ": " +
+                        (seed.error.empty() ? "no answer yet" : seed.error));
     }
     for (const auto& seed : seeds) {
-        const bool known = std::any_of(reported.begin(), reported.end(), [&](const auto& address) {
+        const bool known = std::ranges::any_of(reported, [&](const auto& address) {
             return address == seed || address.starts_with(seed + ":");
         });
         if (!known) lines.push_back(seed + ": not tried yet");
@@ -85,15 +85,13 @@ std::string tried(const std::vector<std::string>& seeds, const Json& status) {
 }
 
 // Waiting would change nothing.
-bool all_reject(const Json& status) {
-    const auto& seeds = items_at(status, "seeds");
-    return !seeds.empty() && std::all_of(seeds.begin(), seeds.end(),
-                                         [](const Json& seed) { return is_set(seed, "rejected"); });
+bool all_reject(const Status& status) {
+    return !status.seeds.empty() &&
+           std::ranges::all_of(status.seeds, [](const api::Seed& seed) { return seed.rejected; });
 }
 
-std::optional<Failure> join_refusal(const std::vector<std::string>& seeds, const Json& status) {
-    const auto state = text_at(status, "state");
-    if (state == "excluded" || state == "revoked") {
+std::optional<Failure> join_refusal(const std::vector<std::string>& seeds, const Status& status) {
+    if (status.state == "excluded" || status.state == "revoked") {
         return Failure{Exit::Failed, kWanted,
                        "the cluster has a member list, which does not include this node",
                        "shoal join --again ADDR, with what 'shoal token' now prints on a member; "
@@ -105,16 +103,15 @@ std::optional<Failure> join_refusal(const std::vector<std::string>& seeds, const
 }
 
 // A few living members that this node may have called: its seeds first.
-std::vector<Json> members_to_ask(Context& context, const std::vector<std::string>& seeds) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
-    std::vector<Json> out;
+std::vector<ClusterNode> members_to_ask(Context& context, const std::vector<std::string>& seeds) {
+    const auto nodes = fetch_nodes(context.client);
+    std::vector<ClusterNode> out;
     if (!nodes) return out;
-    for (const auto& node : nodes->body) {
-        if (is_set(node, "self") || text_at(node, "standing") != "alive") continue;
-        const auto address = text_at(node, "address");
-        const bool is_seed = std::any_of(seeds.begin(), seeds.end(), [&](const auto& seed) {
-            return address == seed || address.starts_with(seed + ":") ||
-                   text_at(node, "name") == seed;
+    for (const auto& node : *nodes) {
+        if (node.self || node.standing != "alive") continue;
+        const bool is_seed = std::ranges::any_of(seeds, [&](const auto& seed) {
+            return node.address == seed || node.address.starts_with(seed + ":") ||
+                   node.name == seed;
         });
         out.insert(is_seed ? out.begin() : out.end(), node);
     }
@@ -123,31 +120,29 @@ std::vector<Json> members_to_ask(Context& context, const std::vector<std::string
 }
 
 // The address from which `node` was called by the node `id`; empty if it does not say.
-std::string seen_by(Context& context, const Json& node, const std::string& id) {
+std::string seen_by(Context& context, const api::Node& node, const std::string& id) {
     const auto links = context.client.call_at(
-        text_at(node, "id"),
-        {.wanted = "ask a member", .path = "/v1/links", .timeout = kSeedPatience});
+        node.id, {.wanted = "ask a member", .path = "/v1/links", .timeout = kSeedPatience});
     if (!links) return {};
-    for (const auto& link : items_at(links->body, "links")) {
-        if (text_at(link, "id") == id) return text_at(link, "calls_from");
+    for (const auto& link : api::read_response<api::NodeLinks>(links->body).links) {
+        if (link.id == id) return link.calls_from;
     }
     return {};
 }
 
-void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const Json& status) {
-    const auto address = text_at(status, "address");
-    const auto own = address.substr(0, address.rfind(':'));
+void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const Status& status) {
+    const auto own = status.address.substr(0, status.address.rfind(':'));
     // All of 127.0.0.0/8 calls from one address.
     if (own.empty() || own.starts_with("127.")) return;
     for (const auto& node : members_to_ask(context, seeds)) {
-        const auto seen = seen_by(context, node, text_at(status, "id"));
+        const auto seen = seen_by(context, node, status.id);
         if (seen.empty()) continue;
         if (own == seen || own == "[" + seen + "]") return;
         warn(context, printable(fmt::format(
                           "{} sees connections from this node come from {}, but it advertises {}. "
                           "Containers cannot reach one another across a NAT; if both addresses "
                           "belong to this host, start the agent with --advertise {}",
-                          text_at(node, "name"), seen, own, seen)));
+                          node.name, seen, own, seen)));
         return;
     }
 }
@@ -155,22 +150,22 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
 Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::string>& seeds) {
     const auto wait = context.flags.timeout.value_or(kJoinWait);
     const auto deadline = context.world.now() + wait;
-    Json body{};  // the last status
+    Status body{};  // the last status
     for (;;) {
         const auto left = std::max(deadline - context.world.now(), kJoinPoll);
         const auto status = context.client.call(
             {.wanted = "check whether this node joined", .path = "/v1/status", .timeout = left});
         // The last question has very little time. If it runs out, the status before says more.
-        const bool too_late = !status && status.error().exit == Exit::TimedOut && !body.is_null();
+        const bool too_late =
+            !status && status.error().exit == Exit::TimedOut && !body.json.is_null();
         if (!status && !too_late) return failed(status.error());
-        if (status) body = status->body;
+        if (status) body = Status(status->body);
         // One that was a member before may still be alone there.
-        const auto alive = count_at(member(body, "nodes"), "alive");
-        if (text_at(body, "state") == "member" && alive > 1) {
-            const auto cluster = text_at(body, "cluster");
-            const View view{body,
-                            {cluster},
-                            fmt::format("member of cluster {}, {} alive\n", printable(cluster),
+        const auto alive = value_in(body.nodes, "alive");
+        if (body.state == "member" && alive > 1) {
+            const View view{body.json,
+                            {body.cluster},
+                            fmt::format("member of cluster {}, {} alive\n", printable(body.cluster),
                                         counted(alive, "node")),
                             ""};
             print(view, context.flags.shape, context.world.out);

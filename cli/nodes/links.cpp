@@ -20,15 +20,14 @@ std::string port_of(const Node& node) {
 
 // How the last probe ended. One never probed yet is no trouble.
 bool reaches(const Node& from, const Node& to) {
-    const auto answer = text_at(link_between(from, to), "answer");
+    const auto answer = link_between(from, to).answer;
     return answer.empty() || answer == "answered";
 }
 
 // In a large cluster, the last probe of a lost node can be older than the news of its loss.
 bool still_reaches(const Node& from, const Node& to) {
     const auto& link = link_between(from, to);
-    const auto standing = text_at(link, "standing");
-    const bool is_lost = standing == "dead" || standing == "agent-down";
+    const bool is_lost = link.standing == "dead" || link.standing == "agent-down";
     return !is_lost && reaches(from, to);
 }
 
@@ -41,7 +40,7 @@ std::string first_names(std::vector<std::string> names) {
 }
 
 Trouble one_way(const Node& from, const Node& to) {
-    const bool refused = text_at(link_between(from, to), "answer") == "refused";
+    const bool refused = link_between(from, to).answer == "refused";
     const auto hint = refused ? "the host of {0} refuses connections to port {1}"
                               : "open port {1}, UDP and TCP, on the host of {0}";
     return {"one-way", from.name, to.name,
@@ -51,13 +50,13 @@ Trouble one_way(const Node& from, const Node& to) {
 
 // Either end may have noticed.
 bool loses_udp(const Node& from, const Node& to) {
-    return text_at(link_between(from, to), "udp_blocked") == "out" ||
-           text_at(link_between(to, from), "udp_blocked") == "in";
+    return link_between(from, to).udp_blocked == "out" ||
+           link_between(to, from).udp_blocked == "in";
 }
 
 // Only who calls can notice.
 bool loses_tcp(const Node& from, const Node& to) {
-    return text_at(link_between(from, to), "tcp_blocked") == "out";
+    return link_between(from, to).tcp_blocked == "out";
 }
 
 // `lost`, `passes`: UDP and TCP, or the other way round.
@@ -99,23 +98,22 @@ void judge_pair(const Node& one, const Node& other, std::vector<Trouble>& out) {
 
 }  // namespace
 
-const Json& link_between(const Links::Node& from, const Links::Node& to) {
-    static const Json kNothing;
+const Received<api::LinkTo>& link_between(const Links::Node& from, const Links::Node& to) {
+    static const Received<api::LinkTo> kNothing;
     const auto found = from.to.find(to.id);
     return found == from.to.end() ? kNothing : found->second;
 }
 
-void Links::answered(const Json& node, const Json& links) {
-    Node one{text_at(node, "id"), text_at(node, "name"), text_at(node, "address"), {}, {}};
-    for (const auto& link : items_at(links, "links")) {
-        one.to.emplace(text_at(link, "id"), link);
+void Links::answered(const api::Node& node, const Json& links) {
+    Node one{node.id, node.name, node.address, {}, {}};
+    for (const auto& link : read_list<Received<api::LinkTo>>(member(links, "links"))) {
+        one.to.emplace(link.id, link);
     }
     nodes_.push_back(std::move(one));
 }
 
-void Links::silent(const Json& node, const std::string& why) {
-    nodes_.push_back(
-        {text_at(node, "id"), text_at(node, "name"), text_at(node, "address"), why, {}});
+void Links::silent(const api::Node& node, const std::string& why) {
+    nodes_.push_back({node.id, node.name, node.address, why, {}});
 }
 
 std::size_t Links::pairs() const {

@@ -4,7 +4,7 @@
 // ways is known for itself: that is how a wall that lets one side through is found.
 #pragma once
 
-#include "cli/text/json.h"
+#include "cli/client/responses.h"
 
 #include <cstddef>
 #include <map>
@@ -23,8 +23,8 @@ public:
     };
 
     // `node` as GET /v1/nodes has it, `links` as it answers GET /v1/links itself.
-    void answered(const Json& node, const Json& links);
-    void silent(const Json& node, const std::string& why);
+    void answered(const api::Node& node, const Json& links);
+    void silent(const api::Node& node, const std::string& why);
 
     // Between two nodes that answered.
     [[nodiscard]] std::size_t pairs() const;
@@ -34,8 +34,8 @@ public:
         std::string id{};
         std::string name{};
         std::string address{};
-        std::string silence{};             // why it could not be asked
-        std::map<std::string, Json> to{};  // by id, as it says itself
+        std::string silence{};                              // why it could not be asked
+        std::map<std::string, Received<api::LinkTo>> to{};  // by id, as it says itself
     };
 
     [[nodiscard]] const std::vector<Node>& nodes() const { return nodes_; }
@@ -47,6 +47,7 @@ private:
 };
 
 // What one says of its link to another; null if nothing.
-[[nodiscard]] const Json& link_between(const Links::Node& from, const Links::Node& to);
+[[nodiscard]] const Received<api::LinkTo>& link_between(const Links::Node& from,
+                                                        const Links::Node& to);
 
 }  // namespace shoal::cli

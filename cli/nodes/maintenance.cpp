@@ -37,14 +37,17 @@ Outcome<Exit> apply_node_change(Context& context, const NodeChange& change) {
     if (!answer) return failed(answer.error());
     const auto status =
         await_node(context, wanted, change.node, context.flags.timeout.value_or(kApplyTimeout),
-                   [](const Json& now) { return is_set(now, "applied") || is_node_absent(now); });
+                   [](const Drain& now) { return now.applied || is_node_absent(now); });
     if (!status) return failed(status.error());
-    const auto name = text_at(*status, "name");
     warn_if_absent(context, *status);
-    if (change.route == "uncordon" && text_at(*status, "shutdown") != "none") {
-        warn(context, name + " is shutting down, and accepts no replicas until its agent restarts");
+    if (change.route == "uncordon" && status->shutdown != "none") {
+        warn(context,
+             status->name + " is shutting down, and accepts no replicas until its agent restarts");
     }
-    print(View{*answer, {name}, fmt::format("{} {}\n", printable(name), change.result), {}},
+    print(View{*answer,
+               {status->name},
+               fmt::format("{} {}\n", printable(status->name), change.result),
+               {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }
@@ -80,7 +83,8 @@ Outcome<Exit> run_node_label(Context& context, const LabelArguments& arguments) 
 }
 
 Outcome<void> carry_out_move(Context& context, const Json& move) {
-    const auto label = replica_label(move);
+    const auto moved = api::read_response<api::RemainingReplica>(move);
+    const auto label = replica_label(moved);
     const auto to = text_at(move, "to");
     Request request{.wanted = fmt::format("move {} to {}", label, to),
                     .method = "POST",
@@ -88,20 +92,20 @@ Outcome<void> carry_out_move(Context& context, const Json& move) {
     request.body.emplace(move);
     if (const auto answer = write(context, request); !answer) return failed(answer.error());
     auto last_progress = context.world.now();
-    const auto status = await_node(context, request.wanted, text_at(move, "from"),
-                                   context.flags.timeout, [&](const Json& now) {
-                                       const Json* replica = find_remaining(now, move);
-                                       if (replica == nullptr || is_node_absent(now)) return true;
-                                       const auto state = text_at(*replica, "state");
-                                       if (state == "moving" || state == "stopping")
-                                           last_progress = context.world.now();
-                                       return context.world.now() - last_progress >= kMovePatience;
-                                   });
+    const auto status =
+        await_node(context, request.wanted, text_at(move, "from"), context.flags.timeout,
+                   [&](const Drain& now) {
+                       const api::RemainingReplica* replica = find_remaining(now, moved);
+                       if (replica == nullptr || is_node_absent(now)) return true;
+                       if (replica->state == "moving" || replica->state == "stopping")
+                           last_progress = context.world.now();
+                       return context.world.now() - last_progress >= kMovePatience;
+                   });
     if (!status) return failed(status.error());
-    if (current_node_of(context, move) != to) {
+    if (current_node_of(context, moved) != to) {
         return failed({Exit::NotPlaced, request.wanted,
                        to + " has not started it; the remaining moves were not made",
-                       "shoal explain " + text_at(move, "job")});
+                       "shoal explain " + moved.job});
     }
     if (context.talkative()) {
         context.world.out << printable(fmt::format("{} moved to {}", label, to)) << std::endl;
@@ -115,7 +119,7 @@ View rebalance_plan_view(const Json& plan) {
         view.text.append(printable(line)).append("\n");
     }
     for (const auto& move : items_at(plan, "moves")) {
-        view.names.push_back(replica_label(move));
+        view.names.push_back(replica_label(api::read_response<api::RemainingReplica>(move)));
         view.text += fmt::format("move {} from {} to {}\n", printable(view.names.back()),
                                  printable(text_at(move, "from")), printable(text_at(move, "to")));
     }

@@ -8,30 +8,27 @@
 
 namespace shoal::cli {
 
-std::string network_line(const Json& network) {
-    const auto tunnel = text_at(network, "tunnel");
-    const auto subnet = text_at(network, "subnet");
-    if (tunnel == "off") return subnet + ", no tunnel: other nodes are reached by host ports";
-    auto out = fmt::format("{}, tunnel at {}/udp", subnet, count_at(network, "tunnel_port"));
-    if (tunnel == "idle") out += " once there is a peer";
-    if (tunnel == "wireguard-go") out += " by wireguard-go, which is slow";
+std::string network_line(const api::Network& network) {
+    if (network.tunnel == "off")
+        return network.subnet + ", no tunnel: other nodes are reached by host ports";
+    auto out = fmt::format("{}, tunnel at {}/udp", network.subnet, network.tunnel_port);
+    if (network.tunnel == "idle") out += " once there is a peer";
+    if (network.tunnel == "wireguard-go") out += " by wireguard-go, which is slow";
     return out;
 }
 
-std::vector<Check> published_checks(const Json& status) {
-    const auto address = text_at(status, "address");
+std::vector<Check> published_checks(const Status& status) {
     std::vector<Check> out;
-    for (const auto& port : items_at(member(status, "network"), "ports")) {
-        const auto reach = text_at(port, "reach");
-        Check check{.name = text_at(port, "port"), .finding = text_at(port, "job")};
-        if (reach == "all") {
+    for (const auto& port : or_empty(status.network).ports) {
+        Check check{.name = port.port, .finding = port.job};
+        if (port.reach == "all") {
             check.finding += " answers at every address of this host";
-        } else if (reach == "cluster") {
-            check.finding +=
-                " answers at " + address.substr(0, address.rfind(':')) + " and loopback";
+        } else if (port.reach == "cluster") {
+            check.finding += " answers at " + status.address.substr(0, status.address.rfind(':')) +
+                             " and loopback";
         } else {
             check.state = Check::State::Warning;
-            check.finding += " does not answer here: " + text_at(port, "detail");
+            check.finding += " does not answer here: " + port.detail;
             check.fix = "connect to it on another node, or publish another port";
         }
         out.push_back(std::move(check));
@@ -45,17 +42,16 @@ std::string lines_of_ways(const Links& links) {
     for (const auto& from : links.nodes()) {
         for (const auto& to : links.nodes()) {
             const auto& link = link_between(from, to);
-            const auto way = text_at(link, "way");
-            tunnel = tunnel || way == "tunnel";
-            if (way == "none") {
+            tunnel = tunnel || link.way == "tunnel";
+            if (link.way == "none") {
                 out += printable(fmt::format(
                     "containers of {} cannot reach those of {}, because of --tunnel-only: {}",
-                    from.name, to.name, text_at(link, "way_detail")));
+                    from.name, to.name, link.way_detail));
                 out += '\n';
             }
-            if (way != "host-ports") continue;
+            if (link.way != "host-ports") continue;
             out += printable(fmt::format("containers of {} reach those of {} by host ports: {}",
-                                         from.name, to.name, text_at(link, "way_detail"))) +
+                                         from.name, to.name, link.way_detail)) +
                    "\n";
         }
     }

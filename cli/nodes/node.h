@@ -9,10 +9,10 @@
 namespace shoal::cli {
 
 // How long a node has had its standing: "12s"; empty if the node that answers does not say.
-[[nodiscard]] std::string standing_age(const Json& node);
+[[nodiscard]] std::string standing_age(std::optional<double> seconds);
 
 // "0.41ms"; empty if it was never measured.
-[[nodiscard]] std::string round_trip(const Json& node);
+[[nodiscard]] std::string round_trip(const api::Link& node);
 
 // All about one node, and what it runs.
 Outcome<View> node_view(Context& context, const std::string& name);

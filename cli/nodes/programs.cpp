@@ -37,7 +37,7 @@ std::vector<Check> program_checks(const Patient& patient) {
     std::vector<Check> out;
     for (const auto& [name, package, purpose] : kDependencies) {
         if (!facts.missing.contains(std::string{name})) continue;
-        const bool needed = name == "runc" && text_at(patient.status, "runtime") == "containerd";
+        const bool needed = name == "runc" && patient.status.runtime == "containerd";
         out.push_back({std::string{name}, needed ? Check::State::Failed : Check::State::Warning,
                        fmt::format("it is not installed; {}", purpose),
                        install_advice(facts, package)});

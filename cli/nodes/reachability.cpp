@@ -20,20 +20,19 @@ namespace {
 constexpr std::chrono::milliseconds kReachPatience{5'000};  // with one node
 
 Outcome<Links> ask_everybody(Context& context) {
-    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     Links out;
-    for (const auto& node : nodes->body) {
-        const auto standing = text_at(node, "standing");
-        if (standing == "left") continue;
-        if (standing != "alive" && standing != "suspect") {
-            const auto age = standing_age(node);
-            out.silent(node, "it is " + standing + (age.empty() ? "" : " for " + age));
+    for (const auto& node : *nodes) {
+        if (node.standing == "left") continue;
+        if (!api::is_present(node.standing)) {
+            const auto age = standing_age(node.standing_s);
+            out.silent(node, "it is " + node.standing + (age.empty() ? "" : " for " + age));
             continue;
         }
-        Request request{.wanted = "ask " + text_at(node, "name"), .path = "/v1/links"};
+        Request request{.wanted = "ask " + node.name, .path = "/v1/links"};
         request.timeout = std::min(kReachPatience, context.client.settings().timeout);
-        const auto links = context.client.call_at(text_at(node, "id"), request);
+        const auto links = context.client.call_at(node.id, request);
         if (links) {
             out.answered(node, links->body);
         } else {
@@ -45,10 +44,10 @@ Outcome<Links> ask_everybody(Context& context) {
 
 Cell cell_of(const Links::Node& from, const Links::Node& to) {
     const auto& link = link_between(from, to);
-    const auto answer = text_at(link, "answer");
-    if (answer != "answered") return {answer, answer.empty() ? Tone::Plain : Tone::Bad};
-    if (text_at(link, "udp_blocked") == "out") return {"no UDP", Tone::Warning};
-    if (text_at(link, "tcp_blocked") == "out") return {"no TCP", Tone::Warning};
+    if (link.answer != "answered")
+        return {link.answer, link.answer.empty() ? Tone::Plain : Tone::Bad};
+    if (link.udp_blocked == "out") return {"no UDP", Tone::Warning};
+    if (link.tcp_blocked == "out") return {"no TCP", Tone::Warning};
     return {round_trip(link), Tone::Plain};
 }
 
@@ -80,7 +79,7 @@ View view_of(const Context& context, const Links& links) {
         auto to = Json::object();
         for (const auto& other : links.nodes()) {
             const auto& link = link_between(node, other);
-            if (!link.is_null()) to[other.name] = link;
+            if (!link.json.is_null()) to[other.name] = link.json;
         }
         view.document["nodes"].push_back(
             {{"name", node.name}, {"silence", node.silence}, {"links", std::move(to)}});

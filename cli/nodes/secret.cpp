@@ -43,10 +43,10 @@ Outcome<void> check_secret_project(const SecretArguments& arguments, const std::
 // A scheduled or manual job reads the secret at its next run, and cannot be restarted.
 std::vector<std::string> without_triggered_jobs(Context& context, std::vector<std::string> names) {
     if (names.empty()) return names;
-    const auto jobs = context.client.call({.path = "/v1/jobs"});
+    const auto jobs = fetch_jobs(context.client);
     if (!jobs) return names;
-    for (const auto& one : jobs->body) {
-        if (one.contains("trigger")) std::erase(names, text_at(one, "name"));
+    for (const auto& one : *jobs) {
+        if (!one.trigger.empty()) std::erase(names, one.name);
     }
     return names;
 }

@@ -63,12 +63,6 @@ Outcome<Exit> print_join_token(Context& context, const JoinTokenArguments& argum
     return Exit::Ok;
 }
 
-Cell join_token_expiry(const Json& token) {
-    if (is_set(token, "expired")) return {"expired", Tone::Bad};
-    const auto time = text_at(token, "expires");
-    return {time.empty() ? std::string{"never"} : time.substr(0, time.find('.')) + "Z"};
-}
-
 Outcome<View> join_token_list(Context& context) {
     const auto answer =
         context.client.call({.wanted = "list the join tokens", .path = "/v1/tokens"});
@@ -78,7 +72,7 @@ Outcome<View> join_token_list(Context& context) {
         auto uses = std::to_string(count_at(token, "used"));
         if (const auto most = count_at(token, "uses"); most != 0) uses += fmt::format("/{}", most);
         table.row({{text_at(token, "id")},
-                   join_token_expiry(token),
+                   token_expiry_cell(token),
                    {uses},
                    {text_at(token, "made_on")}});
     }
@@ -110,6 +104,12 @@ Action without_token_limits(std::shared_ptr<JoinTokenArguments> arguments, Actio
 
 }  // namespace
 
+Cell token_expiry_cell(const Json& token) {
+    if (is_set(token, "expired")) return {"expired", Tone::Bad};
+    const auto time = text_at(token, "expires");
+    return {time.empty() ? std::string{"never"} : time.substr(0, time.find('.')) + "Z"};
+}
+
 Outcome<Answer> ask_token(Context& context) {
     return context.client.call({.wanted = "read the join token", .path = "/v1/token"});
 }
@@ -120,9 +120,9 @@ std::string join_lines(const Json& token, const std::string& command) {
 }
 
 Outcome<std::string> ask_trust(Context& context, const std::string& wanted) {
-    const auto status = context.client.call({.wanted = wanted, .path = "/v1/status"});
+    const auto status = fetch_status(context.client, wanted);
     if (!status) return failed(status.error());
-    if (status->body.contains("trust")) return text_at(status->body, "trust");
+    if (status->json.contains("trust")) return status->trust;
     return failed({Exit::Conflict, wanted,
                    "the agent that answered runs an older shoal, which has no member list",
                    "upgrade that node first"});

@@ -18,4 +18,7 @@ Outcome<Answer> ask_token(Context& context);
 // agent is too old for a member list.
 Outcome<std::string> ask_trust(Context& context, const std::string& wanted);
 
+// The column EXPIRES of a join token or an access token.
+[[nodiscard]] Cell token_expiry_cell(const Json& token);
+
 }  // namespace shoal::cli

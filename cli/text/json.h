@@ -4,6 +4,8 @@
 // then shows a gap in a table, never a crash.
 #pragma once
 
+#include "node/api/json.h"
+
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -15,18 +17,18 @@ namespace shoal::cli {
 
 // Ordered: `-o json` shows members in the order the node gave them.
 using Json = nlohmann::ordered_json;
+using api::count_at;
+using api::is_set;
+using api::items_at;
+using api::member;
+using api::text_at;
 
 [[nodiscard]] std::optional<Json> parse_json(std::string_view text);
 
 // Never fails: what is not UTF-8 is replaced. indent < 0: one line.
 [[nodiscard]] std::string dump(const Json& json, int indent = -1);
 
-[[nodiscard]] const Json& member(const Json& object, const char* name);
-[[nodiscard]] const Json& items_at(const Json& object, const char* name);  // an array, or none
-[[nodiscard]] std::string text_at(const Json& object, const char* name);
-[[nodiscard]] std::uint64_t count_at(const Json& object, const char* name);
 [[nodiscard]] double number_at(const Json& object, const char* name);
-[[nodiscard]] bool is_set(const Json& object, const char* name);  // is there, and true
 
 // The texts of an array, one text as a list of one, everything else as nothing.
 [[nodiscard]] std::vector<std::string> texts_at(const Json& object, const char* name);

@@ -53,11 +53,11 @@ bool name_same_ports(const Json& a, const Json& b) {
     return first && second && job::are_same_ports(*first, *second);
 }
 
-std::vector<std::string> host_ports_of(const Json& slot) {
-    auto out = texts_at(slot, "port_ranges");
-    if (!out.empty()) return out;
-    for (const auto& port : items_at(slot, "ports")) {
-        out.push_back(port.is_string() ? port.get<std::string>() : dump(port));
+std::vector<std::string> host_ports_of(const api::Slot& slot) {
+    if (!api::or_empty(slot.port_ranges).empty()) return *slot.port_ranges;
+    std::vector<std::string> out;
+    for (const auto& port : slot.ports) {
+        out.push_back(std::to_string(port));
     }
     return out;
 }

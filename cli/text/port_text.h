@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cli/text/json.h"
+#include "node/api/responses/replicas.h"
 
 #include <cstdint>
 #include <optional>
@@ -32,7 +33,7 @@ struct PublishedPort {
 [[nodiscard]] bool name_same_ports(const Json& a, const Json& b);
 
 // Returns the host ports of a slot: one text for each item of its job's "ports".
-[[nodiscard]] std::vector<std::string> host_ports_of(const Json& slot);
+[[nodiscard]] std::vector<std::string> host_ports_of(const api::Slot& slot);
 
 // Returns a warning for each range of the job that would answer on every node if it were smaller.
 [[nodiscard]] std::vector<std::string> unshared_ranges(const Json& job);

@@ -2,6 +2,7 @@
 
 #include "node/api/content.h"
 #include "node/api/job_json.h"
+#include "node/api/json.h"
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
@@ -43,17 +44,6 @@ std::vector<ComparedField> compared_fields() {
     return out;
 }
 
-const json& entry_or_null(const json& object, std::string_view name) {
-    static const json kAbsent;
-    const auto found = object.find(name);
-    return found == object.end() ? kAbsent : *found;
-}
-
-std::string text_or_empty(const json& object, std::string_view name) {
-    const auto& value = entry_or_null(object, name);
-    return value.is_string() ? value.get<std::string>() : std::string{};
-}
-
 // Variables, labels, files and commands can contain passwords. So can any list or object that is
 // not named here.
 Visibility visibility_of(std::string_view field, const json& before, const json& after) {
@@ -70,8 +60,7 @@ Visibility visibility_of(std::string_view field, const json& before, const json&
 
 // Removes what must not be shown of a file.
 void redact_file(FieldChange& change) {
-    if (entry_or_null(change.before, "secret") == true ||
-        entry_or_null(change.after, "secret") == true) {
+    if (member(change.before, "secret") == true || member(change.after, "secret") == true) {
         change.visibility = Visibility::Never;
         change.before = nullptr;
         change.after = nullptr;
@@ -101,18 +90,18 @@ json routes_by_label(const json& routes) {
     auto out = json::object();
     for (const auto& route : routes) {
         if (!route.is_object()) continue;
-        out[job::route_label({.host = text_or_empty(route, "host"),
-                              .path = route.contains("path") ? text_or_empty(route, "path") : "/",
-                              .exact = entry_or_null(route, "exact") == true,
-                              .prefix = entry_or_null(route, "prefix") == true})] = route;
+        out[job::route_label({.host = text_at(route, "host"),
+                              .path = route.contains("path") ? text_at(route, "path") : "/",
+                              .exact = member(route, "exact") == true,
+                              .prefix = member(route, "prefix") == true})] = route;
     }
     return out;
 }
 
 // "/etc/app.conf", or "proxy:/etc/app.conf" in an additional container.
 std::string file_label(const json& file) {
-    const auto container = text_or_empty(file, "container");
-    return (container.empty() ? "" : container + ":") + text_or_empty(file, "target");
+    const auto container = text_at(file, "container");
+    return (container.empty() ? "" : container + ":") + text_at(file, "target");
 }
 
 // The entries of a field by name, if they have names.
@@ -122,7 +111,7 @@ json named_entries(const std::string& field, const json& value) {
         return value.is_object() ? value : json::object();
     auto out = json::object();
     for (const auto& item : value) {
-        const auto name = field == "files" ? file_label(item) : text_or_empty(item, "name");
+        const auto name = field == "files" ? file_label(item) : text_at(item, "name");
         if (!name.empty()) out[name] = item;
     }
     return out;
@@ -136,8 +125,8 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
     all.update(new_entries);
     const auto count = out.size();
     for (const auto& entry : all.items()) {
-        const auto& old_value = entry_or_null(old_entries, entry.key());
-        const auto& new_value = entry_or_null(new_entries, entry.key());
+        const auto& old_value = member(old_entries, entry.key());
+        const auto& new_value = member(new_entries, entry.key());
         if (old_value == new_value) continue;
         out.push_back(change_between(field, old_value, new_value));
         out.back().field.append(".").append(entry.key());
@@ -168,8 +157,8 @@ void add_container_changes(const ComparedField& field, const json& before, const
         auto all = change.before;
         all.update(change.after);
         for (const auto& entry : all.items()) {
-            const auto& old_value = entry_or_null(change.before, entry.key());
-            const auto& new_value = entry_or_null(change.after, entry.key());
+            const auto& old_value = member(change.before, entry.key());
+            const auto& new_value = member(change.after, entry.key());
             if (old_value == new_value) continue;
             const auto name = std::string{change.field}.append(".").append(entry.key());
             add_field_changes({name, true}, old_value, new_value, out);
@@ -180,7 +169,7 @@ void add_container_changes(const ComparedField& field, const json& before, const
 json mounts_without_passwords(json mounts) {
     for (auto& mount : mounts) {
         if (!mount.contains("options")) continue;
-        mount["options"] = job::hide_share_password(text_or_empty(mount, "options"));
+        mount["options"] = job::hide_share_password(text_at(mount, "options"));
         mount.erase("digest");
     }
     return mounts;
@@ -188,10 +177,9 @@ json mounts_without_passwords(json mounts) {
 
 // A node answers with a digest in place of a share's password.
 bool have_same_password(const json& before, const json& after) {
-    const auto password = job::share_password(text_or_empty(after, "options"));
-    return before.contains("digest")
-               ? is_digest_of(text_or_empty(before, "digest"), password)
-               : job::share_password(text_or_empty(before, "options")) == password;
+    const auto password = job::share_password(text_at(after, "options"));
+    return before.contains("digest") ? is_digest_of(text_at(before, "digest"), password)
+                                     : job::share_password(text_at(before, "options")) == password;
 }
 
 void add_mount_changes(const ComparedField& field, const json& before, const json& after,
@@ -206,14 +194,13 @@ void add_mount_changes(const ComparedField& field, const json& before, const jso
 
 // The JSON form of job::has_trigger().
 bool describes_trigger(const json& object) {
-    const auto& manual = entry_or_null(object, "manual");
-    return !entry_or_null(object, "schedule").empty() ||
-           (manual.is_string() && manual != "allowed");
+    const auto& manual = member(object, "manual");
+    return !member(object, "schedule").empty() || (manual.is_string() && manual != "allowed");
 }
 
 // The JSON form of job::is_batch().
 bool describes_batch(const json& object) {
-    return !entry_or_null(object, "batch").empty() || describes_trigger(object);
+    return !member(object, "batch").empty() || describes_trigger(object);
 }
 
 // Marks the changes that replace containers according to job::changes_batch().
@@ -230,7 +217,7 @@ void mark_batch_changes(const json& before, const json& after, std::vector<Field
 }
 
 json files_without_contents(const json& object) {
-    json out = entry_or_null(object, "files");
+    json out = member(object, "files");
     for (auto& file : out) {
         if (!file.is_object()) continue;
         for (const char* key : {"content", "content_base64", "size", "digest"}) {
@@ -245,8 +232,8 @@ void mark_reloads(const json& before, const json& after, std::vector<FieldChange
     const auto replaces_anyway = [](const FieldChange& change) {
         return change.replaces_containers && !change.field.starts_with("files.");
     };
-    if (!entry_or_null(after, "on_change").contains("signal") ||
-        !entry_or_null(after, "hold").empty() || std::ranges::any_of(changes, replaces_anyway) ||
+    if (!member(after, "on_change").contains("signal") || !member(after, "hold").empty() ||
+        std::ranges::any_of(changes, replaces_anyway) ||
         files_without_contents(before) != files_without_contents(after)) {
         return;
     }
@@ -285,7 +272,7 @@ std::string ttl_text(std::uint64_t ms) {
 // "0 2 * * * (Asia/Shanghai, concurrency: queue)". Default values are left out.
 std::string schedule_text(const json& schedule) {
     const auto text_in = [&](const char* key) {
-        const auto& value = entry_or_null(schedule, key);
+        const auto& value = member(schedule, key);
         return value.is_string() ? value.get<std::string>() : std::string{};
     };
     std::string settings = text_in("timezone") == "UTC" ? std::string{} : text_in("timezone");
@@ -338,9 +325,9 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
     std::vector<FieldChange> out;
     for (const auto& field : kCompared) {
         if (!after.contains(field.name)) continue;
-        const auto& stated = entry_or_null(before, field.name);
-        const auto& old_value = stated.is_null() ? entry_or_null(kDefaults, field.name) : stated;
-        const auto& new_value = entry_or_null(after, field.name);
+        const auto& stated = member(before, field.name);
+        const auto& old_value = stated.is_null() ? member(kDefaults, field.name) : stated;
+        const auto& new_value = member(after, field.name);
         auto* add_changes = field.name == "mounts" ? add_mount_changes : add_field_changes;
         if (field.name == "containers") add_changes = add_container_changes;
         if (old_value != new_value) add_changes(field, old_value, new_value, out);

@@ -138,7 +138,7 @@ TEST_F(Everyday, ExplainOfOneReplicaLeavesTheOthersOut) {
     node_.answers("GET /v1/jobs/web/explain", R"({"name": "web", "coordinator": "", "wanted": 3,
         "healthy": 1, "pending": [{"index": 0, "sentence": "no room"},
                                   {"index": 1, "sentence": "no label gpu"}],
-        "nodes": [{"node": "a", "bids": true, "price": 0.5, "reasons": [], "age_s": 1}]})");
+        "nodes": [{"node": "a", "bids": true, "price": 500, "reasons": [], "age_s": 1}]})");
     EXPECT_EQ(run({"explain", "web.1"}).out,
               "REPLICA   NODE   STATE     AGE   RESTARTS   PORTS   DETAIL\n"
               "web.1     -      pending   10s   0          8080    -\n"
@@ -147,7 +147,7 @@ TEST_F(Everyday, ExplainOfOneReplicaLeavesTheOthersOut) {
               "replica 1: no label gpu\n"
               "\n"
               "NODE   BIDS   PRICE   HEARD    REASONS\n"
-              "a      yes    0.5     1s ago   -\n");
+              "a      yes    500     1s ago   -\n");
     const auto told = json::parse(run({"explain", "web.1", "-o", "json"}).out);
     EXPECT_EQ(told["slot"]["index"], 1);
     EXPECT_EQ(told["pending"].size(), 1U);

@@ -34,7 +34,7 @@ const std::string kJob =
 
 const std::string kExplain = R"({"name": "web", "coordinator": "b", "wanted": 4, "healthy": 3,
   "pending": [{"index": 3, "sentence": "no node has room"}],
-  "nodes": [{"node": "a", "bids": true, "price": 0.25, "reasons": [], "age_s": 0.4},
+  "nodes": [{"node": "a", "bids": true, "price": 2500, "reasons": [], "age_s": 0.4},
             {"node": "b", "bids": false, "price": 0,
              "reasons": ["memory: needs 64 GiB, 1.8 GiB of 2.0 GiB free", "no label gpu"], "age_s": 2}]})";
 
@@ -53,7 +53,7 @@ TEST_F(Queries, StatusIsOneScreenOfWhatTheNodeSees) {
               "version    0.1.0, up 3m\n"
               "runtime    fake\n"
               "capacity   0.5 of 2 CPUs, 128 MiB of 2.0 GiB committed\n"
-              "nodes      3 alive, 1 agent-down (d 12s)\n"
+              "nodes      1 agent-down (d 12s), 3 alive\n"
               "jobs       1, 3 of 4 replicas healthy\n"
               "seed 10.0.0.9:7373: connection refused\n"
               "warning: UDP from b does not arrive here, TCP does; open port 7373/udp\n");
@@ -157,7 +157,7 @@ TEST_F(Queries, ExplainHasARowForEveryNodeWithAllItsReasons) {
               "replica 3: no node has room\n"
               "\n"
               "NODE   BIDS   PRICE   HEARD       REASONS\n"
-              "a      yes    0.25    400ms ago   -\n"
+              "a      yes    2500    400ms ago   -\n"
               "b      no     -       2s ago      memory: needs 64 GiB, 1.8 GiB of 2.0 GiB free\n"
               "                                  no label gpu\n");
     EXPECT_THAT(node_.lines(),

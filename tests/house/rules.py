@@ -11,6 +11,8 @@ from layers import PURE, agent_users, floors, folder_sizes, impure_by_design, la
 from sources import SOURCES, files, within
 
 LINES_MAX = 500
+READS_BY_NAME_MAX = 600
+_READ_BY_NAME = re.compile(r"\b(?:(?:texts?|count|items|number)_at|member|is_set|texts_of)\(")
 # Words of others, kept as they wrote them.
 STRANGERS = ("tests/fixtures/", "node/compose/specification/")
 # A name without a registry means one that the program has to know. This file spells it for all others.
@@ -109,8 +111,16 @@ def disks(root):
 def sizes(root):
     for path, lines in files(root, SOURCES + (".py", ".sh", ".cmake", ".ts", ".tsx", ".css", ".mjs", "")):
         count = len(lines) - (lines[-1] == "")
-        if count > LINES_MAX:
+        if count > LINES_MAX and not path.endswith(".gen.ts"):
             yield f"{path}: {count} lines have grown too long to hold in the head (at most {LINES_MAX})"
+
+
+def reads_by_name(root):
+    """A misspelt name reads as empty, so the command line reads responses as the structs of node/api/responses."""
+    count = sum(len(_READ_BY_NAME.findall(line))
+                for path, lines in files(root, SOURCES) if path.startswith("cli/") for line in lines)
+    if count > READS_BY_NAME_MAX:
+        yield f"cli/: reads JSON by name {count} times (at most {READS_BY_NAME_MAX}): use node/api/responses"
 
 
 def class_sizes(root):
@@ -192,4 +202,4 @@ def links(root):
 
 
 ALL = (layers, floors, agent_users, writers, folder_sizes, determinism, disks, sizes, class_sizes, headers, words,
-       readmes, references, links)
+       readmes, references, links, reads_by_name)

@@ -135,6 +135,10 @@ class Planted(unittest.TestCase):
     def test_sizes(self):
         self.expect(rules.sizes, "cli/a.cpp", "\n" * 501, "\n" * 500)
 
+    def test_reads_by_name(self):
+        read = 'text_at(job, "name");\n'
+        self.expect(rules.reads_by_name, "cli/jobs/a.cpp", read * (rules.READS_BY_NAME_MAX + 1), read)
+
     def test_class_sizes(self):
         def text(functions, members):
             parts = ["class Big {\npublic:\n    int shown(int a) { return a; }\n\nprivate:\n    using F = int();\n"]

@@ -106,6 +106,8 @@ class Maintenance(ProcessTest):
         ran = a.cli("node", "drain", "b")
         self.assertEqual(ran.code, 0, ran)
         self.assertRegex(ran.err, "warning: .*has a failed hook on b: pre_stop hook")
+        self.assertIs(a.api("GET", "/v1/nodes/b/drain")[1]["finished"], True)
+        self.assertIs(a.api("GET", "/v1/nodes/a/drain")[1]["finished"], False)
         self.shows(a, ["audit"], "/v1/nodes/b/drain")
 
     def test_an_older_node_that_joins_during_a_drain_is_named_and_the_drain_still_holds(self):

@@ -34,35 +34,36 @@ std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
 
 }  // namespace
 
-nlohmann::json view_network(const Sight& sight) {
-    if (sight.network == nullptr) return nullptr;
-    auto ports = nlohmann::json::array();
+std::optional<api::Network> view_network(const Sight& sight) {
+    if (sight.network == nullptr) return std::nullopt;
+    std::vector<api::SharedPort> ports;
     for (const PortNews& one : sight.network->ports) {
         const char* open = one.everywhere ? "all" : "cluster";
-        ports.push_back({{"port", job::to_string(one.port)},
-                         {"job", one.job},
-                         {"reach", one.trouble.empty() ? open : "none"},
-                         {"detail", one.trouble}});
+        ports.push_back({.port = job::to_string(one.port),
+                         .job = one.job,
+                         .reach = one.trouble.empty() ? open : "none",
+                         .detail = one.trouble});
     }
-    return {{"subnet", subnet_text(sight.network->claim)},
-            {"tunnel", sight.network->tunnel},
-            {"tunnel_port", sight.network->claim.port},
-            {"ports", std::move(ports)}};
+    return api::Network{.subnet = subnet_text(sight.network->claim),
+                        .tunnel = sight.network->tunnel,
+                        .tunnel_port = sight.network->claim.port,
+                        .ports = std::move(ports)};
 }
 
-nlohmann::json view_way(const Sight& sight, const NodeId& node) {
+void add_way(const Sight& sight, const NodeId& node, api::Link& link) {
     const auto& view = sight.cluster.view();
     const auto facts = view.facts.find(node);
     if (sight.network == nullptr || node == view.self || !view.is_present(node) ||
         facts == view.facts.end() || !facts->second.runtime) {
-        return {{"way", ""}, {"way_detail", ""}};
+        return;
     }
     const auto known = sight.network->detours.find(node);
     const auto why = known == sight.network->detours.end()
                          ? why_no_peer(sight.cluster, node, facts->second)
                          : known->second;
     const char* fallback = sight.network->tunnel_only ? "none" : "host-ports";
-    return {{"way", why.empty() ? "tunnel" : fallback}, {"way_detail", why}};
+    link.way = why.empty() ? "tunnel" : fallback;
+    link.way_detail = why;
 }
 
 std::string view_address(const ClusterView& cluster, const placement::Held& held) {

@@ -1,19 +1,19 @@
 // The network of containers, as the API shows it.
 #pragma once
 
+#include "node/api/responses/nodes.h"
 #include "node/host/core/sight.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
 
 // For the status; null where containers have no network of their own.
-[[nodiscard]] nlohmann::json view_network(const Sight& sight);
+[[nodiscard]] std::optional<api::Network> view_network(const Sight& sight);
 
 // "way" and "way_detail": how containers here reach those of that node, and why not by the tunnel.
-[[nodiscard]] nlohmann::json view_way(const Sight& sight, const NodeId& node);
+void add_way(const Sight& sight, const NodeId& node, api::Link& link);
 
 // Empty: it has none, or its node has not told.
 [[nodiscard]] std::string view_address(const ClusterView& cluster, const placement::Held& held);

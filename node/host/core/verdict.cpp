@@ -77,14 +77,6 @@ std::string to_sentence(const Verdict& verdict) {
     return out;
 }
 
-nlohmann::json to_json(const Verdict& verdict) {
-    auto votes = nlohmann::json::array();
-    for (const auto& vote : verdict.votes) {
-        votes.push_back({{"witness", vote.witness}, {"found", std::string{to_string(vote.found)}}});
-    }
-    return {{"accuser", verdict.accuser}, {"votes", std::move(votes)}};
-}
-
 std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
                       const std::optional<Jury>& jury) {
     const bool voted = verdict && !verdict->votes.empty();

@@ -6,7 +6,6 @@
 #include "node/host/core/sight.h"
 
 #include <cstddef>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -45,8 +44,6 @@ struct Jury {
 
 // "accused by n1, silent to n3 and n4, refused n5"
 [[nodiscard]] std::string to_sentence(const Verdict& verdict);
-
-[[nodiscard]] nlohmann::json to_json(const Verdict& verdict);
 
 // Why the member has its standing; empty for one that is alive.
 [[nodiscard]] std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,

@@ -1,5 +1,6 @@
 #include "node/host/images/logins.h"
 
+#include "node/api/json.h"
 #include "node/base/bytes.h"
 #include "node/host/sys/files.h"
 
@@ -11,11 +12,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t kFileMax = 1U << 20U;
-
-std::string text(const json& login, const char* key) {
-    const auto found = login.find(key);
-    return found != login.end() && found->is_string() ? found->get<std::string>() : std::string{};
-}
 
 }  // namespace
 
@@ -34,7 +30,8 @@ Result<Logins::ByHost> Logins::all() const {
     ByHost out;
     for (const auto& [host, login] : parsed.items()) {
         if (!login.is_object()) continue;
-        out[host] = {{text(login, "user"), text(login, "password"), text(login, "identity_token")},
+        out[host] = {{api::text_at(login, "user"), api::text_at(login, "password"),
+                      api::text_at(login, "identity_token")},
                      login.value("insecure", json{}) == json(true)};
     }
     return out;

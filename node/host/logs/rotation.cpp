@@ -5,6 +5,7 @@
 // still to come.
 #include "node/host/logs/log_stream.h"
 #include "node/os/descriptor.h"
+#include "node/os/write_all.h"
 
 #include <algorithm>
 #include <array>
@@ -18,15 +19,6 @@ namespace {
 
 constexpr const char* kCopied = ".copied";
 constexpr std::size_t kBlock = 64U << 10U;
-
-bool write_all(const os::Descriptor& file, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const auto written = ::write(file.get(), bytes.data(), bytes.size());
-        if (written <= 0) return false;
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-    }
-    return true;
-}
 
 std::string read_at(const os::Descriptor& file, std::uint64_t at) {
     std::string out(kBlock, '\0');
@@ -156,7 +148,7 @@ bool LogStream::copy_from(std::uint64_t from, const std::string& path) const {
         while (at < limit) {
             const auto block = read_at(current_, at);
             if (block.empty()) break;
-            if (!write_all(copy, block)) return false;
+            if (!os::write_all(copy.get(), block)) return false;
             at += block.size();
         }
         return true;

@@ -1,5 +1,6 @@
 #include "node/host/oci/image.h"
 
+#include "node/api/json.h"
 #include "node/base/ascii.h"
 #include "node/host/oci/health.h"
 #include "node/job/spec.h"
@@ -36,11 +37,6 @@ const Json& at(const Json& json, const char* key) {
     return found == json.end() ? kNothing : *found;
 }
 
-std::string text(const Json& json, const char* key) {
-    const Json& value = at(json, key);
-    return value.is_string() ? value.get<std::string>() : std::string{};
-}
-
 Result<std::vector<std::string>> texts(const Json& json, const char* key) {
     std::vector<std::string> out;
     const Json& list = at(json, key);
@@ -55,7 +51,8 @@ Result<std::vector<std::string>> texts(const Json& json, const char* key) {
 }
 
 Result<Descriptor> descriptor(const Json& json) {
-    Descriptor out{.media_type = text(json, "mediaType"), .digest = text(json, "digest")};
+    Descriptor out{.media_type = api::text_at(json, "mediaType"),
+                   .digest = api::text_at(json, "digest")};
     const Json& size = at(json, "size");
     if (!is_digest(out.digest)) {
         return fail(Errc::Malformed, "'" + out.digest.substr(0, 80) + "' is not a sha256 digest");
@@ -70,8 +67,8 @@ Result<Descriptor> descriptor(const Json& json) {
 // Of a configuration, or of the platform in an index; see ImageConfig::architecture.
 std::string architecture_in(const Json& json) {
     constexpr std::size_t kNameMax = 24;
-    const auto architecture = text(json, "architecture").substr(0, kNameMax);
-    const auto system = text(json, "os").substr(0, kNameMax);
+    const auto architecture = api::text_at(json, "architecture").substr(0, kNameMax);
+    const auto system = api::text_at(json, "os").substr(0, kNameMax);
     if (architecture.empty()) return {};
     if (!system.empty() && system != "linux") return system + "/" + architecture;
     return job::architecture_name(architecture);
@@ -80,12 +77,12 @@ std::string architecture_in(const Json& json) {
 // Signatures and attestations are listed beside the images that they describe. The artifactType of
 // an image is absent, or the media type of its configuration.
 bool is_about_another(const Json& manifest) {
-    const auto type = text(manifest, "artifactType");
+    const auto type = api::text_at(manifest, "artifactType");
     const bool is_image = type.empty() || type == "application/vnd.oci.image.config.v1+json" ||
                           type == "application/vnd.docker.container.image.v1+json";
     const Json& annotations = at(manifest, "annotations");
     return !is_image || at(annotations, "io.containerd.manifest.subject").is_string() ||
-           text(annotations, "vnd.docker.reference.type") == "attestation-manifest";
+           api::text_at(annotations, "vnd.docker.reference.type") == "attestation-manifest";
 }
 
 // ", only for linux/s390x and windows/amd64", or nothing if the index names no platform.
@@ -141,7 +138,7 @@ bool is_index(std::string_view document) {
 
 std::string media_type_of(std::string_view document) {
     const auto json = parse(document, "image document");
-    auto said = json ? text(*json, "mediaType") : std::string{};
+    auto said = json ? api::text_at(*json, "mediaType") : std::string{};
     if (!said.empty() && said.size() < 128) return said;
     return is_index(document) ? "application/vnd.oci.image.index.v1+json"
                               : "application/vnd.oci.image.manifest.v1+json";
@@ -188,10 +185,10 @@ Result<ImageConfig> parse_config(std::string_view document) {
         .entrypoint = std::move(*entrypoint),
         .command = std::move(*command),
         .environment = std::move(*environment),
-        .user = text(config, "User"),
-        .working_directory = text(config, "WorkingDir"),
+        .user = api::text_at(config, "User"),
+        .working_directory = api::text_at(config, "WorkingDir"),
         .diff_ids = std::move(*diff_ids),
-        .stop_signal = job::signal_number(text(config, "StopSignal")),
+        .stop_signal = job::signal_number(api::text_at(config, "StopSignal")),
         .exposed = exposed_in(at(config, "ExposedPorts")),
         .check = std::move(*check),
         .volumes = volumes_in(at(config, "Volumes")),
@@ -215,9 +212,9 @@ Result<std::vector<Offer>> parse_index(std::string_view document) {
         if (!one) return fail(one.error());
         one->architecture = std::move(architecture);
         const Json& annotations = at(manifest, "annotations");
-        auto name = text(annotations, "io.containerd.image.name");
-        if (name.empty()) name = text(annotations, "org.opencontainers.image.ref.name");
-        out.push_back({std::move(*one), std::move(name), text(platform, "variant")});
+        auto name = api::text_at(annotations, "io.containerd.image.name");
+        if (name.empty()) name = api::text_at(annotations, "org.opencontainers.image.ref.name");
+        out.push_back({std::move(*one), std::move(name), api::text_at(platform, "variant")});
     }
     return out;
 }

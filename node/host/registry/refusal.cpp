@@ -1,16 +1,13 @@
 #include "node/host/registry/refusal.h"
 
+#include "node/api/json.h"
+
 #include <nlohmann/json.hpp>
 
 namespace shoal::host::registry {
 namespace {
 
 using Json = nlohmann::json;
-
-std::string text_of(const Json& object, const char* name) {
-    const auto found = object.find(name);
-    return found != object.end() && found->is_string() ? found->get<std::string>() : std::string{};
-}
 
 }  // namespace
 
@@ -21,15 +18,16 @@ std::string errors_in(std::string_view body) {
     if (errors == document.end()) {
         // Token servers have formats of their own.
         for (const auto* name : {"details", "error_description", "message", "error"}) {
-            if (const auto text = text_of(document, name); !text.empty()) return presentable(text);
+            if (const auto text = api::text_at(document, name); !text.empty())
+                return presentable(text);
         }
         return {};
     }
     if (!errors->is_array() || errors->empty()) return {};
     const auto& first = errors->front();
     if (!first.is_object()) return {};
-    const auto code = text_of(first, "code");
-    const auto message = text_of(first, "message");
+    const auto code = api::text_at(first, "code");
+    const auto message = api::text_at(first, "message");
     return presentable(code.empty() || message.empty() ? code + message : code + ": " + message);
 }
 

@@ -1,6 +1,7 @@
 // Builds the responses of the API: JSON bodies, errors, and the list of ignored parameters.
 #pragma once
 
+#include "node/api/responses/codec.h"
 #include "node/base/result.h"
 #include "node/host/core/operation.h"
 #include "node/host/http/message.h"
@@ -12,6 +13,12 @@
 namespace shoal::host {
 
 [[nodiscard]] http::Response answer(const nlohmann::json& body, int status = 200);
+
+// Answers with a struct of node/api/responses, or with a list of them.
+[[nodiscard]] http::Response typed_answer(auto body) {
+    return answer(api::write_response(std::move(body)));
+}
+
 [[nodiscard]] http::Response error(Errc code, const std::string& message,
                                    const std::string& hint = "");
 [[nodiscard]] http::Response error(const Error& why);

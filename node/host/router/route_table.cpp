@@ -1,6 +1,7 @@
 #include "node/host/router/route_table.h"
 
 #include "node/access/policy.h"
+#include "node/api/responses/codec.h"
 
 #include <array>
 
@@ -13,7 +14,6 @@ constexpr auto kCommonShapes = std::to_array<Shape>({
     {"Error", "error:Trouble"},
     {"Trouble", "code:text message:text hint?:text"},
     {"Written", "generation:number acked:number wanted:number missing:[text] submission:text"},
-    {"Resources", "cpus:number memory:number"},
 });
 
 // clang-format on
@@ -40,6 +40,9 @@ const char* to_string(Who who) {
 
 RouteTable::RouteTable() {
     add({}, kCommonShapes);
+    for (const auto& [name, fields] : api::response_shapes()) {
+        shapes_.push_back({name.c_str(), fields.c_str()});
+    }
 }
 
 void RouteTable::add(std::span<const Route> routes, std::span<const Shape> shapes) {

@@ -3,6 +3,7 @@
 #include "node/api/shell_word.h"
 #include "node/host/sys/secret.h"
 #include "node/os/descriptor.h"
+#include "node/os/write_all.h"
 
 #include <cerrno>
 #include <cstdio>
@@ -40,12 +41,8 @@ Result<SmallFile> read_all(int fd, const std::string& path, std::size_t limit) {
 }
 
 Result<void> write_all(int fd, const std::string& path, ByteView content) {
-    while (!content.empty()) {
-        const auto put = ::write(fd, content.data(), content.size());
-        if (put < 0 && errno == EINTR) continue;
-        if (put < 0) return fail(io_error("writing", path));
-        content = content.subspan(static_cast<std::size_t>(put));
-    }
+    const std::string_view bytes{reinterpret_cast<const char*>(content.data()), content.size()};
+    if (!os::write_all(fd, bytes)) return fail(io_error("writing", path));
     if (::fsync(fd) != 0) return fail(io_error("syncing", path));
     return {};
 }

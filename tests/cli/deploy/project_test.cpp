@@ -35,18 +35,18 @@ Step creates(std::vector<std::string> ports, std::uint64_t replicas = 1,
              std::vector<std::string> constraints = {}) {
     return {.kind = Step::Kind::Create,
             .name = "shop/web",
-            .job = {{"name", "shop/web"},
-                    {"ports", std::move(ports)},
-                    {"replicas", replicas},
-                    {"constraints", std::move(constraints)}}};
+            .job = Job({{"name", "shop/web"},
+                        {"ports", std::move(ports)},
+                        {"replicas", replicas},
+                        {"constraints", std::move(constraints)}})};
 }
 
 // other/api has 8080 on a and b of a, b and c.
 Neighbours town() {
     Neighbours out;
-    out.nodes = {node("a"), node("b"), node("c", "west")};
-    out.jobs = {{{"name", "other/api"}, {"ports", {"8080:80", "53:53/udp"}}}};
-    out.slots = {slot("other/api", "a"), slot("other/api", "b")};
+    out.nodes = read_list<ClusterNode>({node("a"), node("b"), node("c", "west")});
+    out.jobs = {Job({{"name", "other/api"}, {"ports", {"8080:80", "53:53/udp"}}})};
+    out.slots = read_list<Replica>({slot("other/api", "a"), slot("other/api", "b")});
     return out;
 }
 
@@ -86,23 +86,23 @@ TEST(Collisions, AreSaidOnceForARange) {
 TEST(Collisions, AreNoneWhereReplicasShareTheFreeNode) {
     auto around = town();
     for (auto& node : around.nodes) {
-        node["routes"] = true;
+        node.routes = true;
     }
     auto step = creates({"8080:80"}, 3);
     EXPECT_THAT(collisions({step}, around), IsEmpty());
-    step.job["publish"] = "host";
+    step.job.publish = "host";
     EXPECT_THAT(collisions({step}, around), ElementsAre(HasSubstr("is free on 1 node")));
 }
 
 TEST(Collisions, CountOnlyNodesThatCouldRunIt) {
     auto around = town();
-    around.nodes[2]["draining"] = true;
+    around.nodes[2].draining = true;
     EXPECT_THAT(collisions({creates({"8080:80"})}, around), ElementsAre(HasSubstr("every node")));
     around = town();
     EXPECT_THAT(collisions({creates({"8080:80"}, 1, {"node.name == a"})}, around),
                 ElementsAre(HasSubstr("by other/api on a")));
     EXPECT_THAT(collisions({creates({"8080:80"}, 1, {"node.labels.gpu"})}, around), IsEmpty());
-    around.slots[0]["state"] = "failed";
+    around.slots[0].state = "failed";
     EXPECT_THAT(collisions({creates({"8080:80"}, 2)}, around), IsEmpty());
 }
 
@@ -113,21 +113,21 @@ TEST(Collisions, AreSaidOfServicesOfOneFile) {
     EXPECT_THAT(collisions({creates({"9000:80"}, 2), api}, town()),
                 ElementsAre("shop/api: port 9000 is also published by shop/web; it is needed by 4 "
                             "replicas in total, and there are 3 nodes for them"));
-    api.job["constraints"] = {"node.zone == west"};
-    api.job["replicas"] = 1;
+    api.job.constraints = {"node.zone == west"};
+    api.job.replicas = 1;
     EXPECT_THAT(collisions({creates({"9000:80"}, 2, {"node.zone != west"}), api}, town()),
                 IsEmpty())
         << "they never meet";
-    api.job["constraints"] = Json::array();
-    api.job["mode"] = "global";
+    api.job.constraints.clear();
+    api.job.mode = "global";
     EXPECT_THAT(collisions({creates({"9000:80"}), api}, town()), SizeIs(1));
 }
 
 TEST(Collisions, AreNoneWithOneselfAndWithWhatGoes) {
     auto around = town();
-    around.jobs[0]["name"] = "shop/web";
+    around.jobs[0].name = "shop/web";
     for (auto& one : around.slots) {
-        one["job"] = "shop/web";
+        one.job = "shop/web";
     }
     EXPECT_THAT(collisions({creates({"8080:80"}, 3)}, around), IsEmpty());
     auto goes = creates({});
@@ -145,15 +145,16 @@ TEST(Tree, ShowsEachServiceWithAllThatMatters) {
         "volumes: {data: }\n");
     Json job = compose::job_of(file.project, file.project.services[0], "");
     const Json there{{"slots", {slot("shop/db", "b"), slot("shop/db", "a"), slot("shop/db", "")}}};
-    const std::vector<Step> steps{{Step::Kind::Change, "shop/db", job, 3, there}};
+    const std::vector<Step> steps{{Step::Kind::Change, "shop/db", Job(job), 3, Job(there)}};
     EXPECT_EQ(project_tree(file, steps),
               "project shop, from compose.yaml\n"
               "  change db: 1 replica of redis\n"
               "    ports    6379:6379, 53:53/udp\n"
               "    volumes  shop_data -> /data:ro, /srv/media -> /media\n"
               "    now on   a, b\n");
-    EXPECT_THAT(project_tree(file, {{Step::Kind::Create, "shop/db", {{"mode", "global"}}}}),
-                HasSubstr(": one replica on each node of "));
+    EXPECT_THAT(
+        project_tree(file, {{Step::Kind::Create, "shop/db", Job(Json{{"mode", "global"}})}}),
+        HasSubstr(": one replica on each node of "));
 }
 
 TEST(Places, AreThoseOfThePortsThatWereGivenAndLinksWhereABrowserIsOfUse) {
@@ -166,7 +167,7 @@ TEST(Places, AreThoseOfThePortsThatWereGivenAndLinksWhereABrowserIsOfUse) {
     const std::vector<unsigned> given{31000, 8080, 53, 8443, 7000, 8000};
     job["slots"] = {{{"index", 0}, {"node", "10.0.0.1"}, {"ports", given}},
                     {{"index", 1}, {"node", "gone"}, {"ports", given}}};
-    EXPECT_EQ(list_of_places(project, {job}, Json::array({node("10.0.0.1")})),
+    EXPECT_EQ(list_of_places(project, {Job(job)}, {ClusterNode(node("10.0.0.1"))}),
               "shop/web.0  http://10.0.0.1:31000\n"
               "shop/web.0  127.0.0.1:8080\n"
               "shop/web.0  10.0.0.1:53/udp\n"

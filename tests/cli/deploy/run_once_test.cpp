@@ -179,7 +179,7 @@ TEST_F(RunsAttached, TheNodeHearsFromAReaderThatIsBlocked) {
     World world{.in = others, .out = out, .err = others};
     Context context{world, {}, Client{{.addresses = parse_addresses(node_.address()).value()}}};
     AttachedOutput output{context, "job", std::string(32, '7'), std::chrono::milliseconds{1}};
-    output.copy_page(Json{{"node", "a"}, {"epoch", 1U}, {"state", "healthy"}});
+    output.copy_page({{.state = "healthy", .node = "a", .epoch = 1}});
     EXPECT_EQ(node_.lines().at(2), "GET /v1/logs/job?epoch=1&raw=1&cursor=c&node=a");
 }
 

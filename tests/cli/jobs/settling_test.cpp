@@ -21,11 +21,7 @@ protected:
         return settling_.stage();
     }
 
-    void observe(Json job) {
-        std::vector<Json> jobs;  // Braces would take the job for a list of jobs.
-        jobs.push_back(std::move(job));
-        settling_.observe(now_, jobs);
-    }
+    void observe(Json job) { settling_.observe(now_, {Job(std::move(job))}); }
 
     Settling settling_{{{"web", 3}}};
     milliseconds now_{1'000};
@@ -112,21 +108,22 @@ TEST(Ahead, AnOldReplicaStandsForItsSuccessor) {
     job["slots"][0]["detail"] = "runs as the job was before it changed";
     job["slots"][1]["outdated"] = true;
     job["slots"][1]["successor"] = {{"state", "backoff"}, {"node", "b"}, {"restarts", 2U}};
-    EXPECT_EQ(count_well(job), 1U);
-    const auto ahead = looking_ahead(job);
+    EXPECT_EQ(count_well(Job(job)), 1U);
+    const auto ahead = looking_ahead(Job(job));
     EXPECT_EQ(count_well(ahead), 1U);
-    EXPECT_EQ(ahead["slots"][0]["state"], "outdated");
-    EXPECT_EQ(ahead["slots"][0]["node"], "a");
-    EXPECT_EQ(ahead["slots"][1]["state"], "backoff");
-    EXPECT_EQ(ahead["slots"][1]["node"], "b");
-    EXPECT_EQ(ahead["slots"][2], job["slots"][2]);
-    EXPECT_EQ(looking_ahead(nullptr), nullptr) << "a job nobody has told of yet";
+    EXPECT_EQ(ahead.slots[0].state, "outdated");
+    EXPECT_EQ(ahead.slots[0].node, "a");
+    EXPECT_EQ(ahead.slots[1].state, "backoff");
+    EXPECT_EQ(ahead.slots[1].node, "b");
+    EXPECT_EQ(api::write_response(api::JobSlot{ahead.slots[2]}),
+              api::write_response(api::JobSlot{Job(job).slots[2]}));
+    EXPECT_TRUE(looking_ahead({}).json.is_null()) << "a job nobody has told of yet";
 }
 
 TEST(Settled, IsWhatHasBeenAsWantedForAWhile) {
     const auto settled = [](const SlotNow& slot, std::int64_t seconds_later) {
         // All slots of a story are as they are since 09:59:50.
-        return is_settled(job_now("web", {{.state = "healthy"}, slot}),
+        return is_settled(Job(job_now("web", {{.state = "healthy"}, slot})),
                           WallTime{1'769'853'590'000 + seconds_later * 1'000});
     };
     EXPECT_TRUE(settled({.state = "healthy"}, 5));
@@ -135,21 +132,21 @@ TEST(Settled, IsWhatHasBeenAsWantedForAWhile) {
     EXPECT_FALSE(settled({.state = "pending"}, 60));
     auto job = job_now("web", {{.state = "healthy"}});
     const WallTime later{1'769'853'690'000};
-    EXPECT_TRUE(is_settled(job, later));
+    EXPECT_TRUE(is_settled(Job(job), later));
     job["replicas"] = 2U;
-    EXPECT_FALSE(is_settled(job, later)) << "a slot is not there yet";
+    EXPECT_FALSE(is_settled(Job(job), later)) << "a slot is not there yet";
     job["replicas"] = 1U;
     job["slots"][0]["outdated"] = true;
-    EXPECT_FALSE(is_settled(job, later));
+    EXPECT_FALSE(is_settled(Job(job), later));
 }
 
 // The clock of the machine that runs the command may differ from the cluster's.
 TEST(Settled, IsWhatTheAgentReportsIfItDoes) {
     auto job = job_now("web", {{.state = "healthy"}});
     job["release"] = Json::parse(R"({"wanted": 1, "updated": 1, "healthy": 1, "steady": true})");
-    EXPECT_TRUE(is_settled(job, WallTime{}));
+    EXPECT_TRUE(is_settled(Job(job), WallTime{}));
     job["release"]["steady"] = false;
-    EXPECT_FALSE(is_settled(job, WallTime{1'769'853'690'000}));
+    EXPECT_FALSE(is_settled(Job(job), WallTime{1'769'853'690'000}));
 }
 
 }  // namespace

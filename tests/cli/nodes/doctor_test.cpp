@@ -61,7 +61,7 @@ protected:
                          .containerd_socket = "/run/c",
                          .port = 7373},
                         fit_machine(),
-                        good_status(),
+                        Status(good_status()),
                         {}};
         change(patient);
         for (auto& check : checks_of(patient)) {
@@ -180,18 +180,18 @@ TEST_F(Doctor, LooksAtNoOtherMachine) {
 
 TEST_F(Doctor, SaysHowToBeAllowedToAsk) {
     const auto check = after("agent", [](Patient& patient) {
-        patient.status = nullptr;
+        patient.status = {};
         patient.facts.agent = {.error = EACCES, .group = "shoal"};
     });
     EXPECT_EQ(check.state, State::Failed);
     EXPECT_EQ(check.finding, "/run/s: ann may not use this socket");
     EXPECT_EQ(check.fix, "sudo usermod -aG shoal ann, then log in again");
     const auto ended = after("agent", [](Patient& patient) {
-        patient.status = nullptr;
+        patient.status = {};
         patient.facts.agent.error = ECONNREFUSED;
     });
     EXPECT_THAT(ended.finding, HasSubstr("the agent has exited"));
-    const auto idle = after("agent", [](Patient& patient) { patient.status["state"] = "idle"; });
+    const auto idle = after("agent", [](Patient& patient) { patient.status.state = "idle"; });
     EXPECT_EQ(idle.state, State::Warning);
     EXPECT_EQ(idle.fix, "shoal init, or shoal join ADDR");
 }
@@ -207,7 +207,7 @@ TEST_F(Doctor, WantsTheDataDirectoryForTheAgentAlone) {
     EXPECT_EQ(after("data",
                     [&](Patient& patient) {
                         absent(patient);
-                        patient.status = nullptr;
+                        patient.status = {};
                     })
                   .state,
               State::Ok)
@@ -228,16 +228,16 @@ TEST_F(Doctor, WantsAClockThatIsKeptRight) {
 
 TEST_F(Doctor, PassesOnWhatTheAgentSaysOfThePort) {
     const auto deaf = after("port", [](Patient& patient) {
-        patient.status["warnings"] = {"UDP from b does not arrive here, TCP does",
-                                      "2 nodes are named 'x'"};
-        patient.status["nodes"]["unreachable"] = 1U;
+        patient.status.warnings = {"UDP from b does not arrive here, TCP does",
+                                   "2 nodes are named 'x'"};
+        patient.status.nodes["unreachable"] = 1U;
     });
     EXPECT_EQ(deaf.state, State::Warning);
     EXPECT_EQ(deaf.finding,
               "UDP from b does not arrive here, TCP does\n1 node cannot be reached from here");
     EXPECT_THAT(deaf.fix, HasSubstr("UDP and TCP port 7373"));
     const auto taken = after("port", [](Patient& patient) {
-        patient.status = nullptr;
+        patient.status = {};
         patient.facts.port_free = false;
     });
     EXPECT_EQ(taken.state, State::Failed);
@@ -255,7 +255,7 @@ TEST_F(Doctor, WantsContainerdWhereItIsTheRuntime) {
     EXPECT_EQ(after("containerd",
                     [&](Patient& patient) {
                         absent(patient);
-                        patient.status["runtime"] = "none";
+                        patient.status.runtime = "none";
                     })
                   .state,
               State::Warning);
@@ -287,7 +287,7 @@ TEST_F(Doctor, TellsTheKindsOfCgroupsApart) {
 
 TEST_F(Doctor, RepeatsWhatTheAgentSaysOfItsJournalAndOfContainers) {
     const auto told = [](const std::string& name, const std::string& warning) {
-        return after(name, [&](Patient& patient) { patient.status["warnings"] = {warning}; });
+        return after(name, [&](Patient& patient) { patient.status.warnings = {warning}; });
     };
     const std::string aside = "a damaged journal is kept in /data/state/db.damaged-2026-12-22";
     EXPECT_EQ(told("data", aside).state, State::Warning);
@@ -317,8 +317,7 @@ TEST_F(Doctor, WantsATablesProgramForwardingSpaceAndOverlays) {
 
 TEST_F(Doctor, SaysWhatWouldGoWithOneNode) {
     const auto found = after("images", [](Patient& patient) {
-        patient.status["lone_images"] = {{{"image", "web:1"}, {"node", "b"}},
-                                         {{"image", "db:1"}, {"node", "a"}}};
+        patient.status.lone_images = {{"web:1", "b"}, {"db:1", "a"}};
     });
     EXPECT_EQ(found.state, State::Warning);
     EXPECT_EQ(found.finding, "web:1 is only on b, and jobs need it; 1 more like it");

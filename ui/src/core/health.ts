@@ -6,7 +6,7 @@ import type { ClusterNode, Job, Route, Slot, Status } from "./types";
 export type Tone = "good" | "wait" | "bad" | "idle";
 
 const WORDS: Record<Exclude<Tone, "wait">, string[]> = {
-  good: ["healthy", "alive", "current", "serving", "ready", "ok", "valid", "accepts", "in progress"],
+  good: ["healthy", "alive", "current", "serving", "ready", "ok", "valid", "accepts", "in-progress"],
   bad: [
     "failed",
     "unhealthy",
@@ -34,19 +34,7 @@ export const toneOf = (state: string): Tone =>
 
 export const slotState = (slot: Slot): string => (slot.health === "unhealthy" ? "unhealthy" : slot.state);
 
-export function jobState(job: Job, slots: Slot[]): string {
-  if (job.trigger) return job.suspended ? "stopped" : job.last_run?.state === "failed" ? "failed" : "scheduled";
-  if (job.release && job.release.state !== "current") return job.release.state;
-  if (job.replicas === 0) return "stopped";
-  const complete = slots.filter((slot) => slot.state === "complete").length;
-  if (complete >= job.replicas) return "complete";
-  const isBatch = slots.some((slot) => slot.attempt !== undefined);
-  if (isBatch && slots.some((slot) => slot.state === "failed")) return "failed";
-  if (isBatch && !slots.some((slot) => slot.state === "pending")) return "in progress";
-  if (job.healthy + complete >= job.replicas) return "healthy";
-  if (job.healthy > 0) return "degraded";
-  return slots.some((slot) => ["starting", "pulling", "waiting"].includes(slot.state)) ? "starting" : "down";
-}
+export const jobState = (job: Pick<Job, "state">): string => job.state ?? "unknown";
 
 export function routeState(route: Route): string {
   if (route.maintenance) return "maintenance";
@@ -68,7 +56,7 @@ function nodeConcern(node: ClusterNode): Concern[] {
 }
 
 function jobConcern(job: Job, slots: Slot[]): Concern[] {
-  const state = jobState(job, slots);
+  const state = jobState(job);
   const tone = toneOf(state);
   if (tone === "good" || tone === "idle") return [];
   if (job.trigger)

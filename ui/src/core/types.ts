@@ -1,4 +1,21 @@
 // The parts of the API's responses that the page reads. docs/reference/api.md describes them.
+import type { JobStatus } from "./responses.gen";
+
+export type {
+  Explanation,
+  JobLine as Job,
+  JobRun as Run,
+  JobSlot as Slot,
+  LinkTo as Link,
+  Node as ClusterNode,
+  PastRelease as Release,
+  Replica,
+  Resources,
+  Status,
+  Volume,
+  VolumeCopy,
+} from "./responses.gen";
+
 export type Role = "read" | "deploy" | "admin";
 
 export interface Session {
@@ -8,119 +25,12 @@ export interface Session {
   expires?: string;
 }
 
-export interface Resources {
-  cpus: number;
-  memory: number;
-}
-
-export interface Status {
-  node: string;
-  cluster: string;
-  version: string;
-  warnings: string[];
-}
-
-export interface ClusterNode {
-  name: string;
-  id: string;
-  standing: string;
-  standing_s: number;
-  address: string;
-  zone: string;
-  labels: Record<string, string>;
-  version: string;
-  platform: string;
-  capacity: Resources;
-  committed: Resources;
-  replicas: number;
-  mode: string;
-  detail: string;
-  verdict: { accuser: string; votes: { witness: string; found: string }[] } | null;
-}
-
-export interface Link {
-  id: string;
-  standing: string;
-  rtt_ms: number | null;
-  way?: string;
-  way_detail?: string;
-}
-
-export interface Replica {
-  state: string;
-  node: string;
-  epoch: number;
-  restarts: number;
-  since: string;
-  detail: string;
-  ports: number[];
-  health: string;
-  exit_code?: number;
-  canary?: boolean;
-}
-
-export interface Slot extends Replica {
-  job: string;
-  index: number;
-  of?: string;
-  last_node?: string;
-  outdated?: boolean;
-  attempt?: number;
-  successor?: Replica;
-}
-
-export interface Run {
-  time: string;
-  state: string;
-  detail: string;
-  node: string;
-  took_ms?: number;
-  exit_code?: number;
-  first_epoch?: number;
-  last_epoch?: number;
-}
-
-export interface Job {
-  name: string;
-  image: string;
-  mode: string;
-  replicas: number;
-  healthy: number;
-  trigger?: string;
-  schedules?: string[];
-  expires?: string;
-  suspended?: boolean;
-  next_run?: string;
-  last_run?: Run;
-  release?: { state: string; summary: string; number?: number };
-}
-
-export interface JobDetails extends Job {
+export interface JobDetails extends JobStatus {
   labels: Record<string, string>;
   container_name?: string;
   containers?: { name: string; role: string }[];
-  runs?: Run[];
   manual?: string;
   schedule?: { cron: string; timezone: string }[];
-  before?: { release: number };
-}
-
-export interface Explanation {
-  coordinator: string;
-  wanted: number;
-  healthy: number;
-  remark?: string;
-  pending: { index: number; sentence: string }[];
-  nodes: { node: string; bids: boolean; reasons: string[] }[];
-}
-
-export interface Release {
-  release: string;
-  at: string;
-  user: string;
-  message: string;
-  state: string;
-  jobs: { name: string; changed: string[] }[];
 }
 
 export interface Changes {
@@ -200,27 +110,6 @@ export interface Certificate {
 export interface Block {
   range: string;
   expires?: string;
-}
-
-export interface VolumeCopy {
-  standing: string;
-  node: string;
-  state: string;
-  age_s?: number;
-  error: string;
-}
-
-export interface Volume {
-  name: string;
-  node: string;
-  standing: string;
-  expires?: string;
-  state: string;
-  slots: string[];
-  path?: string;
-  standbys: VolumeCopy[];
-  kept: VolumeCopy[];
-  backup?: { age_s?: number; error: string };
 }
 
 export interface Image {

@@ -3,7 +3,7 @@ import { byName, groupBy, matches, projectOf, shortImage } from "../core/format"
 import { jobState } from "../core/health";
 import { useApi } from "../core/live";
 import { href, useFilter } from "../core/location";
-import type { Job, Route, Slot } from "../core/types";
+import type { Job, Route } from "../core/types";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Tabs, Time } from "../parts/basics";
 import { jobLogs, LogsButton } from "../parts/dock";
 import { Logs } from "../parts/logs";
@@ -13,12 +13,7 @@ import { RouteLinks } from "./routes";
 
 const projectLogs = (project: string): string => path`/v1/logs?project=${project}`;
 
-function useJobStates(): (job: Job) => string {
-  const slotsOf = groupBy(useApi<Slot[]>("/v1/slots").data ?? [], (slot) => slot.job);
-  return (job) => jobState(job, slotsOf.get(job.name) ?? []);
-}
-
-function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => string }) {
+function ServiceTable({ jobs }: { jobs: Job[] }) {
   const routes = useApi<Route[]>("/v1/routes").data ?? [];
   return (
     <div class="services">
@@ -39,7 +34,7 @@ function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => s
             title: "State",
             cell: (job) => (
               <>
-                <State is={stateOf(job)} />{" "}
+                <State is={jobState(job)} />{" "}
                 {job.expires && (
                   <span class="faint">
                     expires <Time at={job.expires} />
@@ -72,7 +67,6 @@ function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => s
 
 export function Projects() {
   const [filter] = useFilter("q");
-  const stateOf = useJobStates();
   return (
     <>
       <Heading title="Projects">
@@ -81,13 +75,13 @@ export function Projects() {
       <Await value={useApi<Job[]>("/v1/jobs")}>
         {(all) => {
           const projects = groupBy(
-            all.filter((job) => matches(filter, job.name, job.image, stateOf(job))),
+            all.filter((job) => matches(filter, job.name, job.image, jobState(job))),
             (job) => projectOf(job.name),
           );
           if (projects.size === 0)
             return (
               <Panel>
-                <ServiceTable jobs={[]} stateOf={stateOf} />
+                <ServiceTable jobs={[]} />
               </Panel>
             );
           return [...projects]
@@ -105,7 +99,7 @@ export function Projects() {
                   )
                 }
               >
-                <ServiceTable jobs={jobs} stateOf={stateOf} />
+                <ServiceTable jobs={jobs} />
               </Panel>
             ));
         }}
@@ -116,7 +110,6 @@ export function Projects() {
 
 export function Project({ name }: { name: string }) {
   const jobs = useApi<Job[]>("/v1/jobs");
-  const stateOf = useJobStates();
   return (
     <>
       <Heading
@@ -131,7 +124,7 @@ export function Project({ name }: { name: string }) {
           Services: () => (
             <Panel>
               <Await value={jobs}>
-                {(all) => <ServiceTable jobs={all.filter((job) => projectOf(job.name) === name)} stateOf={stateOf} />}
+                {(all) => <ServiceTable jobs={all.filter((job) => projectOf(job.name) === name)} />}
               </Await>
             </Panel>
           ),

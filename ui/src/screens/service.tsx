@@ -85,7 +85,7 @@ function Details({ job }: { job: JobWithSlots }) {
             {parent} / {name.slice(name.indexOf("/") + 1)}
           </>
         }
-        beside={<State is={jobState(job, slots)} />}
+        beside={<State is={jobState(job)} />}
       >
         {can("deploy") && <ContainerChoice job={job} onChoice={setChoice} />}
         {jobActions(job).map((action) => (

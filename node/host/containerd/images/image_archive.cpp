@@ -1,5 +1,6 @@
 #include "node/host/containerd/images/image_archive.h"
 
+#include "node/api/json.h"
 #include "node/base/ascii.h"
 #include "node/host/containerd/images/archive.h"
 #include "node/host/containerd/images/image_documents.h"
@@ -139,13 +140,8 @@ Result<void> take_layout(const Contents& contents, ImageArchive& out) {
     return {};
 }
 
-const Json& member(const Json& json, const char* key) {
-    static const Json kNothing;
-    return json.is_object() && json.contains(key) ? json[key] : kNothing;
-}
-
 void add_tags(const Json& saved, ArchivedImage& image) {
-    for (const Json& tag : member(saved, "RepoTags")) {
+    for (const Json& tag : api::member(saved, "RepoTags")) {
         if (!tag.is_string()) continue;
         auto name = tag.get<std::string>();
         if (std::find(image.names.begin(), image.names.end(), name) == image.names.end()) {
@@ -159,8 +155,8 @@ Result<ArchivedImage> take_saved(const Contents& contents, const Json& saved, Im
     const auto find = [&](const Json& path) -> const File* {
         return path.is_string() ? contents.find(path.get<std::string>()) : nullptr;
     };
-    const File* config = find(member(saved, "Config"));
-    const Json& layers = member(saved, "Layers");
+    const File* config = find(api::member(saved, "Config"));
+    const Json& layers = api::member(saved, "Layers");
     if (config == nullptr || !layers.is_array() || layers.size() > oci::kLayersMax) {
         return fail(Errc::Malformed, "manifest.json refers to files that are not in the archive");
     }
@@ -205,12 +201,12 @@ bool leads_to(const Contents& contents, const std::string& from, const std::stri
     if (hops == 0 || file == nullptr) return false;
     const auto json = Json::parse(file->text, nullptr, false);
     const auto goes_on = [&](const Json& descriptor) {
-        const Json& digest = member(descriptor, "digest");
+        const Json& digest = api::member(descriptor, "digest");
         return digest.is_string() &&
                leads_to(contents, digest.get<std::string>(), config, hops - 1);
     };
-    if (goes_on(member(json, "config"))) return true;
-    const Json& parts = member(json, "manifests");
+    if (goes_on(api::member(json, "config"))) return true;
+    const Json& parts = api::member(json, "manifests");
     return parts.is_array() && parts.size() <= oci::kLayersMax &&
            std::any_of(parts.begin(), parts.end(), goes_on);
 }
@@ -223,7 +219,7 @@ void add_short_names(const Contents& contents, ImageArchive& out) {
     const auto list = Json::parse(file->second.text, nullptr, false);
     if (!list.is_array()) return;
     for (const Json& saved : list) {
-        const Json& path = member(saved, "Config");
+        const Json& path = api::member(saved, "Config");
         const auto* config = path.is_string() ? contents.find(path.get<std::string>()) : nullptr;
         if (config == nullptr) continue;
         const auto image =

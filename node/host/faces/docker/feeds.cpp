@@ -1,5 +1,7 @@
 #include "node/host/faces/docker/feeds.h"
 
+#include "node/api/json.h"
+
 #include <asio/post.hpp>
 
 #include <chrono>
@@ -18,7 +20,7 @@ Result<json> body_of_response(const http::Response& response) {
     auto body = json::parse(response.body, nullptr, false);
     if (!body.is_object()) return fail(Errc::Malformed, "the node's response is unreadable");
     if (response.status == 200) return body;
-    return fail(Errc::Unavailable, text_in(body["error"], "message"));
+    return fail(Errc::Unavailable, api::text_at(body["error"], "message"));
 }
 
 }  // namespace
@@ -104,27 +106,6 @@ void Feeds::ask(const NodeId& node, std::string path, http::Fields query, Answer
           .query = std::move(query),
           .peer = http::UnixPeer{::geteuid(), ::getpid()}},
          answered);
-}
-
-std::string text_in(const json& object, const char* name) {
-    const auto found = object.find(name);
-    return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
-std::uint64_t number_in(const json& object, const char* name) {
-    const auto found = object.find(name);
-    return found != object.end() && found->is_number_unsigned() ? found->get<std::uint64_t>() : 0;
-}
-
-bool flag_in(const json& object, const char* name) {
-    const auto found = object.find(name);
-    return found != object.end() && *found == true;
-}
-
-const json& list_in(const json& object, const char* name) {
-    static const json kNone = json::array();
-    const auto found = object.find(name);
-    return found != object.end() && found->is_array() ? *found : kNone;
 }
 
 }  // namespace shoal::host::docker

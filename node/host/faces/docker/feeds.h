@@ -100,10 +100,4 @@ private:
     StatsPolls stats_polls_;
 };
 
-// Another node's response may hold anything, so a member of another type counts as missing.
-[[nodiscard]] std::string text_in(const nlohmann::json& object, const char* name);
-[[nodiscard]] std::uint64_t number_in(const nlohmann::json& object, const char* name);
-[[nodiscard]] bool flag_in(const nlohmann::json& object, const char* name);
-[[nodiscard]] const nlohmann::json& list_in(const nlohmann::json& object, const char* name);
-
 }  // namespace shoal::host::docker

@@ -1,5 +1,6 @@
 // The logs of a container or of a service, read page by page from the nodes of the replicas.
 #include "node/api/content.h"
+#include "node/api/json.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/host/faces/docker/feeds.h"
@@ -241,14 +242,14 @@ private:
         enter(source, Step::Ready);
         // The page is read again when the client has caught up.
         if (stream().backlog() > kRoomyBacklog) return;
-        const bool is_past_until = !send_lines(source, list_in(page, "lines"));
-        source.query["cursor"] = text_in(page, "cursor");
-        source.has_caught_up = !flag_in(page, "more");
+        const bool is_past_until = !send_lines(source, api::items_at(page, "lines"));
+        source.query["cursor"] = api::text_at(page, "cursor");
+        source.has_caught_up = !api::is_set(page, "more");
         // The container of a removed job leaves the list before it has written its last lines.
         const bool is_stopping =
             is_following() && !source.is_listed &&
-            std::ranges::any_of(list_in(page, "containers"),
-                                [](const json& one) { return flag_in(one, "live"); });
+            std::ranges::any_of(api::items_at(page, "containers"),
+                                [](const json& one) { return api::is_set(one, "live"); });
         if (is_past_until || (source.has_caught_up && is_last && !is_stopping)) {
             sources_.erase(source.id);
         } else if (source.has_caught_up) {
@@ -267,9 +268,9 @@ private:
 
     static std::string content_of(const json& line) {
         auto text = line.contains("text_base64")
-                        ? api::from_base64(text_in(line, "text_base64")).value_or("")
-                        : text_in(line, "text");
-        if (!flag_in(line, "partial")) text += '\n';
+                        ? api::from_base64(api::text_at(line, "text_base64")).value_or("")
+                        : api::text_at(line, "text");
+        if (!api::is_set(line, "partial")) text += '\n';
         return text;
     }
 
@@ -278,10 +279,10 @@ private:
         std::string frames;
         bool is_in_time = true;
         for (const auto& line : lines) {
-            const auto at = api::parse_time(text_in(line, "at")).value_or(WallTime{});
+            const auto at = api::parse_time(api::text_at(line, "at")).value_or(WallTime{});
             is_in_time = !options_.until || at <= *options_.until;
             if (!is_in_time) break;
-            const bool is_stderr = text_in(line, "stream") == "stderr";
+            const bool is_stderr = api::text_at(line, "stream") == "stderr";
             if (is_stderr ? !options_.has_stderr : !options_.has_stdout) continue;
             std::string text = options_.has_timestamps ? docker_time(at).append(" ") : "";
             text.append(source.details).append(content_of(line));

@@ -1,4 +1,5 @@
 // The resource usage of containers, from one poll for each node.
+#include "node/api/json.h"
 #include "node/host/faces/docker/feeds.h"
 #include "node/host/faces/docker/routes.h"
 
@@ -71,10 +72,11 @@ private:
         previous_ = std::exchange(latest_, {});
         failure_ = body ? "" : body.error().detail;
         if (body) {
-            latest_ = {.at = feeds_.now(), .clock_ns = number_in(*body, "at_ns")};
-            for (const auto& one : list_in(*body, "containers")) {
-                const auto index = static_cast<std::uint32_t>(number_in(one, "index"));
-                latest_.usage[{{text_in(one, "job"), index}, number_in(one, "epoch")}] = one;
+            latest_ = {.at = feeds_.now(), .clock_ns = api::count_at(*body, "at_ns")};
+            for (const auto& one : api::items_at(*body, "containers")) {
+                const auto index = static_cast<std::uint32_t>(api::count_at(one, "index"));
+                latest_.usage[{{api::text_at(one, "job"), index}, api::count_at(one, "epoch")}] =
+                    one;
             }
         }
         listeners_.remove_if([this](const Listener& listener) { return !listener(*this); });
@@ -103,16 +105,16 @@ json cpu_stats(const StatsPoll::Sample& sample, const Container& container) {
     const auto usage = usage_in(sample, container);
     const std::uint64_t cores =
         std::max(1U, (container.node->facts.capacity.cpu_milli + 999) / 1000);
-    return {{"cpu_usage", {{"total_usage", number_in(usage, "cpu_ns")}}},
+    return {{"cpu_usage", {{"total_usage", api::count_at(usage, "cpu_ns")}}},
             {"system_cpu_usage", usage.is_null() ? 0 : sample.clock_ns * cores},
             {"online_cpus", cores}};
 }
 
 std::string stats_line(const StatsPoll& poll, const Container& container) {
     const auto usage = usage_in(poll.latest(), container);
-    const auto limit = number_in(usage, "memory_limit_bytes");
-    const json disk = {{{"op", "read"}, {"value", number_in(usage, "read_bytes")}},
-                       {{"op", "write"}, {"value", number_in(usage, "written_bytes")}}};
+    const auto limit = api::count_at(usage, "memory_limit_bytes");
+    const json disk = {{{"op", "read"}, {"value", api::count_at(usage, "read_bytes")}},
+                       {{"op", "write"}, {"value", api::count_at(usage, "written_bytes")}}};
     const json stats = {
         {"id", container.id},
         {"name", "/" + container.names.front()},
@@ -121,14 +123,14 @@ std::string stats_line(const StatsPoll& poll, const Container& container) {
         {"cpu_stats", cpu_stats(poll.latest(), container)},
         {"precpu_stats", cpu_stats(poll.previous(), container)},
         {"memory_stats",
-         {{"usage", number_in(usage, "memory_bytes")},
+         {{"usage", api::count_at(usage, "memory_bytes")},
           {"limit", limit != 0 ? limit : container.node->facts.capacity.memory_bytes},
           {"stats", json::object()}}},
-        {"pids_stats", {{"current", number_in(usage, "processes")}}},
+        {"pids_stats", {{"current", api::count_at(usage, "processes")}}},
         {"networks",
          {{"eth0",
-           {{"rx_bytes", number_in(usage, "received_bytes")},
-            {"tx_bytes", number_in(usage, "sent_bytes")}}}}},
+           {{"rx_bytes", api::count_at(usage, "received_bytes")},
+            {"tx_bytes", api::count_at(usage, "sent_bytes")}}}}},
         {"blkio_stats", {{"io_service_bytes_recursive", disk}}}};
     return to_json_text(stats) + "\n";
 }

@@ -1,5 +1,6 @@
 #include "node/host/features/gateway/acme.h"
 
+#include "node/api/json.h"
 #include "node/host/features/gateway/credentials.h"
 #include "node/host/features/gateway/x509.h"
 #include "node/host/registry/transfer.h"
@@ -18,24 +19,13 @@ constexpr std::chrono::seconds kConnectTimeout{10};
 constexpr std::chrono::seconds kOrderTimeout{120};
 constexpr std::chrono::seconds kServerErrorPause{1};
 
-const json& json_field(const json& object, const char* name) {
-    static const json kMissing;
-    const auto found = object.find(name);
-    return found == object.end() ? kMissing : *found;
-}
-
-std::string json_text(const json& object, const char* name) {
-    const json& value = json_field(object, name);
-    return value.is_string() ? value.get<std::string>() : std::string{};
-}
-
 json json_body(const Answer& answer) {
     return json::parse(answer.body, nullptr, false);
 }
 
 // The CA's own words, from a problem document (RFC 7807).
 Error ca_error(const json& problem, const std::string& otherwise) {
-    const auto detail = json_text(problem, "detail");
+    const auto detail = api::text_at(problem, "detail");
     return {Errc::Refused,
             "the CA reports: " + (detail.empty() ? otherwise : registry::presentable(detail))};
 }
@@ -67,13 +57,13 @@ public:
         const auto directory = send({.url = settings_.acme_directory});
         if (!directory) return fail(directory.error());
         directory_ = json_body(*directory);
-        if (json_text(directory_, "newAccount").empty()) {
+        if (api::text_at(directory_, "newAccount").empty()) {
             return fail(Errc::Malformed, settings_.acme_directory + " is not an ACME directory");
         }
         json account{{"termsOfServiceAgreed", true}};
         if (!settings_.acme_email.empty())
             account["contact"].push_back("mailto:" + settings_.acme_email);
-        const auto answer = post(json_text(directory_, "newAccount"), account);
+        const auto answer = post(api::text_at(directory_, "newAccount"), account);
         if (!answer) return fail(answer.error());
         account_url_ = answer->headers.get("location");
         // An account that exists is returned unchanged.
@@ -83,12 +73,12 @@ public:
 
     Result<std::string> order(const std::string& host) {
         const json identifier{{"type", "dns"}, {"value", host}};
-        const auto created =
-            post(json_text(directory_, "newOrder"), {{"identifiers", json::array({identifier})}});
+        const auto created = post(api::text_at(directory_, "newOrder"),
+                                  {{"identifiers", json::array({identifier})}});
         if (!created) return fail(created.error());
         const std::string url{created->headers.get("location")};
         const json order = json_body(*created);
-        for (const auto& authorization : json_field(order, "authorizations")) {
+        for (const auto& authorization : api::member(order, "authorizations")) {
             const auto done =
                 authorize(authorization.is_string() ? authorization.get<std::string>() : "");
             if (!done) return fail(done.error());
@@ -97,11 +87,11 @@ public:
         const auto key = generate_key();
         auto request = signing_request(key, host);
         if (!request) return request;
-        const auto sent = post(json_text(order, "finalize"), {{"csr", to_base64url(*request)}});
+        const auto sent = post(api::text_at(order, "finalize"), {{"csr", to_base64url(*request)}});
         if (!sent) return fail(sent.error());
         const auto valid = await(url, "valid");
         if (!valid) return fail(valid.error());
-        const auto chain = post(json_text(*valid, "certificate"), nullptr);
+        const auto chain = post(api::text_at(*valid, "certificate"), nullptr);
         if (!chain) return fail(chain.error());
         return chain->body + "\n" + private_pem(key);
     }
@@ -145,8 +135,8 @@ private:
     Result<Answer> post_with_valid_nonce(const std::string& url, const json& payload) {
         for (int attempts_left = 10;; --attempts_left) {
             if (nonce_.empty()) {
-                auto fresh = send(
-                    {.method = Question::Method::Head, .url = json_text(directory_, "newNonce")});
+                auto fresh = send({.method = Question::Method::Head,
+                                   .url = api::text_at(directory_, "newNonce")});
                 if (!fresh) return fresh;
             }
             auto answer = send({.method = Question::Method::Post,
@@ -154,7 +144,7 @@ private:
                                 .headers = {"Content-Type: application/jose+json", "Expect:"},
                                 .form = signed_body(url, payload)});
             if (!answer || answer->status / 100 == 2 || attempts_left == 0) return answer;
-            if (!json_text(json_body(*answer), "type").ends_with(":badNonce")) return answer;
+            if (!api::text_at(json_body(*answer), "type").ends_with(":badNonce")) return answer;
         }
     }
 
@@ -162,10 +152,10 @@ private:
         const auto answer = post(url, nullptr);
         if (!answer) return fail(answer.error());
         const json authorization = json_body(*answer);
-        if (json_text(authorization, "status") == "valid") return {};
-        for (const auto& challenge : json_field(authorization, "challenges")) {
-            if (json_text(challenge, "type") != "http-01") continue;
-            const auto started = post(json_text(challenge, "url"), json::object());
+        if (api::text_at(authorization, "status") == "valid") return {};
+        for (const auto& challenge : api::member(authorization, "challenges")) {
+            if (api::text_at(challenge, "type") != "http-01") continue;
+            const auto started = post(api::text_at(challenge, "url"), json::object());
             if (!started) return fail(started.error());
             return await(url, "valid").map([](const auto&) {});
         }
@@ -179,7 +169,7 @@ private:
             const auto answer = post(url, nullptr);
             if (!answer) return fail(answer.error());
             json object = json_body(*answer);
-            const auto status = json_text(object, "status");
+            const auto status = api::text_at(object, "status");
             if (status == wanted) return object;
             if (status != "pending" && status != "processing") return fail(failure_of(object));
             if (std::chrono::steady_clock::now() + pause >= deadline_) {
@@ -191,11 +181,11 @@ private:
 
     static Error failure_of(const json& object) {
         const auto status =
-            "the status is '" + registry::presentable(json_text(object, "status")) + "'";
-        for (const auto& challenge : json_field(object, "challenges")) {
+            "the status is '" + registry::presentable(api::text_at(object, "status")) + "'";
+        for (const auto& challenge : api::member(object, "challenges")) {
             if (challenge.contains("error")) return ca_error(challenge["error"], status);
         }
-        return ca_error(json_field(object, "error"), status);
+        return ca_error(api::member(object, "error"), status);
     }
 
     const shoal::gateway::Settings& settings_;

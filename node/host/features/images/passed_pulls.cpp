@@ -1,6 +1,7 @@
 #include "node/host/features/images/passed_pulls.h"
 
 #include "node/api/image_name.h"
+#include "node/api/json.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
@@ -41,12 +42,6 @@ Response passed_on(const ClusterView& cluster, const NodeId& node, Result<Respon
                      ", which pulls the image for this node: " + got.error().detail);
 }
 
-// Empty: there is none.
-std::string text_of(const json& body, const char* key) {
-    const auto found = body.is_object() ? body.find(key) : body.end();
-    return found != body.end() && found->is_string() ? found->get<std::string>() : std::string{};
-}
-
 }  // namespace
 
 bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
@@ -55,7 +50,7 @@ bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
     const bool able = keeper != nullptr && !keeper->is_blind();
     // What another node has passed on is not passed on again.
     if (able || call.caller.is_node() || member.images().pretends()) return false;
-    const auto image = api::parse_image_name(text_of(call.body, "image"));
+    const auto image = api::parse_image_name(api::text_at(call.body, "image"));
     if (!image) return false;
     const auto name = kept_name(*image);
     const auto node = stand_in(member.cluster(), name);
@@ -67,7 +62,8 @@ bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
                        [this, &member, pull, respond = call.respond, here](Result<Response> got) {
                            // It is gone, or older and knows nothing of pulls.
                            if (!got || got->status == 404) return here();
-                           const auto id = text_of(json::parse(got->body, nullptr, false), "id");
+                           const auto id =
+                               api::text_at(json::parse(got->body, nullptr, false), "id");
                            if (!id.empty()) all_[id] = pull;
                            respond(passed_on(member.cluster(), pull.at, std::move(got)));
                        });
@@ -83,7 +79,7 @@ bool PassedPulls::tell(const Call& call) {
         found->second.at, call.request,
         [&member, pull = found->second, respond = call.respond](Result<Response> got) {
             auto body = got ? json::parse(got->body, nullptr, false) : json{};
-            if (const auto digest = text_of(body, "digest"); !digest.empty()) {
+            if (const auto digest = api::text_at(body, "digest"); !digest.empty()) {
                 // A job that is submitted here next has to find what the name means.
                 const auto meant = images::named(member.cluster(), pull.name);
                 const bool heard = meant && (meant->digest == digest || meant != pull.before);

@@ -27,8 +27,8 @@ bool is_wanted(const job::Spec& spec, const placement::SlotId& slot) {
 
 }  // namespace
 
-nlohmann::json view_ending(const ClusterView& cluster) {
-    auto out = nlohmann::json::array();
+std::vector<api::EndingSlot> view_ending(const ClusterView& cluster) {
+    std::vector<api::EndingSlot> out;
     const auto& view = cluster.view();
     for (const auto& [slot, claims] : view.claims) {
         const auto job = view.jobs.find(slot.job);
@@ -37,15 +37,16 @@ nlohmann::json view_ending(const ClusterView& cluster) {
         for (const auto& [owner, claim] : claims) {
             if (!holds_something(claim.state)) continue;
             const auto& node = owner.first;
-            nlohmann::json one{{"job", slot.job},
-                               {"index", slot.index},
-                               {"node", display_name(cluster, node)},
-                               {"standing", std::string{to_string(standing_of(cluster, node))}},
-                               {"reachable", view.is_present(node)},
-                               {"state", std::string{to_string(claim.state)}},
-                               {"since", show_time(claim.since)},
-                               {"detail", claim.detail}};
-            if (slot.index >= job::kReplicasMax) one["of"] = one["node"];
+            api::EndingSlot one;
+            one.job = slot.job;
+            one.index = slot.index;
+            one.node = display_name(cluster, node);
+            one.standing = to_string(standing_of(cluster, node));
+            one.reachable = view.is_present(node);
+            one.state = to_string(claim.state);
+            one.since = show_time(claim.since);
+            one.detail = claim.detail;
+            if (slot.index >= job::kReplicasMax) one.of = one.node;
             out.push_back(std::move(one));
         }
     }

@@ -1,16 +1,16 @@
 // Containers that still run or stop although their job was deleted, or wants fewer.
 #pragma once
 
+#include "node/api/responses/replicas.h"
 #include "node/host/view/cluster_view.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
 
 // As docs/reference/api.md has it of `GET /v1/slots?ending=1`.
-[[nodiscard]] nlohmann::json view_ending(const ClusterView& cluster);
+[[nodiscard]] std::vector<api::EndingSlot> view_ending(const ClusterView& cluster);
 
 // A warning for each job that runs on a present node and is not in the cluster state. An award
 // carries its job, so such replicas appear in no list. Recent ones may only be ahead of their job.

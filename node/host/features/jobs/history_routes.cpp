@@ -69,7 +69,7 @@ Result<job::ReleaseInfo> requested_release(const Call& call, const WriteOptions&
 void list_releases(const Call& call) {
     const auto& cluster = call.member().cluster();
     const auto history = history_of(cluster, call.name);
-    call.respond(history ? answer(view_history(cluster, *history)) : error(history.error()));
+    call.respond(history ? typed_answer(view_history(cluster, *history)) : error(history.error()));
 }
 
 void diff_releases(const Call& call) {
@@ -92,7 +92,7 @@ void diff_releases(const Call& call) {
                                                       placement::release_label(*later, all)));
     }
     const auto diff = view_release_diff(*history, *from ? **from : *previous, *later, *show_values);
-    call.respond(diff ? answer(*diff) : error(diff.error()));
+    call.respond(diff ? typed_answer(*diff) : error(diff.error()));
 }
 
 void show_rollback(const Call& call) {
@@ -105,7 +105,7 @@ void show_rollback(const Call& call) {
     if (!to) return call.respond(error(to.error()));
     const auto plan = checked_plan(call, *history, *to);
     if (!plan) return call.respond(error(plan.error()));
-    call.respond(answer(view_rollback(cluster, *history, *plan, *show_values)));
+    call.respond(typed_answer(view_rollback(cluster, *history, *plan, *show_values)));
 }
 
 void roll_back(const Call& call) {

@@ -17,8 +17,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
 static_assert(std::string_view{api::kStoppedLabel} == placement::kStoppedJobLabel);
 
 constexpr std::size_t kRemovedListedMax = 16;
@@ -28,12 +26,13 @@ std::vector<api::FieldChange> release_changes(const job::Spec& from, const job::
                            placement::without_secrets(placement::release_settings(to)));
 }
 
-json release_changes_json(const job::Spec& from, const job::Spec& to, bool show_values) {
-    auto out = json::array();
+std::vector<api::ChangedField> view_release_changes(const job::Spec& from, const job::Spec& to,
+                                                    bool show_values) {
+    std::vector<api::ChangedField> out;
     for (const auto& change : release_changes(from, to)) {
-        out.push_back({{"field", change.field},
-                       {"replaces_containers", change.replaces_containers},
-                       {"text", api::change_text(change, show_values)}});
+        out.push_back({.field = change.field,
+                       .replaces_containers = change.replaces_containers,
+                       .text = api::change_text(change, show_values)});
     }
     return out;
 }
@@ -52,7 +51,7 @@ bool runs_as_last_good(const placement::View& view, const job::Spec& version) {
 
 // The history has no contents of secrets, but it knows which releases changed them.
 void add_secret_changes(const placement::JobHistory& history, const job::Spec& from,
-                        const job::Spec& to, json& changes) {
+                        const job::Spec& to, std::vector<api::ChangedField>& changes) {
     const auto low = std::min(from.release.number, to.release.number);
     const auto high = std::max(from.release.number, to.release.number);
     const auto last = std::find_if(history.begin(), history.end(), [&](const auto& version) {
@@ -61,9 +60,9 @@ void add_secret_changes(const placement::JobHistory& history, const job::Spec& f
     });
     if (last == history.end()) return;
     changes.push_back(
-        {{"field", "secrets"},
-         {"replaces_containers", !to.on_change.reloads()},
-         {"text", "secrets: changed in release " + std::to_string(last->spec.release.number)}});
+        {.field = "secrets",
+         .replaces_containers = !to.on_change.reloads(),
+         .text = "secrets: changed in release " + std::to_string(last->spec.release.number)});
 }
 
 std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
@@ -77,9 +76,10 @@ std::string state_of_version(const placement::View& view, const placement::Relea
     return version.outcome == placement::RecordedOutcome::RolledBack ? "rolled-back" : "replaced";
 }
 
-// What the release did to one job; null if it left the job alone.
-json released_job_json(const placement::View& view, const placement::JobHistory& history,
-                       const job::ReleaseInfo& release) {
+// What the release did to one job; nothing if it left the job alone.
+std::optional<api::ReleasedJob> view_released_job(const placement::View& view,
+                                                  const placement::JobHistory& history,
+                                                  const job::ReleaseInfo& release) {
     const auto is_it = [&](const placement::ReleaseRecord& version) {
         return placement::is_same_release(version.spec.release, release);
     };
@@ -96,28 +96,28 @@ json released_job_json(const placement::View& view, const placement::JobHistory&
                    other.spec.release.number + 1 == release.number;
         });
     }
-    auto changed = json::array();
+    std::vector<std::string> changed;
     if (previous != history.end()) {
         for (const auto& change : release_changes(previous->spec, std::prev(earlier)->spec)) {
             changed.push_back(change.field);
         }
     }
     if (version->spec.release.changes_secrets) changed.push_back("secrets");
-    return {{"name", version->spec.name},
-            {"state", state_of_version(view, *version)},
-            {"created", version->spec.release.first == release.number},
-            {"changed", std::move(changed)}};
+    return api::ReleasedJob{.name = version->spec.name,
+                            .state = state_of_version(view, *version),
+                            .created = version->spec.release.first == release.number,
+                            .changed = std::move(changed)};
 }
 
 // A release is in the state of its job that needs the most attention.
-std::string state_of_release(const json& jobs) {
+std::string state_of_release(const std::vector<api::ReleasedJob>& jobs) {
     for (const char* state : {"failed", "rolled-back", "paused"}) {
-        const auto has_it = [&](const json& one) { return one.at("state") == state; };
+        const auto has_it = [&](const api::ReleasedJob& one) { return one.state == state; };
         if (std::any_of(jobs.begin(), jobs.end(), has_it)) return state;
     }
     std::string out = "replaced";
     for (const auto& one : jobs) {
-        auto state = one.at("state").get<std::string>();
+        auto state = one.state;
         if (state == "replaced") continue;
         if (state != "current") return state;
         out = std::move(state);
@@ -142,9 +142,9 @@ bool is_hook_job_name(std::string_view name) {
 }
 
 // Their history was deleted with them. Hook jobs are left out, because no rollback restores one.
-json jobs_removed_since(const ClusterView& cluster, const std::string& project,
-                        const job::ReleaseInfo& since) {
-    auto out = json::array();
+std::vector<std::string> jobs_removed_since(const ClusterView& cluster, const std::string& project,
+                                            const job::ReleaseInfo& since) {
+    std::vector<std::string> out;
     const auto prefix = job::key_of(project + "/");
     const auto& all = cluster.store().map().all();
     for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
@@ -206,72 +206,72 @@ OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std
     return out;
 }
 
-json view_history(const ClusterView& cluster, const ReleaseHistory& history) {
-    auto out = json::array();
+std::vector<api::PastRelease> view_history(const ClusterView& cluster,
+                                           const ReleaseHistory& history) {
+    std::vector<api::PastRelease> out;
     for (const job::ReleaseInfo& release : history.releases) {
-        auto jobs = json::array();
+        std::vector<api::ReleasedJob> jobs;
         for (const auto& versions : history.jobs) {
-            auto one = released_job_json(cluster.view(), versions, release);
-            if (!one.is_null()) jobs.push_back(std::move(one));
+            auto one = view_released_job(cluster.view(), versions, release);
+            if (one) jobs.push_back(std::move(*one));
         }
-        out.push_back({{"release", placement::release_label(release, history.releases)},
-                       {"number", release.number},
-                       {"at", show_time(release.at)},
-                       {"user", release.user},
-                       {"node", display_name(cluster, release.node)},
-                       {"message", release.message},
-                       {"state", state_of_release(jobs)},
-                       {"jobs", jobs}});
+        out.push_back({.release = placement::release_label(release, history.releases),
+                       .number = release.number,
+                       .at = show_time(release.at),
+                       .user = release.user,
+                       .node = display_name(cluster, release.node),
+                       .message = release.message,
+                       .state = state_of_release(jobs),
+                       .jobs = jobs});
     }
     return out;
 }
 
-Result<json> view_release_diff(const ReleaseHistory& history, const job::ReleaseInfo& from,
-                               const job::ReleaseInfo& to, bool show_values) {
-    auto jobs = json::array();
+Result<api::ReleaseDiff> view_release_diff(const ReleaseHistory& history,
+                                           const job::ReleaseInfo& from, const job::ReleaseInfo& to,
+                                           bool show_values) {
+    std::vector<api::JobChange> jobs;
     for (const auto& versions : history.jobs) {
         const auto before = spec_in_release(versions, from);
         if (!before) return fail(before.error());
         const auto after = spec_in_release(versions, to);
         if (!after) return fail(after.error());
         if (*before == *after) continue;
-        const auto add = [&](const char* action, const json& changes) {
+        const auto add = [&](const char* action, const std::vector<api::ChangedField>& changes) {
             jobs.push_back(
-                {{"name", versions.front().spec.name}, {"action", action}, {"changes", changes}});
+                {.name = versions.front().spec.name, .action = action, .changes = changes});
         };
         if (*before == nullptr || *after == nullptr) {
-            add(*before == nullptr ? "create" : "remove", json::array());
+            add(*before == nullptr ? "create" : "remove", {});
             continue;
         }
-        auto changes = release_changes_json(**before, **after, show_values);
+        auto changes = view_release_changes(**before, **after, show_values);
         add_secret_changes(versions, **before, **after, changes);
         if (!changes.empty()) add("change", changes);
     }
-    return json{{"from", placement::release_label(from, history.releases)},
-                {"to", placement::release_label(to, history.releases)},
-                {"jobs", std::move(jobs)}};
+    return api::ReleaseDiff{.from = placement::release_label(from, history.releases),
+                            .to = placement::release_label(to, history.releases),
+                            .jobs = std::move(jobs)};
 }
 
-json view_rollback(const ClusterView& cluster, const ReleaseHistory& history,
-                   const placement::RollbackPlan& plan, bool show_values) {
-    auto jobs = json::array();
+api::RollbackPlan view_rollback(const ClusterView& cluster, const ReleaseHistory& history,
+                                const placement::RollbackPlan& plan, bool show_values) {
+    std::vector<api::RollbackStep> jobs;
     for (const placement::RollbackStep& step : plan.steps) {
-        auto changes = json::array();
+        std::vector<api::ChangedField> changes;
         if (step.action == placement::RollbackAction::Restore) {
-            changes = release_changes_json(*cluster.view().wish(step.job), step.spec, show_values);
+            changes = view_release_changes(*cluster.view().wish(step.job), step.spec, show_values);
         }
-        jobs.push_back({{"name", step.job},
-                        {"action", std::string{to_string(step.action)}},
-                        {"reason", step.reason},
-                        {"changes", std::move(changes)}});
+        jobs.push_back(
+            {{step.job, std::string{to_string(step.action)}, std::move(changes)}, step.reason});
     }
-    auto removed = history.project.empty() ? json::array()
+    auto removed = history.project.empty() ? std::vector<std::string>{}
                                            : jobs_removed_since(cluster, history.project, plan.to);
-    return {{"from", placement::release_label(plan.from, history.releases)},
-            {"from_id", to_hex(plan.from.id)},
-            {"to", placement::release_label(plan.to, history.releases)},
-            {"jobs", std::move(jobs)},
-            {"removed", std::move(removed)}};
+    return {.from = placement::release_label(plan.from, history.releases),
+            .from_id = to_hex(plan.from.id),
+            .to = placement::release_label(plan.to, history.releases),
+            .jobs = std::move(jobs),
+            .removed = std::move(removed)};
 }
 
 }  // namespace shoal::host

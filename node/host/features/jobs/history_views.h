@@ -1,12 +1,12 @@
 // The history of a job or a project as JSON (docs/reference/api.md, "Release history").
 #pragma once
 
+#include "node/api/responses/releases.h"
 #include "node/host/core/operation.h"
 #include "node/host/view/cluster_view.h"
 #include "placement/rules/release_record.h"
 #include "placement/rules/rollback.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -22,17 +22,18 @@ struct ReleaseHistory {
 [[nodiscard]] OperationResult<ReleaseHistory> history_of(const ClusterView& cluster,
                                                          const std::string& name);
 
-[[nodiscard]] nlohmann::json view_history(const ClusterView& cluster,
-                                          const ReleaseHistory& history);
+[[nodiscard]] std::vector<api::PastRelease> view_history(const ClusterView& cluster,
+                                                         const ReleaseHistory& history);
 
 // Conflict: one of the two versions of a job is no longer kept.
-[[nodiscard]] Result<nlohmann::json> view_release_diff(const ReleaseHistory& history,
-                                                       const job::ReleaseInfo& from,
-                                                       const job::ReleaseInfo& to,
-                                                       bool show_values);
+[[nodiscard]] Result<api::ReleaseDiff> view_release_diff(const ReleaseHistory& history,
+                                                         const job::ReleaseInfo& from,
+                                                         const job::ReleaseInfo& to,
+                                                         bool show_values);
 
-[[nodiscard]] nlohmann::json view_rollback(const ClusterView& cluster,
-                                           const ReleaseHistory& history,
-                                           const placement::RollbackPlan& plan, bool show_values);
+[[nodiscard]] api::RollbackPlan view_rollback(const ClusterView& cluster,
+                                              const ReleaseHistory& history,
+                                              const placement::RollbackPlan& plan,
+                                              bool show_values);
 
 }  // namespace shoal::host

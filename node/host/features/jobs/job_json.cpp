@@ -82,9 +82,8 @@ json to_json(job::Spec spec, store::StoreView store) {
     return to_json(spec);
 }
 
-json to_json(const job::Resources& resources) {
-    return {{"cpus", static_cast<double>(resources.cpu_milli) / 1000.0},
-            {"memory", resources.memory_bytes}};
+api::Resources view_resources(const job::Resources& resources) {
+    return {static_cast<double>(resources.cpu_milli) / 1000.0, resources.memory_bytes};
 }
 
 const char* to_word(job::Health health) {

@@ -2,6 +2,7 @@
 // files.
 #pragma once
 
+#include "node/api/responses/nodes.h"
 #include "node/job/spec.h"
 #include "store/store_view.h"
 
@@ -18,7 +19,7 @@ namespace shoal::host {
 // With the digests of its stored files, as far as their content has arrived.
 [[nodiscard]] nlohmann::json to_json(job::Spec spec, store::StoreView store);
 
-[[nodiscard]] nlohmann::json to_json(const job::Resources& resources);
+[[nodiscard]] api::Resources view_resources(const job::Resources& resources);
 
 [[nodiscard]] const char* to_word(job::Health health);
 

@@ -63,18 +63,7 @@ std::vector<std::string> mounted_volume_names(const job::Spec& spec) {
 }  // namespace
 
 void list_jobs(const Call& call) {
-    const auto& cluster = call.member().cluster();
-    json lines = view_jobs(cluster);
-    for (auto& line : lines) {
-        const auto* spec = cluster.view().spec(line["name"].get<std::string>());
-        if (spec == nullptr) continue;
-        add_trigger(*spec, call.clock().wall(), line);
-        for (const auto& schedule : spec->schedule) {
-            line["schedules"].push_back(schedule.cron + " " + schedule.timezone);
-        }
-        add_run_summary(cluster, *spec, line);
-    }
-    call.respond(answer(lines));
+    call.respond(typed_answer(view_jobs(call.member().cluster(), call.clock().wall())));
 }
 
 void show_time_zone(const Call& call) {
@@ -89,7 +78,7 @@ void list_slots(const Call& call) {
     const auto& cluster = call.member().cluster();
     const auto ending = flag_of(call.request, "ending");
     if (!ending) return call.respond(error(ending.error()));
-    call.respond(answer(*ending ? view_ending(cluster) : view_slots(cluster)));
+    call.respond(*ending ? typed_answer(view_ending(cluster)) : typed_answer(view_slots(cluster)));
 }
 
 void explain_job(const Call& call) {
@@ -99,7 +88,7 @@ void explain_job(const Call& call) {
     whole.name += "/explain";
     if (known_job(whole) != nullptr) return show_job(whole);
     const auto found = view_explain(cluster, call.clock().now(), call.name);
-    call.respond(found ? answer(*found) : no_job(call));
+    call.respond(found ? typed_answer(*found) : no_job(call));
 }
 
 void show_job(const Call& call) {

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/release_view.h"
 
 #include "node/agent/release_records.h"
+#include "node/api/responses/progress.h"
 #include "node/host/core/node_names.h"
 #include "placement/rules/release_report.h"
 
@@ -14,73 +15,71 @@ namespace {
 
 constexpr std::size_t kReleasesListedMax = 64;
 
-nlohmann::json release_line(const placement::ReleaseReport& report, const job::Spec& spec) {
-    return {{"state", std::string{to_string(report.state)}},
-            {"generation", report.generation},
-            {"summary", placement::release_summary(report, spec)}};
+api::ReleaseLine release_line(const placement::ReleaseReport& report, const job::Spec& spec) {
+    return {.state = std::string{to_string(report.state)},
+            .generation = report.generation,
+            .summary = placement::release_summary(report, spec)};
 }
 
 }  // namespace
 
-void add_release_line(const placement::View& view, const job::Spec& spec, nlohmann::json& out) {
+std::optional<api::ReleaseLine> unfinished_release(const placement::View& view,
+                                                   const job::Spec& spec) {
     const auto report = placement::report_release(view, spec);
-    if (report.state != placement::ReleaseState::Current)
-        out["release"] = release_line(report, spec);
+    if (report.state == placement::ReleaseState::Current) return std::nullopt;
+    return release_line(report, spec);
 }
 
-void add_release_details(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
+void add_release_details(const ClusterView& cluster, const job::Spec& spec, WallTime now,
+                         api::JobStatus& out) {
     const auto report = placement::report_release(cluster.view(), spec);
     const job::Spec& wish = *cluster.view().wish(spec.name);
     if (const auto& before = wish.before) {
-        out["before"] = {
-            {"generation", before->template_gen},
-            {"release", placement::release_number(before->release, before->template_gen)},
-            {"image", before->container.image}};
+        out.before = {.generation = before->template_gen,
+                      .release = placement::release_number(before->release, before->template_gen),
+                      .image = before->container.image};
     }
-    const auto wait = placement::configured_wait(spec, out["slots"].size());
-    auto& release = out["release"];
-    release.update(release_line(report, spec));
-    release["number"] = agent::release_of(cluster.store(), wish).number;
-    release["awaits_verdict"] = report.awaits_verdict;
-    release["wait_ms"] = std::chrono::duration_cast<std::chrono::milliseconds>(wait).count();
-    if (report.awaits_verdict) release["steady"] = false;
+    const auto wait = placement::configured_wait(spec, out.slots.size());
+    // A job with runs has no replicas between them, so a new version has none to replace.
+    const auto status =
+        job::has_trigger(spec) ? api::ReleaseStatus{.steady = true} : api::release_status(out, now);
+    auto& release = out.release.emplace(api::Release{release_line(report, spec), status});
+    release.number = agent::release_of(cluster.store(), wish).number;
+    release.awaits_verdict = report.awaits_verdict;
+    release.wait_ms = static_cast<std::uint64_t>(wait / std::chrono::milliseconds{1});
+    if (report.awaits_verdict) release.steady = false;
     if (const auto& canary = report.canary) {
-        release["canary"] = {
-            {"wanted", canary->wanted}, {"ready", canary->ready}, {"weight", canary->weight}};
+        release.canary = {
+            .wanted = canary->wanted, .ready = canary->ready, .weight = canary->weight};
     }
     if (!report.failure) return;
-    release["failure"] = {{"reason", report.reason},
-                          {"index", report.failure->index},
-                          {"node", display_name(cluster, report.failure->node)},
-                          {"epoch", report.failure->epoch}};
-    if (!report.failure->hook.empty()) release["failure"]["hook"] = report.failure->hook;
+    release.failure = {.reason = report.reason,
+                       .index = report.failure->index,
+                       .node = display_name(cluster, report.failure->node),
+                       .epoch = report.failure->epoch,
+                       .hook = report.failure->hook};
 }
 
 void add_release_to_slots(const placement::View& view, const job::Spec& spec,
-                          nlohmann::json& slots) {
+                          std::vector<api::Slot>& slots) {
     const auto report = placement::report_release(view, spec);
     const bool is_paused = report.state == placement::ReleaseState::Paused;
     if (!is_paused && !report.failure) return;
     for (auto& slot : slots) {
-        const bool is_concerned =
-            is_paused ? slot.contains("outdated") : slot["index"] == report.failure->index;
+        const bool is_concerned = is_paused ? slot.outdated : slot.index == report.failure->index;
         if (!is_concerned) continue;
-        auto detail = slot["detail"].get<std::string>();
+        auto& detail = slot.detail;
         const auto summary = placement::release_summary(report, spec);
         if (summary.find(detail) != std::string::npos) detail.clear();
         detail.append(detail.empty() ? "" : "; ").append(summary);
-        slot["detail"] = std::move(detail);
     }
 }
 
-nlohmann::json view_releases(const placement::View& view) {
-    auto out = nlohmann::json::array();
+std::vector<api::JobRelease> view_releases(const placement::View& view) {
+    std::vector<api::JobRelease> out;
     for (const auto& [name, known] : view.jobs) {
         if (!known.spec) continue;
-        const auto report = placement::report_release(view, *known.spec);
-        if (report.state == placement::ReleaseState::Current) continue;
-        out.push_back(release_line(report, *known.spec));
-        out.back()["job"] = name;
+        if (const auto line = unfinished_release(view, *known.spec)) out.push_back({*line, name});
         if (out.size() == kReleasesListedMax) break;
     }
     return out;

@@ -1,23 +1,24 @@
 // The state of releases as JSON (docs/reference/api.md, "Read a job").
 #pragma once
 
+#include "node/api/responses/jobs.h"
 #include "node/host/view/cluster_view.h"
-
-#include <nlohmann/json.hpp>
 
 namespace shoal::host {
 
-// Sets `release` to the state and a summary, unless the job's release is current.
-void add_release_line(const placement::View& view, const job::Spec& spec, nlohmann::json& out);
+// Returns the state and a summary, unless the job's release is current.
+[[nodiscard]] std::optional<api::ReleaseLine> unfinished_release(const placement::View& view,
+                                                                 const job::Spec& spec);
 
-// Completes `release` in the answer for one job, and adds `before`.
-void add_release_details(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out);
+// Adds `release` and `before` to a job whose slots are set.
+void add_release_details(const ClusterView& cluster, const job::Spec& spec, WallTime now,
+                         api::JobStatus& out);
 
 // Adds a pause or a failure to the details of the replicas that it concerns.
 void add_release_to_slots(const placement::View& view, const job::Spec& spec,
-                          nlohmann::json& slots);
+                          std::vector<api::Slot>& slots);
 
 // Lists the releases that are not current.
-[[nodiscard]] nlohmann::json view_releases(const placement::View& view);
+[[nodiscard]] std::vector<api::JobRelease> view_releases(const placement::View& view);
 
 }  // namespace shoal::host

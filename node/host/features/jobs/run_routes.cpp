@@ -52,24 +52,25 @@ NodeId node_of_run(const placement::View& view, const job::Spec& spec,
     return {};
 }
 
-nlohmann::json view_run(const ClusterView& cluster, const job::Spec& spec,
-                        const placement::RunRecord& run) {
+api::JobRun view_run(const ClusterView& cluster, const job::Spec& spec,
+                     const placement::RunRecord& run) {
     const NodeId node = node_of_run(cluster.view(), spec, run);
-    nlohmann::json out{{"time", placement::format_run_time(run.for_ms, run.utc_offset)},
-                       {"state", std::string{to_string(run.state)}},
-                       {"detail", run.why},
-                       {"twice", run.twice},
-                       {"node", node == NodeId{} ? std::string{} : display_name(cluster, node)}};
+    api::JobRun out;
+    out.time = placement::format_run_time(run.for_ms, run.utc_offset);
+    out.state = to_string(run.state);
+    out.detail = run.why;
+    out.twice = run.twice;
+    out.node = node == NodeId{} ? std::string{} : display_name(cluster, node);
     if (!was_started(run)) return out;
     if (run.state == placement::RunState::Running) {
-        out["detail"] = placement::why_run_waits(cluster.view(), spec).value_or("");
+        out.detail = placement::why_run_waits(cluster.view(), spec).value_or("");
     }
-    out["started"] = show_time(WallTime{run.started_ms});
-    out["first_epoch"] = run.first_epoch;
-    out["last_epoch"] = run.first_epoch + placement::kEpochsPerRun - 1;
-    if (run.request != 0) out["request"] = run.request;
-    if (run.ended_ms != 0) out["took_ms"] = std::max(run.ended_ms, run.started_ms) - run.started_ms;
-    if (has_succeeded(run) || run.exit_code != 0) out["exit_code"] = run.exit_code;
+    out.started = show_time(WallTime{run.started_ms});
+    out.first_epoch = run.first_epoch;
+    out.last_epoch = run.first_epoch + placement::kEpochsPerRun - 1;
+    out.request = run.request;
+    if (run.ended_ms != 0) out.took_ms = std::max(run.ended_ms, run.started_ms) - run.started_ms;
+    if (has_succeeded(run) || run.exit_code != 0) out.exit_code = run.exit_code;
     return out;
 }
 
@@ -84,30 +85,27 @@ void request_run(const Call& call) {
     jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
 }
 
-void add_run_summary(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
+void add_run_summary(const ClusterView& cluster, const job::Spec& spec, api::JobSummary& out) {
     if (!job::has_trigger(spec)) return;
     const placement::Note& note = cluster.view().notes.joined(spec.name);
     const auto last = std::find_if(note.runs.begin(), note.runs.end(), [](const auto& run) {
         return run.state != placement::RunState::Skipped;
     });
-    if (last != note.runs.end()) out["last_run"] = view_run(cluster, spec, *last);
+    if (last != note.runs.end()) out.last_run = view_run(cluster, spec, *last);
     if (!placement::has_pending_request(spec, note)) return;
     const job::RunRequest& request = spec.trigger.request;
     const std::int64_t time_ms = std::max(request.time_ms, request.at_ms);
     const std::int32_t offset =
         spec.schedule.empty() ? 0 : job::offset_at(spec.schedule.front().offsets, time_ms / 1000);
-    out["requested_run"] = {{"request", request.generation},
-                            {"time", placement::format_run_time(time_ms, offset)}};
+    out.requested_run = {.request = request.generation,
+                         .time = placement::format_run_time(time_ms, offset)};
 }
 
-void add_runs(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
+void add_runs(const ClusterView& cluster, const job::Spec& spec, api::JobStatus& out) {
     if (!job::has_trigger(spec)) return;
-    add_run_summary(cluster, spec, out);
-    auto runs = nlohmann::json::array();
     for (const auto& run : cluster.view().notes.joined(spec.name).runs) {
-        runs.push_back(view_run(cluster, spec, run));
+        out.runs.push_back(view_run(cluster, spec, run));
     }
-    out["runs"] = std::move(runs);
 }
 
 }  // namespace shoal::host

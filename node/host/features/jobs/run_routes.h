@@ -1,20 +1,19 @@
 // The part of the API about the runs of jobs with a trigger.
 #pragma once
 
+#include "node/api/responses/jobs.h"
 #include "node/host/router/call.h"
 #include "node/host/view/cluster_view.h"
 #include "node/job/spec.h"
-
-#include <nlohmann/json.hpp>
 
 namespace shoal::host {
 
 void request_run(const Call& call);
 
 // Adds `last_run` and `requested_run` to a job or to its line in the list.
-void add_run_summary(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out);
+void add_run_summary(const ClusterView& cluster, const job::Spec& spec, api::JobSummary& out);
 
 // Adds these and `runs` to a job.
-void add_runs(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out);
+void add_runs(const ClusterView& cluster, const job::Spec& spec, api::JobStatus& out);
 
 }  // namespace shoal::host

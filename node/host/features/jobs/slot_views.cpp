@@ -25,7 +25,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using placement::ClaimState;
 using placement::Held;
 
@@ -46,10 +45,11 @@ const Held* speaking_claim(const ClusterView& agent, const std::vector<Held>& cl
 }
 
 // Lists every published host port. If they are too many, a range is represented by its first port.
-json view_ports(const placement::Claim& claim) {
-    auto out = json::array();
+std::vector<std::uint64_t> view_ports(const placement::Claim& claim) {
+    std::vector<std::uint64_t> out;
     for (const auto& span : published_spans(claim)) {
-        if (out.size() + span.size() > job::kPortsMax) return claim.host_ports;
+        if (out.size() + span.size() > job::kPortsMax)
+            return {claim.host_ports.begin(), claim.host_ports.end()};
         for (std::uint32_t port = span.first; port <= span.last; ++port) {
             out.push_back(port);
         }
@@ -58,9 +58,9 @@ json view_ports(const placement::Claim& claim) {
 }
 
 // Has one text for each item of the job's "ports".
-json view_port_ranges(const placement::Claim& claim, const job::Spec* spec) {
+std::vector<std::string> view_port_ranges(const placement::Claim& claim, const job::Spec* spec) {
     const bool one_by_one = spec != nullptr && lists_single_ports(*spec);
-    auto out = json::array();
+    std::vector<std::string> out;
     for (const auto& span : published_spans(claim)) {
         if (!one_by_one || span.size() > job::kPortsMax) {
             out.push_back(numbers_of(span));
@@ -73,23 +73,24 @@ json view_port_ranges(const placement::Claim& claim, const job::Spec* spec) {
     return out;
 }
 
-json view_claim(const ClusterView& agent, const job::Spec* spec, const Held& held) {
+api::Replica view_claim(const ClusterView& agent, const job::Spec* spec, const Held& held) {
     const auto& claim = held.claim;
-    json out{{"state", std::string{to_string(claim.state)}},
-             {"node", display_name(agent, held.node)},
-             {"epoch", claim.epoch},
-             {"restarts", claim.restarts},
-             {"since", show_time(claim.since)},
-             {"detail", claim.detail},
-             {"ports", view_ports(claim)},
-             {"address", view_address(agent, held)},
-             {"health", to_word(claim.health)},
-             {"check_failures", claim.check_failures},
-             {"check_output", claim.check_output}};
-    if (!claim.host_port_counts.empty()) out["port_ranges"] = view_port_ranges(claim, spec);
+    api::Replica out;
+    out.state = to_string(claim.state);
+    out.node = display_name(agent, held.node);
+    out.epoch = claim.epoch;
+    out.restarts = claim.restarts;
+    out.since = show_time(claim.since);
+    out.detail = claim.detail;
+    out.ports = view_ports(claim);
+    out.address = view_address(agent, held);
+    out.health = to_word(claim.health);
+    out.check_failures = claim.check_failures;
+    out.check_output = claim.check_output;
+    if (!claim.host_port_counts.empty()) out.port_ranges = view_port_ranges(claim, spec);
     const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
-    if (ended) out["exit_code"] = claim.exit_code;
-    if (claim.canary) out["canary"] = true;
+    if (ended) out.exit_code = claim.exit_code;
+    out.canary = claim.canary;
     return out;
 }
 
@@ -101,33 +102,35 @@ std::string progress_of_successor(ClaimState state) {
 
 // If the running replica is outdated, says so, and how far its successor is or what it waits for.
 void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector<Held> claims,
-                    json& slot) {
-    slot["outdated"] = true;
+                    api::Slot& slot) {
+    slot.outdated = true;
     std::string detail = "runs the previous version of the job";
     const auto& view = agent.view();
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
     if (next != nullptr && view.is_present(next->node)) {
-        slot["successor"] = view_claim(agent, &spec, *next);
+        slot.successor = view_claim(agent, &spec, *next);
         detail += next->claim.canary ? "; its canary on " : "; its replacement on ";
         detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
         if (next->claim.on_trial && !next->claim.canary)
             detail += " and must stay so for a short time";
         if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
-    } else if (const auto waits = update_obstacle(view, spec, slot["index"]); !waits.empty()) {
+    } else if (const auto waits =
+                   update_obstacle(view, spec, static_cast<std::uint32_t>(slot.index));
+               !waits.empty()) {
         detail += "; its replacement waits for " + waits;
     }
     // A problem of the running replica takes precedence, but an agent restart is not a problem.
-    const auto own = slot["detail"].get<std::string>();
-    if (own.empty() || own.starts_with("adopted")) slot["detail"] = detail;
+    const auto own = slot.detail;
+    if (own.empty() || own.starts_with("adopted")) slot.detail = detail;
 }
 
-void describe_reload(const placement::Claim& claim, const job::Spec& spec, json& slot) {
+void describe_reload(const placement::Claim& claim, const job::Spec& spec, api::Slot& slot) {
     const std::string& detail = claim.reload.detail;
     if (placement::is_reloading(claim)) {
-        slot["detail"] = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
+        slot.detail = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
     } else if (placement::has_failed_reload(claim, spec)) {
-        slot["detail"] = detail;
+        slot.detail = detail;
     }
 }
 
@@ -158,26 +161,26 @@ std::string out_of_place(const ClusterView& agent, const job::Spec& spec, const 
 
 // Describes a replica whose node is not present. `waits`: which volume it waits for, if any.
 void describe_absent(const ClusterView& cluster, const Held& held, const std::string& waits,
-                     json& out) {
+                     api::Slot& out) {
     const auto name = display_name(cluster, held.node);
     const auto standing = standing_of(cluster, held.node);
-    out["epoch"] = held.claim.epoch;
-    out["restarts"] = held.claim.restarts;
-    out["since"] = show_time(held.claim.since);
-    if (standing != Standing::Left) out["last_node"] = name;
+    out.epoch = held.claim.epoch;
+    out.restarts = held.claim.restarts;
+    out.since = show_time(held.claim.since);
+    if (standing != Standing::Left) out.last_node = name;
     auto was = "was on " + name + ", which is " + std::string{to_string(standing)};
     if (standing == Standing::AgentDown && is_live(held.claim.state)) {
         was += "; the container may still be running";
     }
-    out["detail"] = waits.empty() ? was : waits;
+    out.detail = waits.empty() ? was : waits;
 }
 
-json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
-               Beside& beside) {
-    json out{{"index", index},      {"state", "pending"},     {"node", ""},
-             {"epoch", 0},          {"restarts", 0},          {"since", ""},
-             {"detail", ""},        {"ports", json::array()}, {"health", "none"},
-             {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
+api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
+                    Beside& beside) {
+    api::Slot out;
+    out.index = index;
+    out.state = "pending";
+    out.health = "none";
     const auto& view = agent.view();
     const auto* spec = view.spec(job);
     auto claims = view.claims_of({job, index});
@@ -188,10 +191,10 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
     if (held == nullptr) {
         const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
         if (reason) {
-            out["state"] = "waiting";
-            out["detail"] = *reason;
+            out.state = "waiting";
+            out.detail = *reason;
         } else {
-            out["detail"] = volume_away(agent, job, index);
+            out.detail = volume_away(agent, job, index);
         }
         return out;
     }
@@ -201,26 +204,26 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
         describe_absent(agent, *held, volume_away(agent, job, index), out);
         return out;
     }
-    out.update(view_claim(agent, spec, *held));
+    out = {view_claim(agent, spec, *held), index};
     if (spec != nullptr && view.is_outdated(claim)) tell_successor(agent, *spec, claims, out);
     if (spec != nullptr) describe_reload(claim, *spec, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {
-        out["outdated"] = true;
-        out["detail"] =
-            "will move to another node: " + out["node"].get<std::string>() + " " + wrong;
+        out.outdated = true;
+        out.detail = "will move to another node: " + out.node + " " + wrong;
     }
     return out;
 }
 
 }  // namespace
 
-json slots_of(const ClusterView& agent, const std::string& name, const job::Spec& spec) {
-    json out = json::array();
+std::vector<api::Slot> slots_of(const ClusterView& agent, const std::string& name,
+                                const job::Spec& spec) {
+    std::vector<api::Slot> out;
     Beside beside;
     for (const auto& [index, node] : placement::wanted_slots(agent.view(), spec)) {
         auto slot = view_slot(agent, name, index, beside);
-        if (node) slot["of"] = display_name(agent, *node);
+        if (node) slot.of = display_name(agent, *node);
         out.push_back(std::move(slot));
     }
     add_batch_progress(agent.view(), spec, out);

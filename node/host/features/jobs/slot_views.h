@@ -1,16 +1,16 @@
 // The replicas of a job as JSON: the field `slots` of docs/reference/api.md.
 #pragma once
 
+#include "node/api/responses/replicas.h"
 #include "node/host/view/cluster_view.h"
 #include "node/job/spec.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 
 namespace shoal::host {
 
 // Returns one entry for each replica that the job should have.
-[[nodiscard]] nlohmann::json slots_of(const ClusterView& agent, const std::string& name,
-                                      const job::Spec& spec);
+[[nodiscard]] std::vector<api::Slot> slots_of(const ClusterView& agent, const std::string& name,
+                                              const job::Spec& spec);
 
 }  // namespace shoal::host

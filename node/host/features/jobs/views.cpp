@@ -1,7 +1,7 @@
 #include "node/host/features/jobs/views.h"
 
 #include "node/agent/facts.h"
-#include "node/api/release_status.h"
+#include "node/api/responses/progress.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -29,90 +29,89 @@ namespace {
 
 using nlohmann::json;
 
-bool is_unplaced(const json& slot) {
-    return slot["state"] == "pending" || slot["state"] == "waiting";
+bool is_unplaced(const api::Slot& slot) {
+    return slot.state == "pending" || slot.state == "waiting";
 }
 
-bool in_conflict(const ClusterView& agent, const std::string& key) {
-    return agent.store().map().conflict(key);
-}
-
-void add_expiry(const placement::View& view, const job::Spec& spec, json& out) {
-    if (spec.ttl_ms == 0) return;
-    out["expires"] = show_time(spec.expires);
-    out["expired"] = view.is_expired(spec);
+// `shown` is the JSON of the specification. The caller adds the counts and the state.
+api::JobSummary summarize_job(const ClusterView& agent, const job::Spec& spec, const json& shown,
+                              WallTime now) {
+    api::JobSummary out{.name = spec.name,
+                        .image = spec.container.image,
+                        .mode = shown.at("mode"),
+                        .ports = shown.at("ports"),
+                        .generation = agent.view().jobs.at(spec.name).gen,
+                        .conflict = agent.store().map().conflict(job::key_of(spec.name))};
+    if (job::is_hook(spec)) out.hooks = shown.at("hooks");
+    if (spec.ttl_ms != 0) {
+        out.expires = show_time(spec.expires);
+        out.expired = agent.view().is_expired(spec);
+    }
+    add_trigger(spec, now, out);
+    add_run_summary(agent, spec, out);
+    return out;
 }
 
 // The versions of a key that lost against the winner: who wrote each, and when.
-json losing(const ClusterView& agent, const std::string& key) {
-    json out = json::array();
+std::vector<api::Losing> losing(const ClusterView& agent, const std::string& key) {
+    std::vector<api::Losing> out;
     for (const auto& version : agent.store().map().losing(key)) {
-        out.push_back({{"author", display_name(agent, version.author)},
-                       {"at", show_time(version.wall)},
-                       {"deleted", version.tombstone}});
+        out.push_back({.author = display_name(agent, version.author),
+                       .at = show_time(version.wall),
+                       .deleted = version.tombstone});
     }
     return out;
 }
 
 }  // namespace
 
-json view_lone_images(const ClusterView& agent) {
-    json out = json::array();
+std::vector<api::LoneImage> view_lone_images(const ClusterView& agent) {
+    std::vector<api::LoneImage> out;
     for (const auto& [image, node] : images::lone_images(agent)) {
         out.push_back(
-            {{"image", image.substr(0, image.find('@'))}, {"node", display_name(agent, node)}});
+            {.image = image.substr(0, image.find('@')), .node = display_name(agent, node)});
     }
     return out;
 }
 
-void add_totals(const ClusterView& agent, json& status) {
-    std::uint64_t wanted = 0;
-    std::uint64_t healthy = 0;
+void add_totals(const ClusterView& agent, api::Status& status) {
     const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
         if (job::is_hook(job.spec)) continue;
-        wanted += job.wanted;
-        healthy += job.healthy;
+        status.replicas_wanted += job.wanted;
+        status.replicas_healthy += job.healthy;
     }
-    status["jobs"] = jobs.size();
-    status["replicas_wanted"] = wanted;
-    status["replicas_healthy"] = healthy;
-    status["releases"] = view_releases(agent.view());
+    status.jobs = jobs.size();
+    status.releases = view_releases(agent.view());
     const auto& ledger = agent.ledger();
-    status["capacity"] = to_json(ledger.capacity());
-    status["committed"] = to_json(ledger.used());
+    status.capacity = view_resources(ledger.capacity());
+    status.committed = view_resources(ledger.used());
 }
 
-json view_jobs(const ClusterView& agent) {
-    json out = json::array();
+std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now) {
+    std::vector<api::JobLine> out;
     for (const auto& job : agent.jobs()) {
-        std::uint32_t pending = 0;
-        for (const auto& slot : slots_of(agent, job.name, job.spec)) {
-            if (is_unplaced(slot)) ++pending;
+        const auto slots = slots_of(agent, job.name, job.spec);
+        api::JobLine line{summarize_job(agent, job.spec, to_json(job.spec), now)};
+        line.replicas = job.wanted;
+        line.healthy = job.healthy;
+        line.pending = static_cast<std::uint64_t>(std::ranges::count_if(slots, is_unplaced));
+        line.sealed = agent.view().jobs.at(job.name).sealed_at != 0;
+        for (const auto& schedule : job.spec.schedule) {
+            line.schedules.push_back(schedule.cron + " " + schedule.timezone);
         }
-        out.push_back({{"name", job.name},
-                       {"image", job.spec.container.image},
-                       {"mode", to_json(job.spec)["mode"]},
-                       {"replicas", job.wanted},
-                       {"healthy", job.healthy},
-                       {"pending", pending},
-                       {"ports", to_json(job.spec)["ports"]},
-                       {"generation", agent.view().jobs.at(job.name).gen},
-                       {"conflict", in_conflict(agent, job::key_of(job.name))}});
-        if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
-        if (job::is_hook(job.spec)) out.back()["hooks"] = to_json(job.spec)["hooks"];
-        add_expiry(agent.view(), job.spec, out.back());
-        add_release_line(agent.view(), job.spec, out.back());
+        line.release = unfinished_release(agent.view(), job.spec);
+        line.state = api::job_state(line, api::or_empty(line.release).state, slots);
+        out.push_back(std::move(line));
     }
     return out;
 }
 
-json view_slots(const ClusterView& agent) {
-    json out = json::array();
+std::vector<api::JobSlot> view_slots(const ClusterView& agent) {
+    std::vector<api::JobSlot> out;
     for (const auto& job : agent.jobs()) {
         for (auto& slot : slots_of(agent, job.name, job.spec)) {
-            slot["job"] = job.name;
-            out.push_back(std::move(slot));
+            out.push_back({std::move(slot), job.name});
         }
     }
     return out;
@@ -121,28 +120,24 @@ json view_slots(const ClusterView& agent) {
 std::optional<json> view_job(const ClusterView& agent, const std::string& name, WallTime now) {
     const auto* spec = agent.view().spec(name);
     if (spec == nullptr) return std::nullopt;
-    json out = to_json(*spec, agent.store());
-    out["generation"] = agent.view().jobs.at(name).gen;
-    out["conflict"] = in_conflict(agent, job::key_of(name));
-    out["losing"] = losing(agent, job::key_of(name));
-    add_expiry(agent.view(), *spec, out);
-    out["healthy"] = agent.summary_of(*spec).healthy;
-    out["slots"] = slots_of(agent, name, *spec);
-    out["replicas"] = out["slots"].size();
-    out["release"] = api::release_json(api::release_status(out, now));
-    if (job::has_trigger(*spec)) {
-        // It has no replicas between its runs, and a new version of it has none to replace.
-        out["replicas"] = spec->global ? placement::slots_when_running(agent.view(), *spec).size()
-                                       : std::size_t{spec->replicas};
-        out["release"] = api::release_json({.steady = true});
+    json shown = to_json(*spec, agent.store());
+    api::JobStatus out{summarize_job(agent, *spec, shown, now)};
+    out.losing = losing(agent, job::key_of(name));
+    out.healthy = agent.summary_of(*spec).healthy;
+    out.slots = slots_of(agent, name, *spec);
+    out.replicas = out.slots.size();
+    if (job::has_trigger(*spec)) {  // It has no slots between its runs.
+        out.replicas = spec->global ? placement::slots_when_running(agent.view(), *spec).size()
+                                    : std::size_t{spec->replicas};
     }
     add_runs(agent, *spec, out);
-    add_trigger(*spec, now, out);
-    out["timezone_outdated"] = has_outdated_time_zone(*spec, now);
-    out["platforms"] = job::platform_names(spec->container.architectures);
-    out["platforms_outdated"] = has_outdated_platforms(agent, *spec);
-    add_release_details(agent, *spec, out);
-    return out;
+    out.timezone_outdated = has_outdated_time_zone(*spec, now);
+    out.platforms = job::platform_names(spec->container.architectures);
+    out.platforms_outdated = has_outdated_platforms(agent, *spec);
+    add_release_details(agent, *spec, now, out);
+    out.state = api::job_state(out, out.release->state, out.slots);
+    shown.update(api::write_response(std::move(out)));
+    return shown;
 }
 
 NodeId coordinator_of(const placement::View& view, const std::string& job) {
@@ -185,9 +180,9 @@ placement::Verdict with_current_constraints(placement::Verdict verdict, const pl
     return verdict;
 }
 
-json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
+std::vector<std::string> reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
     const bool has_volumes = !job::volumes_of(spec.container.mounts, 0).empty();
-    json out = json::array();
+    std::vector<std::string> out;
     for (const auto& reason : verdict.reasons) {
         std::string text{to_string(reason.filter)};
         // An update in place binds a slot to its node as a volume does, with the same filter.
@@ -203,41 +198,37 @@ json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
 
 }  // namespace
 
-std::optional<json> view_explain(const ClusterView& agent, Instant now, const std::string& name) {
+std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant now,
+                                             const std::string& name) {
     const auto& view = agent.view();
     const auto* spec = view.spec(name);
     if (spec == nullptr) return std::nullopt;
-    json pending = json::array();
+    api::Explanation out;
     const auto sentence = agent.sentence(name);
     const auto slots = slots_of(agent, name, *spec);
     for (const auto& slot : slots) {
         if (!is_unplaced(slot)) continue;
         // Why the slot has no replica says more than where the last one was.
         const bool says_why =
-            slot["state"] == "waiting" || !volume_away(agent, name, slot["index"]).empty();
-        json waits{{"index", slot["index"]},
-                   {"sentence", says_why || sentence.empty() ? slot["detail"] : json(sentence)}};
-        if (slot.contains("of")) waits["of"] = slot["of"];
-        pending.push_back(std::move(waits));
+            slot.state == "waiting" ||
+            !volume_away(agent, name, static_cast<std::uint32_t>(slot.index)).empty();
+        out.pending.push_back(
+            {slot.index, says_why || sentence.empty() ? slot.detail : sentence, slot.of});
     }
-    json nodes = json::array();
     for (const auto& last : agent.verdicts(name)) {
         const auto verdict = with_current_constraints(last, view, *spec);
-        nodes.push_back({{"node", display_name(agent, verdict.node)},
-                         {"bids", verdict.bids},
-                         {"price", verdict.price},
-                         {"reasons", reasons_in(verdict, *spec)},
-                         {"age_s", static_cast<double>((now - verdict.at).count()) / 1e6}});
+        out.nodes.push_back({.node = display_name(agent, verdict.node),
+                             .bids = verdict.bids,
+                             .price = verdict.price,
+                             .reasons = reasons_in(verdict, *spec),
+                             .age_s = static_cast<double>((now - verdict.at).count()) / 1e6});
     }
-    json out{{"name", name},
-             {"coordinator", display_name(agent, coordinator_of(view, name))},
-             {"wanted", slots.size()},
-             {"healthy", agent.summary_of(*spec).healthy},
-             {"pending", std::move(pending)},
-             {"nodes", std::move(nodes)}};
-    const auto remark = with_stale_copies(agent, *spec, sentence);
-    if (out["pending"].empty() && !remark.empty()) out["remark"] = remark;
-    add_release_line(view, *spec, out);
+    out.name = name;
+    out.coordinator = display_name(agent, coordinator_of(view, name));
+    out.wanted = slots.size();
+    out.healthy = agent.summary_of(*spec).healthy;
+    if (out.pending.empty()) out.remark = with_stale_copies(agent, *spec, sentence);
+    out.release = unfinished_release(view, *spec);
     return out;
 }
 

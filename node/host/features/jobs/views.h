@@ -1,29 +1,29 @@
 // What a node knows of jobs, as the JSON of docs/reference/api.md. Changes nothing.
 #pragma once
 
+#include "node/api/responses/progress.h"
 #include "node/host/view/cluster_view.h"
 
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 
 namespace shoal::host {
 
 // Images that would go with one node, although jobs need them.
-[[nodiscard]] nlohmann::json view_lone_images(const ClusterView& agent);
+[[nodiscard]] std::vector<api::LoneImage> view_lone_images(const ClusterView& agent);
 
 // jobs, replicas_wanted, replicas_healthy
-void add_totals(const ClusterView& agent, nlohmann::json& status);
+void add_totals(const ClusterView& agent, api::Status& status);
 
-[[nodiscard]] nlohmann::json view_jobs(const ClusterView& agent);
+[[nodiscard]] std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now);
 // Every slot of every job, as in view_job, with the job's name.
-[[nodiscard]] nlohmann::json view_slots(const ClusterView& agent);
+[[nodiscard]] std::vector<api::JobSlot> view_slots(const ClusterView& agent);
 // Nothing: there is no such job.
 [[nodiscard]] std::optional<nlohmann::json> view_job(const ClusterView& agent,
                                                      const std::string& name, WallTime now);
 // Who finds places for the job's replicas now, as this node sees it.
 [[nodiscard]] NodeId coordinator_of(const placement::View& view, const std::string& job);
-[[nodiscard]] std::optional<nlohmann::json> view_explain(const ClusterView& agent, Instant now,
-                                                         const std::string& name);
+[[nodiscard]] std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant now,
+                                                           const std::string& name);
 
 }  // namespace shoal::host

@@ -33,7 +33,7 @@ void show_version(const Call& call) {
 }
 
 void show_status(const Call& call) {
-    call.respond(answer(view_status(call.node, call.features)));
+    call.respond(typed_answer(view_status(call.node, call.features)));
 }
 
 void show_events(const Call& call) {
@@ -89,21 +89,22 @@ void reset_node(const Call& call) {
 // ---- the nodes of the cluster
 
 void list_nodes(const Call& call) {
-    call.respond(answer(view_nodes(call.member().sight())));
+    call.respond(typed_answer(view_nodes(call.member().sight())));
 }
 
 void show_node(const Call& call) {
     const auto node = find_node(call.member().cluster(), call.name);
-    call.respond(node ? answer(view_node(call.member().sight(), *node)) : error(node.error()));
+    call.respond(node ? typed_answer(view_node(call.member().sight(), *node))
+                      : error(node.error()));
 }
 
 void list_links(const Call& call) {
     auto out = view_links(call.member().sight());
-    for (auto& link : out["links"]) {
-        const auto node = parse_id<NodeTag>(link["id"].get<std::string>());
-        link["calls_from"] = call.member().peers().calls_from(node.value_or(NodeId{}));
+    for (auto& link : out.links) {
+        const auto node = parse_id<NodeTag>(link.id);
+        link.calls_from = call.member().peers().calls_from(node.value_or(NodeId{}));
     }
-    call.respond(answer(out));
+    call.respond(typed_answer(std::move(out)));
 }
 
 }  // namespace shoal::host

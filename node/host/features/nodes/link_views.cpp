@@ -13,8 +13,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
 constexpr std::size_t kAbsentShown = 16;
 
 double seconds(Duration duration) {
@@ -33,37 +31,33 @@ bool is_other(const Sight& sight, const membership::Member& member) {
 
 }  // namespace
 
-json view_link(const Sight& sight, const membership::Member& member) {
-    const bool measured = member.rtt != Duration{};
-    const bool heard = member.heard != Instant{};
-    json out{{"standing", std::string{to_string(member.standing)}},
-             {"standing_s", seconds(sight.now - member.since)},
-             {"answer", std::string{to_string(member.link)}},
-             {"heard_s", heard ? json(seconds(sight.now - member.heard)) : json(nullptr)},
-             {"local_health", member.health},
-             {"announced", member.announced},
-             {"rtt_ms", measured ? json(seconds(member.rtt) * 1e3) : json(nullptr)},
-             {"udp_blocked", blocked_way(sight, member.claim.about)},
-             {"tcp_blocked", member.streams_blocked ? "out" : ""}};
-    out.update(view_way(sight, member.claim.about));
+api::Link view_link(const Sight& sight, const membership::Member& member) {
+    api::Link out;
+    out.standing = to_string(member.standing);
+    out.standing_s = seconds(sight.now - member.since);
+    out.answer = to_string(member.link);
+    if (member.heard != Instant{}) out.heard_s = seconds(sight.now - member.heard);
+    out.local_health = member.health;
+    out.announced = member.announced;
+    if (member.rtt != Duration{}) out.rtt_ms = seconds(member.rtt) * 1e3;
+    out.udp_blocked = blocked_way(sight, member.claim.about);
+    out.tcp_blocked = member.streams_blocked ? "out" : "";
+    add_way(sight, member.claim.about, out);
     return out;
 }
 
-json view_links(const Sight& sight) {
-    json links = json::array();
+api::NodeLinks view_links(const Sight& sight) {
+    std::vector<api::LinkTo> links;
     for (const membership::Member& member : sight.cluster.membership().members()) {
         if (!is_other(sight, member)) continue;
-        auto link = view_link(sight, member);
-        link["id"] = to_hex(member.claim.about);
-        links.push_back(std::move(link));
+        links.push_back({view_link(sight, member), to_hex(member.claim.about)});
     }
     const auto self = sight.cluster.self();
-    return {{"node", display_name(sight.cluster, self)},
-            {"id", to_hex(self)},
-            {"links", std::move(links)}};
+    return {
+        .node = display_name(sight.cluster, self), .id = to_hex(self), .links = std::move(links)};
 }
 
-json view_absent(const Sight& sight) {
+std::vector<api::Absent> view_absent(const Sight& sight) {
     std::vector<membership::Member> absent;
     for (const membership::Member& member : sight.cluster.membership().members()) {
         if (is_other(sight, member) && member.standing != Standing::Alive) absent.push_back(member);
@@ -72,11 +66,11 @@ json view_absent(const Sight& sight) {
         absent.begin(), absent.end(),
         [](const membership::Member& a, const membership::Member& b) { return a.since > b.since; });
     absent.resize(std::min(absent.size(), kAbsentShown));
-    json out = json::array();
+    std::vector<api::Absent> out;
     for (const membership::Member& member : absent) {
-        out.push_back({{"name", display_name(sight.cluster, member.claim.about)},
-                       {"standing", std::string{to_string(member.standing)}},
-                       {"standing_s", seconds(sight.now - member.since)}});
+        out.push_back({.name = display_name(sight.cluster, member.claim.about),
+                       .standing = std::string{to_string(member.standing)},
+                       .standing_s = seconds(sight.now - member.since)});
     }
     return out;
 }

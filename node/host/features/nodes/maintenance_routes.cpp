@@ -208,7 +208,7 @@ void label_node(const Call& call) {
 void show_drain(const Call& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_node(cluster, call.name);
-    call.respond(node ? answer(view_drain(cluster, *node)) : error(node.error()));
+    call.respond(node ? typed_answer(view_drain(cluster, *node)) : error(node.error()));
 }
 
 void drain_for_shutdown(const Call& call) {

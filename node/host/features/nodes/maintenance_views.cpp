@@ -17,7 +17,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using placement::Departure;
 using placement::NodeMode;
 
@@ -65,30 +64,29 @@ std::string older_node_remark(const ClusterView& cluster) {
 
 }  // namespace
 
-json view_maintenance(const ClusterView& cluster, const NodeId& node) {
+api::Maintenance view_maintenance(const ClusterView& cluster, const NodeId& node) {
     const auto settings = agent::read_settings(cluster.store(), node);
     const auto& deadline = settings.mode.deadline;
-    return {{"mode", std::string{placement::to_string(settings.mode.value)}},
-            {"drain_deadline", deadline ? json(show_time(*deadline)) : json(nullptr)},
-            {"applied", has_applied(cluster.view(), node, settings)},
-            {"shutdown", departure_name(cluster.view(), node)}};
+    return {.mode = std::string{placement::to_string(settings.mode.value)},
+            .drain_deadline = deadline ? show_time(*deadline) : "",
+            .applied = has_applied(cluster.view(), node, settings),
+            .shutdown = departure_name(cluster.view(), node)};
 }
 
-json view_drain(const ClusterView& cluster, const NodeId& node) {
-    json replicas = json::array();
+api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
+    api::Drain out{view_maintenance(cluster, node)};
     for (const auto& replica : placement::drain_status(cluster.view(), node)) {
-        replicas.push_back({{"job", replica.slot.job},
-                            {"index", replica.slot.index},
-                            {"epoch", replica.epoch},
-                            {"state", std::string{placement::to_string(replica.state)}},
-                            {"detail", replica.detail},
-                            {"canary", replica.canary}});
+        out.replicas.push_back({.job = replica.slot.job,
+                                .index = replica.slot.index,
+                                .epoch = replica.epoch,
+                                .state = std::string{placement::to_string(replica.state)},
+                                .detail = replica.detail,
+                                .canary = replica.canary});
     }
-    json out = view_maintenance(cluster, node);
-    out["name"] = display_name(cluster, node);
-    out["standing"] = std::string{to_string(standing_of(cluster, node))};
-    out["replicas"] = std::move(replicas);
-    out["remark"] = older_node_remark(cluster);
+    out.name = display_name(cluster, node);
+    out.standing = std::string{to_string(standing_of(cluster, node))};
+    out.finished = api::is_drain_finished(out);
+    out.remark = older_node_remark(cluster);
     return out;
 }
 

@@ -1,20 +1,20 @@
 // Cordons, drains and readiness, as the JSON of docs/reference/api.md.
 #pragma once
 
+#include "node/api/responses/progress.h"
 #include "node/host/core/node.h"
 #include "node/host/http/message.h"
 #include "node/host/view/cluster_view.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
 
 // The fields of the shape Maintenance.
-[[nodiscard]] nlohmann::json view_maintenance(const ClusterView& cluster, const NodeId& node);
+[[nodiscard]] api::Maintenance view_maintenance(const ClusterView& cluster, const NodeId& node);
 
-[[nodiscard]] nlohmann::json view_drain(const ClusterView& cluster, const NodeId& node);
+[[nodiscard]] api::Drain view_drain(const ClusterView& cluster, const NodeId& node);
 
 // 200 if a load balancer should send requests to this node, otherwise 503.
 [[nodiscard]] http::Response answer_ready(const Node& node);

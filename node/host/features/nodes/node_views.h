@@ -1,17 +1,16 @@
 // The nodes of the cluster as one of them sees them, as the JSON of docs/reference/api.md.
 #pragma once
 
+#include "node/api/responses/nodes.h"
 #include "node/host/core/sight.h"
 #include "node/host/view/cluster_view.h"
 
-#include <nlohmann/json.hpp>
-
 namespace shoal::host {
 
-[[nodiscard]] nlohmann::json view_nodes(const Sight& sight);
-[[nodiscard]] nlohmann::json view_node(const Sight& sight, const NodeId& node);
+[[nodiscard]] std::vector<api::Node> view_nodes(const Sight& sight);
+[[nodiscard]] api::NodeDetails view_node(const Sight& sight, const NodeId& node);
 
 // Counts by standing, for status.
-[[nodiscard]] nlohmann::json view_standings(const ClusterView& cluster);
+[[nodiscard]] std::map<std::string, std::uint64_t> view_standings(const ClusterView& cluster);
 
 }  // namespace shoal::host

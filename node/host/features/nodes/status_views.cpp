@@ -19,54 +19,47 @@ json view_version() {
     return {{"version", build_version()}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
 }
 
-json view_status(const Node& node, const Features& features) {
+api::Status view_status(const Node& node, const Features& features) {
     const auto& options = node.options();
-    json out{{"node", options.name},
-             {"id", nullptr},
-             {"state", node.state()},
-             {"trust", nullptr},
-             {"cluster", nullptr},
-             {"address", nullptr},
-             {"version", build_version()},
-             {"uptime_s", static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6},
-             {"data_dir", options.data_dir},
-             {"runtime", to_string(options.runtime)},
-             {"containerd_socket", options.containerd_socket},
-             {"network", nullptr},
-             {"seeds", json::array()},
-             {"warnings", json::array()}};
+    api::Status out;
+    out.node = options.name;
+    out.state = node.state();
+    out.version = build_version();
+    out.uptime_s = static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6;
+    out.data_dir = options.data_dir;
+    out.runtime = to_string(options.runtime);
+    out.containerd_socket = options.containerd_socket;
     const Member* member = node.member();
     if (member == nullptr) return out;
     const auto& cluster = member->cluster();
-    out["node"] = display_name(cluster, cluster.self());
-    out["id"] = to_hex(cluster.self());
-    out["cluster"] = to_hex(*node.cluster());
-    out["address"] = to_string(node.advertised());
+    out.node = display_name(cluster, cluster.self());
+    out.id = to_hex(cluster.self());
+    out.cluster = to_hex(*node.cluster());
+    out.address = to_string(node.advertised());
     const bool is_excluded = member->peers().trust().is_excluded();
-    out["trust"] = is_excluded || cluster.trust().list().exists() ? "members" : "shared-key";
-    out["disputes"] = json::array();
+    out.trust = is_excluded || cluster.trust().list().exists() ? "members" : "shared-key";
     for (const NodeId& other : cluster.trust().exchange().disputes()) {
-        out["disputes"].push_back(display_name(cluster, other));
+        out.disputes.push_back(display_name(cluster, other));
     }
-    out["settled"] = cluster.settled();
-    out["nodes"] = view_standings(cluster);
-    out["absent"] = view_absent(member->sight());
-    out["network"] = view_network(member->sight());
-    out["warnings"] = features.warnings(*member);
+    out.settled = cluster.settled();
+    out.nodes = view_standings(cluster);
+    out.absent = view_absent(member->sight());
+    out.network = view_network(member->sight());
+    out.warnings = features.warnings(*member);
     for (const auto& backup : node.format_backups()) {
-        out["warnings"].push_back(backup +
-                                  " holds unencrypted keys and secrets from before the upgrade; "
-                                  "once no downgrade is planned, run 'shoal cluster secure', "
-                                  "which deletes it");
+        out.warnings.push_back(backup +
+                               " holds unencrypted keys and secrets from before the upgrade; "
+                               "once no downgrade is planned, run 'shoal cluster secure', "
+                               "which deletes it");
     }
-    out["lone_images"] = view_lone_images(cluster);
+    out.lone_images = view_lone_images(cluster);
     add_totals(cluster, out);
     // Among others, whatever the last try found is history. An excluded node has its own warning.
     const bool alone = cluster.is_alone() && !is_excluded;
     for (const auto& seed : member->peers().seeds().tries()) {
-        out["seeds"].push_back({{"address", seed.address},
-                                {"error", alone ? seed.error : ""},
-                                {"rejected", alone && seed.rejected}});
+        out.seeds.push_back({.address = seed.address,
+                             .error = alone ? seed.error : "",
+                             .rejected = alone && seed.rejected});
     }
     return out;
 }

@@ -80,7 +80,7 @@ void list(const Call& call) {
         out.push_back({{"node", facts.name},
                        {"zone", facts.zone},
                        {"labels", facts.labels},
-                       {"free", to_json(left)}});
+                       {"free", api::write_response(view_resources(left))}});
     }
     std::sort(out.begin(), out.end(),
               [](const auto& a, const auto& b) { return a.at("node") < b.at("node"); });

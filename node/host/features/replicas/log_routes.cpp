@@ -2,6 +2,7 @@
 
 #include "node/api/content.h"
 #include "node/api/quantities.h"
+#include "node/api/responses/replicas.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
@@ -20,7 +21,6 @@
 #include <chrono>
 #include <limits>
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -28,7 +28,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
@@ -109,46 +108,40 @@ Result<Asked> read_question(const http::Request& request, const std::string& nam
     return out;
 }
 
-json view_stream(const placement::ContainerId& id, std::size_t stream) {
-    return {{"slot", id.slot.index}, {"epoch", id.epoch}, {"stream", logs::kStreams.at(stream)}};
+api::Stream view_stream(const placement::ContainerId& id, std::size_t stream) {
+    return {.slot = id.slot.index, .epoch = id.epoch, .stream = logs::kStreams.at(stream)};
 }
 
-json view_page(const std::string& node, const logs::Question& question, const logs::Page& page) {
-    json lines = json::array();
+api::LogPage view_page(const std::string& node, const logs::Question& question,
+                       const logs::Page& page) {
+    api::LogPage out{.node = node,
+                     .job = question.job,
+                     .cursor = logs::encode_cursor(page.next),
+                     .more = page.more};
     for (const auto& line : page.lines) {
-        auto one = view_stream(line.id, line.stream);
-        one["at"] = show_time({line.ms});
-        one["text"] = question.raw ? "" : line.text;
-        if (question.raw || !is_utf8(line.text)) one["text_base64"] = api::to_base64(line.text);
-        if (line.partial) one["partial"] = true;
-        lines.push_back(std::move(one));
+        api::LogLine one{view_stream(line.id, line.stream)};
+        one.at = show_time({line.ms});
+        one.text = question.raw ? "" : line.text;
+        if (question.raw || !is_utf8(line.text)) one.text_base64 = api::to_base64(line.text);
+        one.partial = line.partial;
+        out.lines.push_back(std::move(one));
     }
-    json gaps = json::array();
     for (const auto& gap : page.gaps) {
-        auto one = view_stream(gap.id, gap.stream);
-        one["bytes"] = gap.bytes;
-        gaps.push_back(std::move(one));
+        out.gaps.push_back({view_stream(gap.id, gap.stream), gap.bytes});
     }
-    json containers = json::array();
     for (const auto& known : page.containers) {
-        containers.push_back({{"slot", known.id.slot.index},
-                              {"epoch", known.id.epoch},
-                              {"live", known.live},
-                              {"stdout_bytes", known.bytes[0]},
-                              {"stderr_bytes", known.bytes[1]},
-                              {"written", show_time({known.written_ms})}});
+        out.containers.push_back({.slot = known.id.slot.index,
+                                  .epoch = known.id.epoch,
+                                  .live = known.live,
+                                  .stdout_bytes = known.bytes[0],
+                                  .stderr_bytes = known.bytes[1],
+                                  .written = show_time({known.written_ms})});
         if (known.attachment) {
-            containers.back()["attached"] = {{"run", known.attachment->run},
-                                             {"state", known.attachment->state}};
+            out.containers.back().attached = {.run = known.attachment->run,
+                                              .state = known.attachment->state};
         }
     }
-    return {{"node", node},
-            {"job", question.job},
-            {"lines", std::move(lines)},
-            {"gaps", std::move(gaps)},
-            {"containers", std::move(containers)},
-            {"cursor", logs::encode_cursor(page.next)},
-            {"more", page.more}};
+    return out;
 }
 
 // One question until it has an answer: something to show, or the end of the wait.
@@ -174,7 +167,7 @@ private:
             const auto name = member == nullptr
                                   ? std::string{}
                                   : display_name(member->cluster(), member->cluster().self());
-            respond_(answer(view_page(name, question_, page)));
+            respond_(typed_answer(view_page(name, question_, page)));
             return;
         }
         // What was asked of the beginning is answered: it is the next line that is waited for.

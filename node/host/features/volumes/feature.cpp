@@ -13,12 +13,6 @@ namespace {
 // clang-format off
 
 constexpr auto kVolumeShapes = std::to_array<Shape>({
-    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text target?:text expires?:text size?:number size_is_whole?:flag node_id:text state:text condition?:text recoverable?:flag standbys:[VolumeCopy] kept:[VolumeCopy] tasks:[VolumeCopy] replicas:[VolumeReplica] group?:VolumeGroup move?:VolumeMove backup?:VolumeBackup"},
-    {"VolumeCopy", "id:text node:text node_id:text standing:text state:text volumes:[text] usable:flag round:number attempt:number pause_ms:number size:number error:text takeover_obstacle:text host_directories:[text] since?:text age_s?:number path?:text"},
-    {"VolumeReplica", "slot:text state:text detail:text restarts:number since?:text"},
-    {"VolumeGroup", "id:text volumes:[text] excluded:[text] copies:number phase:text round:number shortage:text"},
-    {"VolumeMove", "group:text round:number from:text to:text to_id:text to_standing:text active:flag error:text sealed?:text"},
-    {"VolumeBackup", "id:text error:text age_s?:number tried_age_s?:number"},
     {"DeletedVolume", "name:text volume:text node:text node_id:text size:number deleted:text expires:text"},
     {"FileEdit", "path:text change:text"},
     {"VolumeChange", "name:text group?:text round?:number to_id?:text"},

@@ -78,7 +78,7 @@ void list_volumes(const Call& call) {
     const auto measures =
         call.request.query.contains("sizes") ? flag_of(call.request, "sizes") : true;
     if (!measures) return call.respond(error(measures.error()));
-    if (!*measures) return call.respond(answer(view_volumes(call.member(), {})));
+    if (!*measures) return call.respond(typed_answer(view_volumes(call.member(), {})));
     const auto& cluster = call.member().cluster();
     std::vector<VolumeId> own;
     for (const auto& [id, nodes] : cluster.view().volumes) {
@@ -87,7 +87,7 @@ void list_volumes(const Call& call) {
     call.member().volumes().measure(
         std::move(own),
         [&member = call.member(), respond = call.respond](const volumes::Sizes& sizes) {
-            respond(answer(view_volumes(member, sizes)));
+            respond(typed_answer(view_volumes(member, sizes)));
         });
 }
 

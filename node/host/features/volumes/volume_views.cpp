@@ -14,7 +14,6 @@ namespace shoal::host {
 namespace {
 
 using job::VolumeId;
-using nlohmann::json;
 using placement::VolumeRecord;
 
 void add_slots_mounting(const placement::View& view, const job::Spec& spec, const job::Mount& mount,
@@ -40,41 +39,39 @@ std::string_view volume_condition(const placement::View& view, const NodeId& nod
     return record.rewound ? "rewound" : condition;
 }
 
-json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
-                 const VolumeRecord& record) {
+api::Volume view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
+                        const VolumeRecord& record) {
     const auto& view = cluster.view();
     const auto peer = view.peers.find(node);
     const auto standing = peer == view.peers.end() ? Standing::Alive : peer->second.standing;
-    json out = {{"name", to_string(id)},
-                {"volume", id.name},
-                {"index", id.index},
-                {"node", display_name(cluster, node)},
-                {"standing", std::string{to_string(standing)}},
-                {"node_id", to_hex(node)},
-                {"state", volume_state(cluster, node, id)},
-                {"condition", volume_condition(view, node, id, record)},
-                {"holder", view.holder(id) == node},
-                {"used", record.used},
-                {"since", show_time(record.since)},
-                {"job", record.job},
-                {"slots", slots_using(cluster, id)}};
-    for (const char* list : {"standbys", "kept", "tasks", "replicas"}) {
-        out[list] = json::array();
-    }
+    api::Volume out;
+    out.name = to_string(id);
+    out.volume = id.name;
+    out.index = id.index;
+    out.node = display_name(cluster, node);
+    out.standing = to_string(standing);
+    out.node_id = to_hex(node);
+    out.state = volume_state(cluster, node, id);
+    out.condition = volume_condition(view, node, id, record);
+    out.holder = view.holder(id) == node;
+    out.used = record.used;
+    out.since = show_time(record.since);
+    out.job = record.job;
+    out.slots = slots_using(cluster, id);
     // A node of 0.3.0 has no trash, and records no owner.
-    out["recoverable"] =
+    out.recoverable =
         !record.job.empty() && !record.owner.is_zero() && record.expires == WallTime{};
     if (const auto* owner = view.spec(record.job)) {
         for (const auto& mount : owner->container.mounts) {
-            if (mount.implied && mount.source == id.name) out["target"] = mount.target;
+            if (mount.implied && mount.source == id.name) out.target = mount.target;
         }
     }
-    if (!record.path.empty()) out["path"] = record.path;
-    if (record.expires != WallTime{}) out["expires"] = show_time(record.expires);
+    out.path = record.path;
+    if (record.expires != WallTime{}) out.expires = show_time(record.expires);
     return out;
 }
 
-void add_volumes_without_holder(const Member& member, json& out) {
+void add_volumes_without_holder(const Member& member, std::vector<api::Volume>& out) {
     const auto& view = member.cluster().view();
     std::map<VolumeId, VolumeRecord> found;
     for (const auto& [key, copy] : placement::copy_index(view).copies()) {
@@ -87,8 +84,9 @@ void add_volumes_without_holder(const Member& member, json& out) {
     }
     for (const auto& [id, record] : found) {
         auto row = view_volume(member.cluster(), id, {}, record);
-        row.update({{"node", ""}, {"node_id", ""}, {"standing", ""}, {"state", "copies-only"}});
-        row.update(view_volume_copies(member, id));
+        row.node = row.node_id = row.standing = "";
+        row.state = "copies-only";
+        add_volume_copies(member, id, row);
         out.push_back(std::move(row));
     }
 }
@@ -135,19 +133,18 @@ bool may_be_holders_directory(const ClusterView& cluster, const NodeId& node, co
            view.name_of(*holder) == view.name_of(node);
 }
 
-json view_volumes(const Member& member, const volumes::Sizes& sizes) {
+std::vector<api::Volume> view_volumes(const Member& member, const volumes::Sizes& sizes) {
     const auto& cluster = member.cluster();
-    json out = json::array();
+    std::vector<api::Volume> out;
     for (const auto& [id, nodes] : cluster.view().volumes) {
         for (const auto& [node, record] : nodes) {
             out.push_back(view_volume(cluster, id, node, record));
-            if (cluster.view().holder(id) == node)
-                out.back().update(view_volume_copies(member, id));
+            if (cluster.view().holder(id) == node) add_volume_copies(member, id, out.back());
             // Only the node that has a volume knows its size.
             const auto size = sizes.find(id);
             if (node != cluster.self() || size == sizes.end()) continue;
-            out.back()["size"] = size->second.bytes;
-            out.back()["size_is_whole"] = size->second.whole;
+            out.back().size = size->second.bytes;
+            out.back().size_is_whole = size->second.whole;
         }
     }
     add_volumes_without_holder(member, out);

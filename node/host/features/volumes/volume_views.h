@@ -1,9 +1,9 @@
 // The JSON of volumes with their standbys, kept copies, moves and backups.
 #pragma once
 
+#include "node/api/responses/volumes.h"
 #include "node/host/core/member.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -23,6 +23,7 @@ namespace shoal::host {
                                             const job::VolumeId& id);
 
 // A row for each volume of each node, and for each volume of which only copies are left.
-[[nodiscard]] nlohmann::json view_volumes(const Member& member, const volumes::Sizes& sizes);
+[[nodiscard]] std::vector<api::Volume> view_volumes(const Member& member,
+                                                    const volumes::Sizes& sizes);
 
 }  // namespace shoal::host

@@ -1,6 +1,7 @@
 #include "node/host/network/netlink/files.h"
 
 #include "node/os/descriptor.h"
+#include "node/os/write_all.h"
 
 #include <algorithm>
 #include <array>
@@ -17,13 +18,8 @@ namespace shoal::network {
 namespace {
 
 Result<void> write_all(int fd, std::string_view content, const std::string& path) {
-    while (!content.empty()) {
-        const auto put = ::write(fd, content.data(), content.size());
-        if (put < 0 && errno == EINTR) continue;
-        if (put < 0) return fail(system_error("writing " + path, errno));
-        content.remove_prefix(static_cast<std::size_t>(put));
-    }
-    return {};
+    if (os::write_all(fd, content)) return {};
+    return fail(system_error("writing " + path, errno));
 }
 
 struct CloseFolder {

@@ -1,5 +1,7 @@
 #include "node/host/network/rules/listing.h"
 
+#include "node/api/json.h"
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -7,11 +9,6 @@ namespace shoal::network {
 namespace {
 
 using nlohmann::json;
-
-std::string text_of(const json& object, const char* name) {
-    const auto found = object.find(name);
-    return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
 
 // Calls `each(kind, object)` for every object of the listing.
 template <class Each>
@@ -64,7 +61,8 @@ bool matches_link(const json& rule, const char* side, const std::string& link) {
         const auto match = expression.find("match");
         return match != expression.end() && match->value("op", "") == "==" &&
                match->at("left").contains("meta") &&
-               text_of(match->at("left").at("meta"), "key") == side && match->at("right") == link;
+               api::text_at(match->at("left").at("meta"), "key") == side &&
+               match->at("right") == link;
     });
 }
 
@@ -80,7 +78,7 @@ bool accepts_with_hidden_comment(const json& rule) {
     const auto is_comment = [](const json& expression) {
         const auto match = expression.find("xt");
         return match != expression.end() &&
-               (!match->is_object() || text_of(*match, "name") == "comment");
+               (!match->is_object() || api::text_at(*match, "name") == "comment");
     };
     return accepts(rule) && std::ranges::any_of(rule.at("expr"), is_comment);
 }
@@ -101,9 +99,9 @@ Result<ChainsListing> read_chains(std::string_view text, const Names& names) {
     ChainsListing out;
     const auto walked = walk(text, [&](const std::string& kind, const json& chain) {
         if (kind != "chain") return;
-        const std::string family = text_of(chain, "family");
-        const std::string table = text_of(chain, "table");
-        const std::string name = text_of(chain, "name");
+        const std::string family = api::text_at(chain, "family");
+        const std::string table = api::text_at(chain, "table");
+        const std::string name = api::text_at(chain, "name");
         if (family == "ip" && table == names.table) {
             out.ours = true;
         } else if (family == "ip" && table == names.services) {
@@ -111,9 +109,9 @@ Result<ChainsListing> read_chains(std::string_view text, const Names& names) {
         } else if (family == "ip" && table == "filter" &&
                    (name == "FORWARD" || name == "DOCKER-USER")) {
             out.foreign.push_back({name});
-        } else if ((family == "ip" || family == "inet") && text_of(chain, "hook") == "forward" &&
-                   !table.starts_with("shoal_")) {
-            const bool drops = text_of(chain, "policy") == "drop";
+        } else if ((family == "ip" || family == "inet") &&
+                   api::text_at(chain, "hook") == "forward" && !table.starts_with("shoal_")) {
+            const bool drops = api::text_at(chain, "policy") == "drop";
             (drops ? out.may_block : out.to_look_at).push_back(family + " " + table + " " + name);
         }
     });
@@ -144,10 +142,10 @@ Result<TableListing> read_table(std::string_view text) {
     TableListing out;
     const auto walked = walk(text, [&](const std::string& kind, const json& object) {
         if (kind == "rule") {
-            out.comments[text_of(object, "chain")].push_back(text_of(object, "comment"));
+            out.comments[api::text_at(object, "chain")].push_back(api::text_at(object, "comment"));
         }
         if (!object.contains("elem")) return;
-        const std::string name = text_of(object, "name");
+        const std::string name = api::text_at(object, "name");
         if (kind == "set" && name == kMembers) {
             for (const json& address : object.at("elem"))
                 out.members.push_back(address_of(address));
@@ -176,7 +174,7 @@ Result<TaggedRules> read_tagged(std::string_view text, const Names& names) {
         if (kind != "rule") return;
         if (last.size() == kAcceptRules) last.erase(last.begin());
         last.push_back(rule);
-        if (text_of(rule, "comment") == names.tag) {
+        if (api::text_at(rule, "comment") == names.tag) {
             add(rule);
         } else if (is_restored_group(last, names)) {
             std::ranges::for_each(last, add);

@@ -74,6 +74,7 @@ TEST_F(JobView, CountsNoReplicaThatHasToMoveAsUpdated) {
     spec.per_node_max = 2;
     runs_at_anns(spec);
     const auto view = view_job(lone.agent(), "web", WallTime{}).value();
+    EXPECT_EQ(view.at("state"), "healthy");
     EXPECT_EQ(view.at("release").dump(),
               R"({"awaits_verdict":false,"generation":1,"healthy":2,"number":1,"state":"current",)"
               R"("steady":false,"summary":"release 1 is current","updated":2,"wait_ms":0,)"

@@ -1,0 +1,512 @@
+// Generated from node/api/responses/tables.cpp; see node/api/README.md.
+
+export interface Absent {
+  name: string;
+  standing: string;
+  standing_s: number;
+}
+
+export interface Attachment {
+  run: string;
+  state: string;
+}
+
+export interface Before {
+  generation: number;
+  release: number;
+  image: string;
+}
+
+export interface Bid {
+  node: string;
+  bids: boolean;
+  price: number;
+  reasons: string[];
+  age_s: number;
+}
+
+export interface Canaries {
+  wanted: number;
+  ready: number;
+  weight: number;
+}
+
+export interface Drain extends Maintenance {
+  name: string;
+  standing: string;
+  remark: string;
+  replicas: RemainingReplica[];
+  finished?: boolean;
+}
+
+export interface EndingSlot {
+  job: string;
+  index: number;
+  node: string;
+  standing: string;
+  reachable: boolean;
+  state: string;
+  since: string;
+  detail: string;
+  of?: string;
+}
+
+export interface Explanation {
+  name: string;
+  coordinator: string;
+  wanted: number;
+  healthy: number;
+  pending: Pending[];
+  nodes: Bid[];
+  remark?: string;
+  release?: ReleaseLine;
+}
+
+export interface FieldChange {
+  field: string;
+  replaces_containers: boolean;
+  text: string;
+}
+
+export interface JobChange {
+  name: string;
+  action: string;
+  changes: FieldChange[];
+}
+
+export interface JobLine extends JobSummary {
+  pending: number;
+  sealed?: boolean;
+  schedules?: string[];
+  release?: ReleaseLine;
+}
+
+export interface JobRelease extends ReleaseLine {
+  job: string;
+}
+
+export interface JobRun {
+  time: string;
+  state: string;
+  detail: string;
+  twice: boolean;
+  node: string;
+  started?: string;
+  first_epoch?: number;
+  last_epoch?: number;
+  request?: number;
+  took_ms?: number;
+  exit_code?: number;
+}
+
+export interface JobSlot extends Slot {
+  job: string;
+}
+
+export interface JobStatus extends JobSummary {
+  losing: Losing[];
+  release: Release;
+  before?: Before;
+  slots: Slot[];
+  runs?: JobRun[];
+  timezone_outdated: boolean;
+  platforms: string[];
+  platforms_outdated: boolean;
+}
+
+export interface JobSummary {
+  name: string;
+  image: string;
+  mode: string;
+  ports: string[];
+  hooks?: Record<string, unknown>;
+  state?: string;
+  replicas: number;
+  healthy: number;
+  generation: number;
+  conflict: boolean;
+  expires?: string;
+  expired?: boolean;
+  trigger?: string;
+  suspended?: boolean;
+  next_run?: string;
+  last_run?: JobRun;
+  requested_run?: RequestedRun;
+}
+
+export interface Link {
+  standing: string;
+  standing_s: number;
+  answer: string;
+  heard_s: number | null;
+  rtt_ms: number | null;
+  udp_blocked: string;
+  tcp_blocked: string;
+  local_health: number;
+  announced: boolean;
+  way?: string;
+  way_detail?: string;
+}
+
+export interface LinkTo extends Link {
+  id: string;
+  calls_from: string;
+}
+
+export interface LogGap extends Stream {
+  bytes: number;
+}
+
+export interface LogLine extends Stream {
+  at: string;
+  text: string;
+  text_base64?: string;
+  partial?: boolean;
+}
+
+export interface LogPage {
+  node?: string;
+  job?: string;
+  lines: LogLine[];
+  gaps: LogGap[];
+  containers?: LoggedContainer[];
+  cursor: string;
+  more: boolean;
+}
+
+export interface LoggedContainer {
+  slot: number;
+  epoch: number;
+  live: boolean;
+  stdout_bytes: number;
+  stderr_bytes: number;
+  written: string;
+  attached?: Attachment;
+}
+
+export interface LoneImage {
+  image: string;
+  node: string;
+}
+
+export interface Losing {
+  author: string;
+  at: string;
+  deleted: boolean;
+}
+
+export interface Maintenance {
+  mode: string;
+  drain_deadline: string | null;
+  applied: boolean;
+  shutdown: string;
+}
+
+export interface Network {
+  subnet: string;
+  tunnel: string;
+  tunnel_port: number;
+  ports: SharedPort[];
+}
+
+export interface Node extends Link, Maintenance {
+  name: string;
+  id: string;
+  self: boolean;
+  address: string;
+  zone: string;
+  labels: Record<string, string>;
+  version: string;
+  platform: string;
+  level: number;
+  counts_for_level: boolean;
+  incarnation: number;
+  draining: boolean;
+  capacity: Resources;
+  committed: Resources;
+  replicas: number;
+  runtime: boolean;
+  routes: boolean;
+  privileged: boolean;
+  binds: string[];
+  share_servers: string[];
+  detail: string;
+  verdict: Verdict | null;
+  exclusion?: string;
+}
+
+export interface NodeDetails extends Node {
+  slots: NodeSlot[];
+}
+
+export interface NodeLinks {
+  node: string;
+  id: string;
+  links: LinkTo[];
+}
+
+export interface NodeSlot extends RemainingReplica {
+  restarts: number;
+}
+
+export interface PastRelease {
+  release: string;
+  number: number;
+  at: string;
+  user: string;
+  node: string;
+  message: string;
+  state: string;
+  jobs: ReleasedJob[];
+}
+
+export interface Pending {
+  index: number;
+  sentence: string;
+  of?: string;
+}
+
+export interface Release extends ReleaseLine, ReleaseStatus {
+  number: number;
+  awaits_verdict: boolean;
+  wait_ms: number;
+  failure?: ReleaseFailure;
+  canary?: Canaries;
+}
+
+export interface ReleaseDiff {
+  from: string;
+  to: string;
+  jobs: JobChange[];
+}
+
+export interface ReleaseFailure {
+  reason: string;
+  index: number;
+  node: string;
+  epoch: number;
+  hook?: string;
+}
+
+export interface ReleaseLine {
+  state: string;
+  generation: number;
+  summary: string;
+}
+
+export interface ReleaseStatus {
+  wanted: number;
+  updated: number;
+  healthy: number;
+  steady: boolean;
+}
+
+export interface ReleasedJob {
+  name: string;
+  state: string;
+  created: boolean;
+  changed: string[];
+}
+
+export interface RemainingReplica {
+  job: string;
+  index: number;
+  epoch: number;
+  state: string;
+  detail: string;
+  canary: boolean;
+}
+
+export interface Replica {
+  state: string;
+  node: string;
+  epoch: number;
+  restarts: number;
+  since: string;
+  detail: string;
+  ports: number[];
+  port_ranges?: string[];
+  address?: string;
+  health: string;
+  check_failures: number;
+  check_output: string;
+  exit_code?: number;
+  canary?: boolean;
+}
+
+export interface RequestedRun {
+  request: number;
+  time: string;
+}
+
+export interface Resources {
+  cpus: number;
+  memory: number;
+}
+
+export interface RollbackPlan {
+  from: string;
+  from_id: string;
+  to: string;
+  jobs: RollbackStep[];
+  removed: string[];
+}
+
+export interface RollbackStep extends JobChange {
+  reason: string;
+}
+
+export interface Seed {
+  address: string;
+  error: string;
+  rejected: boolean;
+}
+
+export interface SharedPort {
+  port: string;
+  job: string;
+  reach: string;
+  detail: string;
+}
+
+export interface Slot extends Replica {
+  index: number;
+  of?: string;
+  last_node?: string;
+  outdated?: boolean;
+  successor?: Replica;
+  attempt?: number;
+}
+
+export interface Status {
+  node: string;
+  id: string | null;
+  state: string;
+  cluster: string | null;
+  address: string | null;
+  version: string;
+  uptime_s: number;
+  data_dir: string;
+  runtime: string;
+  containerd_socket?: string;
+  seeds: Seed[];
+  warnings: string[];
+  network?: Network | null;
+  trust?: string | null;
+  disputes?: string[];
+  settled?: boolean;
+  nodes?: Record<string, number>;
+  absent?: Absent[];
+  lone_images?: LoneImage[];
+  jobs?: number;
+  replicas_wanted?: number;
+  replicas_healthy?: number;
+  releases?: JobRelease[];
+  capacity?: Resources;
+  committed?: Resources;
+}
+
+export interface Stream {
+  slot: number;
+  epoch: number;
+  stream: string;
+  job?: string;
+  node?: string;
+}
+
+export interface Verdict {
+  accuser: string;
+  votes: Vote[];
+}
+
+export interface Volume extends VolumeLocation {
+  name: string;
+  volume: string;
+  index: number;
+  state: string;
+  condition?: string;
+  holder: boolean;
+  used: boolean;
+  recoverable?: boolean;
+  since: string;
+  job: string;
+  target?: string;
+  slots: string[];
+  path?: string;
+  expires?: string;
+  size?: number;
+  size_is_whole?: boolean;
+  standbys: VolumeCopy[];
+  kept: VolumeCopy[];
+  tasks: VolumeCopy[];
+  replicas: VolumeReplica[];
+  group?: VolumeGroup;
+  move?: VolumeMove;
+  backup?: VolumeBackup;
+}
+
+export interface VolumeBackup {
+  id: string;
+  error: string;
+  age_s?: number;
+  tried_age_s?: number;
+}
+
+export interface VolumeCopy extends VolumeLocation {
+  id: string;
+  state: string;
+  origin?: string;
+  volumes: string[];
+  usable: boolean;
+  round: number;
+  attempt: number;
+  pause_ms: number;
+  size: number;
+  error: string;
+  takeover_obstacle: string;
+  host_directories: string[];
+  since?: string;
+  age_s?: number;
+  path?: string;
+}
+
+export interface VolumeGroup {
+  id: string;
+  volumes: string[];
+  excluded: string[];
+  copies: number;
+  phase: string;
+  round: number;
+  shortage: string;
+}
+
+export interface VolumeLocation {
+  node: string;
+  node_id: string;
+  standing: string;
+}
+
+export interface VolumeMove {
+  group: string;
+  round: number;
+  from: string;
+  to: string;
+  to_id: string;
+  to_standing: string;
+  active: boolean;
+  error: string;
+  sealed?: string;
+}
+
+export interface VolumeReplica {
+  slot: string;
+  state: string;
+  detail: string;
+  restarts: number;
+  since?: string;
+}
+
+export interface Vote {
+  witness: string;
+  found: string;
+}
