@@ -83,4 +83,7 @@ private:
     std::size_t first_ = 0;
 };
 
+// Converts the member "error" of a response.
+[[nodiscard]] Failure failure_of(const std::string& wanted, const Json& error);
+
 }  // namespace shoal::cli

@@ -5,6 +5,7 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
+#include "node/api/released_texts.h"
 #include "node/api/values.h"
 #include "node/job/spec.h"
 
@@ -32,7 +33,11 @@ Outcome<void> check_volume_move(const std::string& wanted, const Volume& volume,
                                 CopyTaskWatch& tasks) {
     if (!volume.move.active) {
         return failed(
-            {Exit::Failed, wanted, volume.move.error + "; the volume stays on " + volume.node, {}});
+            {Exit::Failed,
+             wanted,
+             volume.move.error + "; the volume stays on " + volume.node,
+             {},
+             api::with_code({volume.move.error, {parse_cause(volume.move.cause)}}).code.cause});
     }
     if (volume.group.phase == "transferred") {
         if (auto going = tasks.check(volume, volume.move.to_id); !going) return going;
@@ -253,6 +258,7 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
     std::set<std::string> tried;
     std::vector<std::string> errors;
     auto exit = Exit::Failed;
+    Cause cause{};
     for (;;) {
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
@@ -275,11 +281,12 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
                            fmt::format("the move of {} continues in the background", name),
                            "run the command again to move the other volumes"});
         }
+        if (cause != Cause::RunInProgress) cause = moved.error().cause;
         errors.push_back(fmt::format("{}: {}", name, moved.error().happened));
     }
     if (errors.empty()) return {};
     return failed(
-        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls"});
+        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls", cause});
 }
 
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,

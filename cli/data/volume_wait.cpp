@@ -27,7 +27,7 @@ std::string service_obstacle(const Volume& volume, const std::string& node_id) {
     for (const auto& replica : volume.replicas) {
         if (replica.state == "healthy") continue;
         return fmt::format("{}, but {} is in state {}{}{}", where, replica.slot, replica.state,
-                           replica.detail.empty() ? "" : ": ", replica.detail);
+                           replica.detail.empty() ? "" : ": ", replica.detail.text);
     }
     return {};
 }

@@ -124,8 +124,7 @@ std::string subject_name(const std::string& subject) {
 
 Outcome<Answer> ask_history(Context& context, const Request& request) {
     auto answer = context.client.call(request);
-    if (answer) return answer;
-    if (!answer.error().happened.starts_with("there is nothing at ")) return failed(answer.error());
+    if (answer || answer.error().cause != Cause::NoSuchRoute) return answer;
     return failed({Exit::Conflict, request.wanted,
                    "the agent runs an older shoal, which keeps no history of releases",
                    "upgrade it, or use another node"});

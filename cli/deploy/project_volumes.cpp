@@ -81,7 +81,7 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
     for (const auto& name : column(*all, &JobLine::name)) {
         if (names.empty() || std::ranges::count(own_names, name) > 0) continue;
         const auto job = fetch_job(context.client, name, "inspect " + name);
-        if (!job && job.error().happened.starts_with("there is no job '")) continue;
+        if (!job && job.error().cause == Cause::NoSuchJob) continue;
         if (!job) return failed(job.error());
         for (const auto& mount : job->mounts) {
             const auto& volume = mount.source;

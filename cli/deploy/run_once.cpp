@@ -157,12 +157,15 @@ private:
             worst = std::max(worst, code);
             if (slot.state != "failed") continue;
             if (code <= 0) {
-                return failed(
-                    {Exit::Unhealthy, wanted(), slot_name(name_, slot) + ": " + slot.detail, {}});
+                return failed({Exit::Unhealthy,
+                               wanted(),
+                               slot_name(name_, slot) + ": " + slot.detail.text,
+                               {}});
             }
             if (context_.talkative()) {
-                context_.world.err << fmt::format("{} exited on {}: {}\n", slot_name(name_, slot),
-                                                  printable(slot.node), printable(slot.detail));
+                context_.world.err
+                    << fmt::format("{} exited on {}: {}\n", slot_name(name_, slot),
+                                   printable(slot.node), printable(slot.detail.text));
             }
         }
         return static_cast<Exit>(std::min<std::int64_t>(worst, 255));

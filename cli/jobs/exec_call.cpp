@@ -26,7 +26,7 @@ Failure without_node(const Replica& replica, const std::string& wanted) {
     if (replica.last_node.empty()) {
         return {Exit::Failed, wanted,
                 name + " is not running on any node" +
-                    (replica.detail.empty() ? "" : ": " + replica.detail),
+                    (replica.detail.empty() ? "" : ": " + replica.detail.text),
                 "shoal ps " + replica.job};
     }
     return {Exit::Failed, wanted,
@@ -57,16 +57,6 @@ Outcome<Replica> replica_that_runs(Context& context, const std::string& job,
     return failed({Exit::Failed, wanted, "the job has no running replica", "shoal ps " + job});
 }
 
-// Nodes answer so for a path they do not know; this one is known since `shoal exec` is.
-bool is_unknown_path(const Failure& failure) {
-    return failure.happened.starts_with("there is nothing at /v1/slots/");
-}
-
-// A relaying node answers so if it passed the request on, and lost the connection to `node` then.
-bool is_broken_relay(const Failure& failure, const std::string& node) {
-    return failure.exit == Exit::Unreachable && failure.happened.starts_with("node " + node + ": ");
-}
-
 }  // namespace
 
 Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
@@ -89,9 +79,11 @@ Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::s
                           .body = std::move(body),
                           .upgrade = api::kExecProtocol};
     auto line = open_exec_line(context.client.verified_settings(), request);
-    if (!line && is_broken_relay(line.error(), replica.node))
+    if (line) return line;
+    if (line.error().exit == Exit::Unreachable && line.error().cause == Cause::RelayBroken) {
         return failed(exec_connection_broke());
-    if (line || !is_unknown_path(line.error())) return line;
+    }
+    if (line.error().cause != Cause::NoSuchRoute) return line;
     auto failure = line.error();
     failure.happened = "node " + replica.node + " runs an older shoal, which has no exec";
     failure.hint = "update shoal there";

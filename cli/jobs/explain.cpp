@@ -44,7 +44,7 @@ std::string trouble_of(Context& context, const std::string& job, const api::Slot
         return {};
     const auto said = last_words(context, job, slot);
     return fmt::format("{} {} on {}: {}{}\n", printable(slot_name(job, slot)), slot.state,
-                       printable(slot.node), printable(slot.detail),
+                       printable(slot.node), printable(slot.detail.text),
                        said.empty() ? "" : "; last output:" + said);
 }
 
@@ -53,7 +53,7 @@ std::string progress_of(const Context& context, const std::string& job, const ap
     if (slot.state != "pulling") return {};
     return fmt::format("{} pulling on {} for {}: {}\n", printable(slot_name(job, slot)),
                        printable(slot.node), age_of(slot.since, context.world.wall()),
-                       printable(slot.detail));
+                       printable(slot.detail.text));
 }
 
 // What is wrong with the first replicas that have a place and do not run yet, and with the first
@@ -120,7 +120,7 @@ std::vector<std::string> pending_sentences(const api::Explanation& explanation) 
     for (const auto& slot : explanation.pending) {
         const auto& owner = slot.of;
         const auto which = owner.empty() ? fmt::format("replica {}", slot.index) : "on " + owner;
-        out.push_back(which + ": " + slot.sentence);
+        out.push_back(which + ": " + slot.sentence.text);
     }
     return out;
 }
@@ -130,7 +130,7 @@ std::string explained(const Context& context, const api::Explanation& explanatio
         "{}: {} of {} healthy, coordinated by {}\n", printable(explanation.name),
         explanation.healthy, counted(explanation.wanted, "replica"),
         explanation.coordinator.empty() ? "nobody" : printable(explanation.coordinator));
-    if (const auto& release = or_empty(explanation.release).summary; !release.empty()) {
+    if (const auto& release = or_empty(explanation.release).summary.text; !release.empty()) {
         text += printable(release) + "\n";
     }
     for (const auto& sentence : pending_sentences(explanation)) {

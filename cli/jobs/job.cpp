@@ -173,7 +173,7 @@ std::string detail(const Context& context, const Job& job) {
                    {std::to_string(slot.restarts)},
                    {std::to_string(slot.epoch)},
                    {ports_of(slot)},
-                   {slot.detail}});
+                   {slot.detail.text}});
     }
     return context.printed(table) + "\n" + context.printed(slots) + checks(context, job);
 }

@@ -18,7 +18,7 @@ constexpr std::uint64_t kLines = 10;
 // A clause of a detail or a reason begins with "[init ]container NAME: " if it is about an
 // additional container of a pod. Returns an empty string for the main container.
 std::string container_at_fault(const api::Slot& replica) {
-    for (auto clause : split(replica.detail, ':')) {
+    for (auto clause : split(replica.detail.text, ':')) {
         clause = trim(clause.substr(clause.rfind(';') + 1), " ");
         const auto name = clause.substr(clause.rfind(' ') + 1);
         const auto kind = clause.substr(0, clause.size() - name.size());

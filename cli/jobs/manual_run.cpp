@@ -91,7 +91,7 @@ private:
             const bool may_return = answer.error().exit == Exit::Unreachable &&
                                     context_.world.now() - answered_at_ < kManualRunSilenceMax;
             if (may_return) return {};
-            if (job_.json.is_object() && answer.error().happened.starts_with("there is no job '")) {
+            if (job_.json.is_object() && answer.error().cause == Cause::NoSuchJob) {
                 return failed(job_is_gone());
             }
             return failed(answer.error());
@@ -117,7 +117,7 @@ private:
     // Tells why the run has no replica yet.
     void show_progress() {
         if (!run_.json.is_object() || job_.slots.empty()) return;
-        const auto detail = job_.slots.front().detail;
+        const auto detail = job_.slots.front().detail.text;
         if (job_.slots.front().node.empty() && !detail.empty()) say(detail);
     }
 
@@ -171,7 +171,7 @@ private:
         return failed(
             {code == 0 ? Exit::Unhealthy : static_cast<Exit>(code),
              {},
-             fmt::format("{}: run {} did not complete: {}", name_, run_.time, run_.detail),
+             fmt::format("{}: run {} did not complete: {}", name_, run_.time, run_.detail.text),
              history_hint()});
     }
 

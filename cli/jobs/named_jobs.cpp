@@ -61,9 +61,9 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
             return failed(
                 {Exit::Usage, wanted, std::move(several), "use the full name of one job"});
         }
-        if (std::ranges::find(jobs, meant.front()) == jobs.end()) {
-            return failed(
-                {Exit::Failed, wanted, "there is no job '" + meant.front() + "'", "shoal ls"});
+        if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
+            return failed({Exit::Failed, wanted, "there is no job '" + meant.front() + "'",
+                           "shoal ls", Cause::NoSuchJob});
         }
         for (const auto& job : meant) {
             if (std::ranges::find(out, job) == out.end()) out.push_back(job);
@@ -81,7 +81,7 @@ Outcome<Job> fetch_named_job(Context& context, const std::string& name, const st
 Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why) {
     // A name without a project is outside the projects of every deploy token.
     const bool is_outside = is_access_denial(why) && name.find('/') == std::string::npos;
-    if (!is_outside && !why.happened.starts_with("there is no job '")) return failed(why);
+    if (!is_outside && why.cause != Cause::NoSuchJob) return failed(why);
     const auto answer = fetch_jobs(context.client, why.wanted);
     if (!answer) return failed(why);
     auto meant = jobs_meant(context, column(*answer, &JobLine::name), name);

@@ -100,7 +100,7 @@ Progress::Line progress_line(const std::string& job, const api::Slot& slot,
     const auto& state = slot.state;
     auto text = slot.node.empty() ? state : state + " on " + slot.node;
     const auto& reason =
-        slot.detail.empty() && (state == "pending" || state == "outdated") ? why : slot.detail;
+        slot.detail.empty() && (state == "pending" || state == "outdated") ? why : slot.detail.text;
     if (state == "waiting" && !reason.empty()) {
         text = reason;  // It says so itself.
     } else if (!reason.empty() && !is_well(slot)) {

@@ -9,11 +9,9 @@ namespace {
 
 constexpr std::chrono::milliseconds kAskEvery{2'000};
 
-// Nodes may bid for such a replica, but none can start it. The texts are those of Pins::of().
+// Nodes may bid for such a replica, but none can start it.
 bool cannot_get_volumes(const api::Pending& pending) {
-    return pending.sentence.find("is external and which no node holds") != std::string::npos ||
-           pending.sentence.find("to start empty instead") != std::string::npos ||
-           pending.sentence.find("one node with all its volumes") != std::string::npos;
+    return pending.sentence.code.cause == Cause::VolumeUnavailable;
 }
 
 }  // namespace
@@ -40,7 +38,7 @@ std::string Reasons::sentence(const std::string& job, const api::Slot& slot) con
     if (slot.state == "outdated") return found->second.remark;
     for (const auto& pending : found->second.pending) {
         if (pending.index == slot.index) {
-            return pending.sentence;
+            return pending.sentence.text;
         }
     }
     return {};

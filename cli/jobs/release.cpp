@@ -173,7 +173,7 @@ bool is_rolling_back(const Job& job) {
 Cell release_cell(const api::ReleaseLine& release) {
     if (release.state == "current") return {};
     const bool has_failed = release.state == "failed" || release.state == "rolled-back";
-    return {release.summary, has_failed ? Tone::Bad : Tone::Warning};
+    return {release.summary.text, has_failed ? Tone::Bad : Tone::Warning};
 }
 
 std::chrono::milliseconds configured_wait(const std::vector<Job>& jobs) {
@@ -215,14 +215,14 @@ void print_canary_hints(Context& context, const std::vector<Job>& jobs) {
         if (!context.talkative() || !has_canaries(job)) continue;
         context.world.err << fmt::format(
             "{0}: {1}; to continue: shoal promote {0}; to go back: shoal rollback {0}\n",
-            printable(job.name), printable(or_empty(job.release).summary));
+            printable(job.name), printable(or_empty(job.release).summary.text));
     }
 }
 
 std::string paused_hint(const Job& job) {
     if (release_state(job) != "paused") return {};
     return fmt::format("{0}: {1}; to continue: shoal resume {0}", job.name,
-                       or_empty(job.release).summary);
+                       or_empty(job.release).summary.text);
 }
 
 Failure release_failure(Context& context, const Job& job) {
@@ -230,7 +230,7 @@ Failure release_failure(Context& context, const Job& job) {
     const auto& release = or_empty(job.release);
     if (!has_failed_release(job)) {
         return {Exit::Conflict, "update " + name,
-                fmt::format("{}: {}, and the replicas keep running", name, release.summary),
+                fmt::format("{}: {}, and the replicas keep running", name, release.summary.text),
                 "shoal resume " + name};
     }
     const auto& failure = or_empty(release.failure);
@@ -248,11 +248,11 @@ Failure release_failure(Context& context, const Job& job) {
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
     // The container of a failed reload keeps running, and its log says nothing about the failure.
     const auto log =
-        failure.reason.find(": could not reload its files: ") == std::string::npos
+        failure.reason.code.cause != Cause::ReloadFailed
             ? last_words_of_epoch(context, failure.hook.empty() ? name : failure.hook, replica)
             : std::string{};
     return {Exit::Unhealthy, "update " + name,
-            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, failure.reason, log,
+            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, failure.reason.text, log,
                         outcome, job.healthy, job.replicas),
             std::move(hint)};
 }

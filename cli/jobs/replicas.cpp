@@ -104,7 +104,7 @@ std::string replica_table(const Context& context, const std::vector<Replica>& sl
             row.push_back({std::to_string(slot.epoch)});
             row.push_back({slot.since});
         }
-        row.push_back({slot.detail});
+        row.push_back({slot.detail.text});
         table.row(std::move(row));
     }
     return context.printed(table);

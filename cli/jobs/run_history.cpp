@@ -45,7 +45,7 @@ Outcome<Exit> show_run_history(Context& context, const Job& job) {
         row.push_back({run.exit_code ? std::to_string(*run.exit_code) : ""});
         if (context.wide()) {
             row.push_back({run.started});
-            row.push_back({run.detail});
+            row.push_back({run.detail.text});
         }
         table.row(std::move(row));
     }

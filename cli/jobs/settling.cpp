@@ -36,7 +36,7 @@ Job looking_ahead(Job job) {
             static_cast<api::Replica&>(slot) = *slot.successor;
         } else {
             slot.state = "outdated";
-            slot.detail.clear();
+            slot.detail = {};
         }
     }
     return job;

@@ -20,10 +20,8 @@
 namespace shoal::cli {
 namespace {
 
-constexpr std::string_view kOrderlyEnd = "exited with status 0";  // as agents report it
-
 std::string repeated_failure(const api::Slot& slot) {
-    if (slot.detail.find("is in use on this host") == std::string::npos) {
+    if (slot.detail.code.cause != Cause::PortInUse) {
         return " keeps crashing";
     }
     return " cannot start on " + slot.node +
@@ -169,7 +167,7 @@ api::Slot WaitMessages::slot_named(const std::string& name) const {
 Failure WaitMessages::crashing(Context& context, const std::string& name) const {
     const auto slot = slot_named(name);
     const bool once = (slot.restarts == 0 || is_batch_replica(slot)) && slot.state == "failed";
-    const bool orderly = slot.detail.starts_with(kOrderlyEnd);
+    const bool orderly = slot.detail.code.cause == Cause::Completed;
     const auto headline = name + (once      ? " has failed"
                                   : orderly ? " exits with status 0 and is restarted repeatedly"
                                             : repeated_failure(slot));

@@ -7,6 +7,7 @@
 #include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
 #include "cli/text/text.h"
+#include "node/api/responses/status_json.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
@@ -121,7 +122,7 @@ void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Js
     const auto later = events_of_node(context, node, count_at(known.back(), "sequence"));
     for (const auto& event : items_at(later, "events")) {
         const auto text = text_at(event, "text");
-        if (text.find(": pre_stop hook ") != std::string::npos) warn(context, text);
+        if (api::status_at(event, "text").code.cause == Cause::PreStopFailed) warn(context, text);
     }
 }
 
@@ -129,7 +130,7 @@ void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Js
 Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
                                       const std::string& id) {
     auto moved = move_volumes_away(context, wanted, id);
-    if (moved || moved.error().happened.find("would be interrupted") == std::string::npos) {
+    if (moved || moved.error().cause != Cause::RunInProgress) {
         return moved;
     }
     Drain before;
@@ -178,7 +179,9 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
             return failed(moved.error());
     }
     Drain before;
-    before.replicas.assign(node->slots.begin(), node->slots.end());
+    for (const api::NodeReplica& replica : node->slots) {
+        before.replicas.push_back({replica});
+    }
     auto last_progress = context.world.now();
     const auto status =
         await_node(context, wanted, node->id, context.flags.timeout, [&](const Drain& now) {

@@ -149,7 +149,7 @@ std::string detail(const Context& context, const api::NodeDetails& node) {
                   slot_cell(slot.state),
                   {std::to_string(slot.epoch)},
                   {std::to_string(slot.restarts)},
-                  {slot.detail}});
+                  {slot.detail.text}});
     }
     const bool is_old = node.standing != "alive";
     return text + (is_old ? "\nlast reported status of its replicas:\n" : "\n") +

@@ -1,6 +1,8 @@
 // Converts the structs of this folder from and to JSON, by their tables in tables.cpp.
 #pragma once
 
+#include "node/base/status_text.h"
+
 #include <cstdint>
 #include <map>
 #include <nlohmann/json.hpp>

@@ -9,7 +9,7 @@ namespace shoal::api {
 struct JobRun {
     std::string time{};
     std::string state{};
-    std::string detail{};
+    StatusText detail{};
     bool twice = false;
     std::string node{};
     std::string started{};
@@ -74,7 +74,7 @@ struct JobStatus : JobSummary {
 
 struct Pending {
     std::uint64_t index = 0;
-    std::string sentence{};
+    StatusText sentence{};
     std::string of{};
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/api/responses/releases.h"
+#include "node/api/warning.h"
 
 namespace shoal::api {
 
@@ -79,17 +80,21 @@ struct Node : Link, Maintenance {
     std::string exclusion{};
 };
 
-struct RemainingReplica {
+struct NodeReplica {
     std::string job{};
     std::uint64_t index = 0;
     std::uint64_t epoch = 0;
     std::string state{};
-    std::string detail{};
     bool canary = false;
 };
 
-struct NodeSlot : RemainingReplica {
+struct RemainingReplica : NodeReplica {
+    std::string detail{};
+};
+
+struct NodeSlot : NodeReplica {
     std::uint64_t restarts = 0;
+    StatusText detail{};
 };
 
 struct NodeDetails : Node {
@@ -148,6 +153,7 @@ struct Status {
     std::string containerd_socket{};
     std::vector<Seed> seeds{};
     std::vector<std::string> warnings{};
+    Warnings warning_details{};
     std::optional<Network> network{};
     std::string trust{};
     std::vector<std::string> disputes{};

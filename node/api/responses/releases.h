@@ -8,7 +8,7 @@ namespace shoal::api {
 struct ReleaseLine {
     std::string state{};  // empty if the agent is too old to report it
     std::uint64_t generation = 0;
-    std::string summary{};
+    StatusText summary{};
 };
 
 struct JobRelease : ReleaseLine {
@@ -25,7 +25,7 @@ struct ReleaseStatus {
 };
 
 struct ReleaseFailure {
-    std::string reason{};
+    StatusText reason{};
     std::uint64_t index = 0;
     std::string node{};
     std::uint64_t epoch = 0;

@@ -11,7 +11,7 @@ struct Replica {
     std::uint64_t epoch = 0;
     std::uint64_t restarts = 0;
     std::string since{};
-    std::string detail{};
+    StatusText detail{};
     std::vector<std::uint64_t> ports{};
     std::optional<std::vector<std::string>> port_ranges{};
     std::string address{};
@@ -45,7 +45,7 @@ struct EndingSlot {
     bool reachable = false;
     std::string state{};
     std::string since{};
-    std::string detail{};
+    StatusText detail{};
     std::string of{};
 };
 

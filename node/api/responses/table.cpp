@@ -1,6 +1,6 @@
 #include "node/api/responses/table.h"
 
-#include "node/api/json.h"
+#include "node/api/responses/status_json.h"
 
 namespace shoal::api {
 
@@ -30,11 +30,16 @@ Row& Row::as(const char* type) {
 }
 
 void Row::read(const nlohmann::ordered_json& object) const {
-    codec_->read(name_.empty() ? object : member(object, name_), value_);
+    if (status_ != nullptr) {
+        *status_ = status_at(object, name_);
+    } else {
+        codec_->read(name_.empty() ? object : member(object, name_), value_);
+    }
 }
 
 void Row::write(nlohmann::json& object) const {
     if (presence_ == Presence::Never) return;
+    if (status_ != nullptr) return put_status(object, std::string{name_}, *status_);
     auto value = codec_->write(value_);
     if (presence_ == Presence::IfSet && value == nlohmann::json(value.type())) return;
     if (presence_ != Presence::OrNull && value.is_null()) return;
@@ -48,6 +53,7 @@ void Row::write(nlohmann::json& object) const {
 }
 
 std::string Row::describe(Shapes& shapes) const {
+    if (status_ != nullptr) return std::string{name_} + ":status Cause";
     auto type = codec_->describe(shapes);
     if (type_ != nullptr) type = type_;
     if (presence_ == Presence::OrNull) type += "|null";

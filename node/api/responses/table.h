@@ -28,6 +28,9 @@ public:
     Row(const char* name, T& value)
         : name_(name), value_(&value), codec_(&codec_of<T>()), is_optional_(OptionalField<T>) {}
 
+    // The code of a status text travels beside it, so an object can have only one such text.
+    Row(const char* name, StatusText& value) : Row(name, value.text) { status_ = &value; }
+
     // The field is written only if the condition holds.
     Row& when(bool condition);
     // The field is left out if it is empty, zero or false.
@@ -52,6 +55,7 @@ private:
     bool is_optional_;
     Presence presence_ = Presence::WithValue;
     const char* type_ = nullptr;
+    StatusText* status_ = nullptr;
 };
 
 struct Table {

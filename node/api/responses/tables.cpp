@@ -20,7 +20,8 @@ static Table table(const char* name, const auto&... rows) {
 static Table table_of(Replica& v) {
     return table("Replica", ROW(state), ROW(node), ROW(epoch), ROW(restarts), ROW(since),
                  ROW(detail), ROW(ports), ROW(port_ranges), ROW(address).optional(), ROW(health),
-                 ROW(check_failures), ROW(check_output), ROW(exit_code), ROW(canary).if_set());
+                 ROW(check_failures), ROW(check_output).as("secret"), ROW(exit_code),
+                 ROW(canary).if_set());
 }
 
 static Table table_of(Slot& v) {
@@ -29,12 +30,12 @@ static Table table_of(Slot& v) {
 }
 
 static Table table_of(JobSlot& v) {
-    return table("JobSlot", base<Slot>(v), ROW(job));
+    return table("JobSlot", base<Slot>(v), ROW(job).as("job"));
 }
 
 static Table table_of(EndingSlot& v) {
-    return table("EndingSlot", ROW(job), ROW(index), ROW(node), ROW(standing), ROW(reachable),
-                 ROW(state), ROW(since), ROW(detail), ROW(of).if_set());
+    return table("EndingSlot", ROW(job).as("job"), ROW(index), ROW(node), ROW(standing),
+                 ROW(reachable), ROW(state), ROW(since), ROW(detail), ROW(of).if_set());
 }
 
 static Table table_of(Stream& v) {
@@ -70,7 +71,7 @@ static Table table_of(ReleaseLine& v) {
 }
 
 static Table table_of(JobRelease& v) {
-    return table("JobRelease", base<ReleaseLine>(v), ROW(job));
+    return table("JobRelease", base<ReleaseLine>(v), ROW(job).as("job"));
 }
 
 static Table table_of(ReleaseStatus& v) {
@@ -135,11 +136,12 @@ static Table table_of(RequestedRun& v) {
 }
 
 static Table table_of(JobSummary& v) {
-    return table("JobSummary", ROW(name), ROW(image), ROW(mode), ROW(ports), ROW(hooks).optional(),
-                 ROW(state).optional(), ROW(replicas), ROW(healthy), ROW(generation), ROW(conflict),
-                 ROW(expires).if_set(), ROW(expired).when(!v.expires.empty()),
-                 ROW(trigger).if_set(), ROW(suspended).when(!v.trigger.empty()),
-                 ROW(next_run).if_set(), ROW(last_run), ROW(requested_run));
+    return table("JobSummary", ROW(name).as("job"), ROW(image), ROW(mode), ROW(ports),
+                 ROW(hooks).optional(), ROW(state).optional(), ROW(replicas), ROW(healthy),
+                 ROW(generation), ROW(conflict), ROW(expires).if_set(),
+                 ROW(expired).when(!v.expires.empty()), ROW(trigger).if_set(),
+                 ROW(suspended).when(!v.trigger.empty()), ROW(next_run).if_set(), ROW(last_run),
+                 ROW(requested_run));
 }
 
 static Table table_of(JobLine& v) {
@@ -166,7 +168,7 @@ static Table table_of(Bid& v) {
 }
 
 static Table table_of(Explanation& v) {
-    return table("Explanation", ROW(name), ROW(coordinator), ROW(wanted), ROW(healthy),
+    return table("Explanation", ROW(name).as("job"), ROW(coordinator), ROW(wanted), ROW(healthy),
                  ROW(pending), ROW(nodes), ROW(remark).if_set(), ROW(release));
 }
 
@@ -225,13 +227,17 @@ static Table table_of(Node& v) {
                  ROW(exclusion).optional());
 }
 
-static Table table_of(RemainingReplica& v) {
-    return table("RemainingReplica", ROW(job), ROW(index), ROW(epoch), ROW(state), ROW(detail),
+static Table table_of(NodeReplica& v) {
+    return table("NodeReplica", ROW(job).as("job"), ROW(index), ROW(epoch), ROW(state),
                  ROW(canary));
 }
 
+static Table table_of(RemainingReplica& v) {
+    return table("RemainingReplica", base<NodeReplica>(v), ROW(detail));
+}
+
 static Table table_of(NodeSlot& v) {
-    return table("NodeSlot", base<RemainingReplica>(v), ROW(restarts));
+    return table("NodeSlot", base<NodeReplica>(v), ROW(restarts), ROW(detail));
 }
 
 static Table table_of(NodeDetails& v) {
@@ -256,25 +262,30 @@ static Table table_of(LoneImage& v) {
 }
 
 static Table table_of(SharedPort& v) {
-    return table("SharedPort", ROW(port), ROW(job), ROW(reach), ROW(detail));
+    return table("SharedPort", ROW(port), ROW(job).as("job"), ROW(reach), ROW(detail));
 }
 
 static Table table_of(Network& v) {
     return table("Network", ROW(subnet), ROW(tunnel), ROW(tunnel_port), ROW(ports));
 }
 
+static Table table_of(Warning& v) {
+    return table("Warning", ROW(kind), ROW(text), ROW(job).as("job").if_set(),
+                 ROW(volume).as("volume").if_set());
+}
+
 static Table table_of(Status& v) {
     const bool in_cluster = !v.cluster.empty();
     return table("Status", ROW(node), ROW(id).or_null(), ROW(state), ROW(cluster).or_null(),
                  ROW(address).or_null(), ROW(version), ROW(uptime_s), ROW(data_dir), ROW(runtime),
-                 ROW(containerd_socket).optional(), ROW(seeds), ROW(warnings),
-                 ROW(network).or_null().optional(), ROW(trust).or_null().optional(),
-                 ROW(disputes).when(in_cluster), ROW(settled).when(in_cluster),
-                 ROW(nodes).when(in_cluster), ROW(absent).when(in_cluster),
-                 ROW(lone_images).when(in_cluster), ROW(jobs).when(in_cluster),
-                 ROW(replicas_wanted).when(in_cluster), ROW(replicas_healthy).when(in_cluster),
-                 ROW(releases).when(in_cluster), ROW(capacity).when(in_cluster),
-                 ROW(committed).when(in_cluster));
+                 ROW(containerd_socket).optional(), ROW(seeds), ROW(warnings).as("[warning]"),
+                 ROW(warning_details).when(in_cluster), ROW(network).or_null().optional(),
+                 ROW(trust).or_null().optional(), ROW(disputes).when(in_cluster),
+                 ROW(settled).when(in_cluster), ROW(nodes).when(in_cluster),
+                 ROW(absent).when(in_cluster), ROW(lone_images).when(in_cluster),
+                 ROW(jobs).when(in_cluster), ROW(replicas_wanted).when(in_cluster),
+                 ROW(replicas_healthy).when(in_cluster), ROW(releases).when(in_cluster),
+                 ROW(capacity).when(in_cluster), ROW(committed).when(in_cluster));
 }
 
 static Table table_of(VolumeLocation& v) {
@@ -289,7 +300,7 @@ static Table table_of(VolumeCopy& v) {
 }
 
 static Table table_of(VolumeReplica& v) {
-    return table("VolumeReplica", ROW(slot), ROW(state), ROW(detail), ROW(restarts),
+    return table("VolumeReplica", ROW(slot).as("replica"), ROW(state), ROW(detail), ROW(restarts),
                  ROW(since).if_set());
 }
 
@@ -300,7 +311,8 @@ static Table table_of(VolumeGroup& v) {
 
 static Table table_of(VolumeMove& v) {
     return table("VolumeMove", ROW(group), ROW(round), ROW(from), ROW(to), ROW(to_id),
-                 ROW(to_standing), ROW(active), ROW(error), ROW(sealed).if_set());
+                 ROW(to_standing), ROW(active), ROW(error), ROW(cause).if_set(),
+                 ROW(sealed).if_set());
 }
 
 static Table table_of(VolumeBackup& v) {
@@ -308,19 +320,20 @@ static Table table_of(VolumeBackup& v) {
 }
 
 static Table table_of(Volume& v) {
-    return table("Volume", base<VolumeLocation>(v), ROW(name), ROW(volume), ROW(index), ROW(state),
-                 ROW(condition).optional(), ROW(holder), ROW(used), ROW(recoverable).optional(),
-                 ROW(since), ROW(job), ROW(target).if_set(), ROW(slots), ROW(path).if_set(),
-                 ROW(expires).if_set(), ROW(size), ROW(size_is_whole), ROW(standbys), ROW(kept),
-                 ROW(tasks), ROW(replicas), ROW(group).when(!v.group.id.empty()),
-                 ROW(move).when(!v.move.group.empty()), ROW(backup));
+    return table("Volume", base<VolumeLocation>(v), ROW(name), ROW(volume).as("volume"), ROW(index),
+                 ROW(state), ROW(condition).optional(), ROW(holder), ROW(used),
+                 ROW(recoverable).optional(), ROW(since), ROW(job), ROW(target).if_set(),
+                 ROW(slots), ROW(path).if_set(), ROW(expires).if_set(), ROW(size),
+                 ROW(size_is_whole), ROW(standbys), ROW(kept), ROW(tasks), ROW(replicas),
+                 ROW(group).when(!v.group.id.empty()), ROW(move).when(!v.move.group.empty()),
+                 ROW(backup));
 }
 
 #undef ROW
 
 template <class... Responses>
 static Shapes shapes_of() {
-    Shapes out;
+    Shapes out{{"Cause", "cause?:text output?:secret output_at?:number"}};
     (describe_field<Responses>(out), ...);
     return out;
 }

@@ -33,7 +33,7 @@ struct VolumeCopy : VolumeLocation {
 struct VolumeReplica {
     std::string slot{};
     std::string state{};
-    std::string detail{};
+    StatusText detail{};
     std::uint64_t restarts = 0;
     std::string since{};
 };
@@ -57,6 +57,7 @@ struct VolumeMove {
     std::string to_standing{};
     bool active = false;
     std::string error{};
+    std::string cause{};
     std::string sealed{};
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/api/responses/nodes.h"
+#include "node/api/warning.h"
 #include "node/host/core/sight.h"
 
 #include <string>
@@ -18,6 +19,6 @@ void add_way(const Sight& sight, const NodeId& node, api::Link& link);
 // Empty: it has none, or its node has not told.
 [[nodiscard]] std::string view_address(const ClusterView& cluster, const placement::Held& held);
 
-[[nodiscard]] std::vector<std::string> network_warnings(const Sight& sight);
+[[nodiscard]] api::Warnings network_warnings(const Sight& sight);
 
 }  // namespace shoal::host

@@ -20,7 +20,7 @@ namespace shoal::host {
 }
 
 [[nodiscard]] http::Response error(Errc code, const std::string& message,
-                                   const std::string& hint = "");
+                                   const std::string& hint = "", Cause cause = {});
 [[nodiscard]] http::Response error(const Error& why);
 [[nodiscard]] http::Response error(const OperationError& why);
 

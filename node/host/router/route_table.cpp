@@ -12,7 +12,7 @@ namespace {
 
 constexpr auto kCommonShapes = std::to_array<Shape>({
     {"Error", "error:Trouble"},
-    {"Trouble", "code:text message:text hint?:text"},
+    {"Trouble", "code:text message:text hint?:text cause?:text field?:text"},
     {"Written", "generation:number acked:number wanted:number missing:[text] submission:text"},
 });
 

@@ -24,7 +24,7 @@ void add_batch_progress(const placement::View& view, const job::Spec& spec,
         slot.attempt = has_node ? slot.restarts + 1 : 0;
         if (slot.state == "pending" && !admitted.contains(slot.index)) {
             slot.state = "waiting";
-            slot.detail = reason;
+            slot.detail = own_words(reason);
         }
     }
 }

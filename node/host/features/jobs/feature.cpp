@@ -52,23 +52,19 @@ constexpr auto kJobRoutes = std::to_array<Route>({
 
 JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
 
-std::vector<std::string> JobsFeature::warnings(const Member& member) const {
+api::Warnings JobsFeature::warnings(const Member& member) const {
     const auto sight = member.sight();
     auto out = upgrade_warnings(sight);
-    for (auto& warning : time_zone_warnings(sight.cluster.view(), member.clock().wall())) {
-        out.push_back(std::move(warning));
-    }
-    for (auto& warning : unknown_job_warnings(sight.cluster.view(), member.clock().wall())) {
-        out.push_back(std::move(warning));
-    }
+    append(out, time_zone_warnings(sight.cluster.view(), member.clock().wall()));
+    append(out, unknown_job_warnings(sight.cluster.view(), member.clock().wall()));
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {
-        out.push_back(display_name(sight.cluster, *level.held_by) +
-                      " runs an older shoal: until it is upgraded, jobs cannot use newer features");
+        out.push_back(
+            {"older-node",
+             display_name(sight.cluster, *level.held_by) +
+                 " runs an older shoal: until it is upgraded, jobs cannot use newer features"});
     }
-    for (auto& warning : volume_warnings(sight.cluster)) {
-        out.push_back(std::move(warning));
-    }
+    append(out, volume_warnings(sight.cluster));
     return out;
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/release_view.h"
 
 #include "node/agent/release_records.h"
+#include "node/api/released_texts.h"
 #include "node/api/responses/progress.h"
 #include "node/host/core/node_names.h"
 #include "placement/rules/release_report.h"
@@ -68,10 +69,10 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
     for (auto& slot : slots) {
         const bool is_concerned = is_paused ? slot.outdated : slot.index == report.failure->index;
         if (!is_concerned) continue;
-        auto& detail = slot.detail;
+        const auto own = api::with_code(slot.detail);
         const auto summary = placement::release_summary(report, spec);
-        if (summary.find(detail) != std::string::npos) detail.clear();
-        detail.append(detail.empty() ? "" : "; ").append(summary);
+        const bool is_repeated = summary.text.find(own.text) != std::string::npos;
+        slot.detail = is_repeated ? summary : own + own_words("; ") + summary;
     }
 }
 

@@ -58,12 +58,12 @@ api::JobRun view_run(const ClusterView& cluster, const job::Spec& spec,
     api::JobRun out;
     out.time = placement::format_run_time(run.for_ms, run.utc_offset);
     out.state = to_string(run.state);
-    out.detail = run.why;
+    out.detail = {run.why, run.why_code};
     out.twice = run.twice;
     out.node = node == NodeId{} ? std::string{} : display_name(cluster, node);
     if (!was_started(run)) return out;
     if (run.state == placement::RunState::Running) {
-        out.detail = placement::why_run_waits(cluster.view(), spec).value_or("");
+        out.detail = own_words(placement::why_run_waits(cluster.view(), spec).value_or(""));
     }
     out.started = show_time(WallTime{run.started_ms});
     out.first_epoch = run.first_epoch;

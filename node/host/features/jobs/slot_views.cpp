@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/slot_views.h"
 
+#include "node/api/released_texts.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -81,7 +82,7 @@ api::Replica view_claim(const ClusterView& agent, const job::Spec* spec, const H
     out.epoch = claim.epoch;
     out.restarts = claim.restarts;
     out.since = show_time(claim.since);
-    out.detail = claim.detail;
+    out.detail = api::with_code(status_of(claim));
     out.ports = view_ports(claim);
     out.address = view_address(agent, held);
     out.health = to_word(claim.health);
@@ -105,6 +106,7 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
                     api::Slot& slot) {
     slot.outdated = true;
     std::string detail = "runs the previous version of the job";
+    StatusText reason;
     const auto& view = agent.view();
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
@@ -114,21 +116,22 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
         detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
         if (next->claim.on_trial && !next->claim.canary)
             detail += " and must stay so for a short time";
-        if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
+        reason = status_of(next->claim);
     } else if (const auto waits =
                    update_obstacle(view, spec, static_cast<std::uint32_t>(slot.index));
                !waits.empty()) {
         detail += "; its replacement waits for " + waits;
     }
     // A problem of the running replica takes precedence, but an agent restart is not a problem.
-    const auto own = slot.detail;
-    if (own.empty() || own.starts_with("adopted")) slot.detail = detail;
+    if (slot.detail.empty() || slot.detail.code.cause == Cause::Adopted) {
+        slot.detail = with_reason(own_words(detail), reason);
+    }
 }
 
 void describe_reload(const placement::Claim& claim, const job::Spec& spec, api::Slot& slot) {
-    const std::string& detail = claim.reload.detail;
+    const StatusText detail{claim.reload.detail, claim.reload.code};
     if (placement::is_reloading(claim)) {
-        slot.detail = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
+        slot.detail = with_reason(own_words("is reloading its files"), detail);
     } else if (placement::has_failed_reload(claim, spec)) {
         slot.detail = detail;
     }
@@ -172,7 +175,7 @@ void describe_absent(const ClusterView& cluster, const Held& held, const std::st
     if (standing == Standing::AgentDown && is_live(held.claim.state)) {
         was += "; the container may still be running";
     }
-    out.detail = waits.empty() ? was : waits;
+    out.detail = own_words(waits.empty() ? was : waits);
 }
 
 api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
@@ -192,9 +195,9 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
         const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
         if (reason) {
             out.state = "waiting";
-            out.detail = *reason;
+            out.detail = own_words(*reason);
         } else {
-            out.detail = volume_away(agent, job, index);
+            out.detail = own_words(volume_away(agent, job, index));
         }
         return out;
     }
@@ -210,7 +213,7 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {
         out.outdated = true;
-        out.detail = "will move to another node: " + out.node + " " + wrong;
+        out.detail = own_words("will move to another node: " + out.node + " " + wrong);
     }
     return out;
 }

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/views.h"
 
 #include "node/agent/facts.h"
+#include "node/api/released_texts.h"
 #include "node/api/responses/progress.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/node_names.h"
@@ -155,6 +156,10 @@ NodeId coordinator_of(const placement::View& view, const std::string& job) {
 
 namespace {
 
+Cause cause_of(const placement::Reason& reason) {
+    return api::with_code({reason.detail, {reason.cause}}).code.cause;
+}
+
 // A verdict is as old as the last round of bids, and the constraints may have changed since.
 placement::Verdict with_current_constraints(placement::Verdict verdict, const placement::View& view,
                                             const job::Spec& spec) {
@@ -162,11 +167,8 @@ placement::Verdict with_current_constraints(placement::Verdict verdict, const pl
     const auto facts = view.facts.find(verdict.node);
     if (facts == view.facts.end()) return verdict;
     auto& reasons = verdict.reasons;
-    const auto dropped = std::erase_if(reasons, [](const auto& reason) {
-        // Older nodes write "lacks".
-        return reason.filter == kConstraint && (reason.detail.starts_with("does not match node.") ||
-                                                reason.detail.starts_with("lacks node."));
-    });
+    const auto dropped = std::erase_if(
+        reasons, [](const auto& reason) { return cause_of(reason) == Cause::ConstraintUnmet; });
     for (const auto& constraint : spec.constraints) {
         if (placement::holds(constraint, facts->second)) continue;
         reasons.push_back({kConstraint, 0, 0, "does not match " + job::to_string(constraint)});
@@ -188,7 +190,8 @@ std::vector<std::string> reasons_in(const placement::Verdict& verdict, const job
         // An update in place binds a slot to its node as a volume does, with the same filter.
         if (reason.filter == placement::Filter::Volume && !has_volumes) text = "update";
         // Cordons, drains and shutdowns share the filter of a node that leaves the cluster.
-        if (reason.filter == placement::Filter::Draining && reason.detail != "is draining") {
+        if (reason.filter == placement::Filter::Draining &&
+            cause_of(reason) != Cause::NodeLeaving) {
             text = "maintenance";
         }
         out.push_back(text.append(": ").append(reason.detail));
@@ -208,12 +211,14 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
     const auto slots = slots_of(agent, name, *spec);
     for (const auto& slot : slots) {
         if (!is_unplaced(slot)) continue;
+        const auto index = static_cast<std::uint32_t>(slot.index);
         // Why the slot has no replica says more than where the last one was.
-        const bool says_why =
-            slot.state == "waiting" ||
-            !volume_away(agent, name, static_cast<std::uint32_t>(slot.index)).empty();
-        out.pending.push_back(
-            {slot.index, says_why || sentence.empty() ? slot.detail : sentence, slot.of});
+        const bool says_why = slot.state == "waiting" || !volume_away(agent, name, index).empty();
+        auto why = says_why || sentence.empty() ? api::with_code(slot.detail) : own_words(sentence);
+        if (slot.state != "waiting" && lacks_volumes(view, *spec, index)) {
+            why.code.cause = Cause::VolumeUnavailable;
+        }
+        out.pending.push_back({index, why, slot.of});
     }
     for (const auto& last : agent.verdicts(name)) {
         const auto verdict = with_current_constraints(last, view, *spec);

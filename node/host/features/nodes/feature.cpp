@@ -16,7 +16,7 @@ namespace {
 // clang-format off
 
 constexpr auto kNodeShapes = std::to_array<Shape>({
-    {"Event", "sequence:number at:text kind:text subject:text text:text"},
+    {"Event", "sequence:number at:text kind:text subject:subject text:status Cause"},
     {"Move", "job:text index:number epoch:number from:text to:text"},
 });
 
@@ -48,14 +48,13 @@ constexpr auto kNodeRoutes = std::to_array<Route>({
 
 NodesFeature::NodesFeature() : Feature(kNodeRoutes, kNodeShapes) {}
 
-std::vector<std::string> NodesFeature::warnings(const Member& member) const {
-    auto out = name_clashes(member.cluster());
-    for (auto& warning : network_warnings(member.sight())) {
-        out.push_back(std::move(warning));
+api::Warnings NodesFeature::warnings(const Member& member) const {
+    api::Warnings out;
+    for (const auto& text : name_clashes(member.cluster())) {
+        out.push_back({"node-name", text});
     }
-    for (auto& warning : maintenance_warnings(member.cluster())) {
-        out.push_back(std::move(warning));
-    }
+    append(out, network_warnings(member.sight()));
+    append(out, maintenance_warnings(member.cluster()));
     return out;
 }
 

@@ -76,12 +76,9 @@ api::Maintenance view_maintenance(const ClusterView& cluster, const NodeId& node
 api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
     api::Drain out{view_maintenance(cluster, node)};
     for (const auto& replica : placement::drain_status(cluster.view(), node)) {
-        out.replicas.push_back({.job = replica.slot.job,
-                                .index = replica.slot.index,
-                                .epoch = replica.epoch,
-                                .state = std::string{placement::to_string(replica.state)},
-                                .detail = replica.detail,
-                                .canary = replica.canary});
+        out.replicas.push_back({{replica.slot.job, replica.slot.index, replica.epoch,
+                                 std::string{placement::to_string(replica.state)}, replica.canary},
+                                replica.detail});
     }
     out.name = display_name(cluster, node);
     out.standing = std::string{to_string(standing_of(cluster, node))};
@@ -95,23 +92,25 @@ http::Response answer_ready(const Node& node) {
     return why.empty() ? answer({{"ready", true}}) : error(Errc::Unavailable, "this node " + why);
 }
 
-std::vector<std::string> maintenance_warnings(const ClusterView& cluster) {
+api::Warnings maintenance_warnings(const ClusterView& cluster) {
     std::map<NodeMode, std::vector<std::string>> names;
     for (const NodeId& node : all_nodes(cluster)) {
         const NodeMode mode = agent::read_settings(cluster.store(), node).mode.value;
         if (mode == NodeMode::Open || standing_of(cluster, node) == Standing::Left) continue;
         names[mode].push_back(display_name(cluster, node));
     }
-    std::vector<std::string> out;
+    api::Warnings out;
     for (auto& [mode, nodes] : names) {
         std::sort(nodes.begin(), nodes.end());
         const bool one = nodes.size() == 1;
-        out.push_back(fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
-                                  join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
-                                  one ? nodes.front() : std::string{"NODE"}));
+        out.push_back(
+            {"maintenance",
+             fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
+                         join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
+                         one ? nodes.front() : std::string{"NODE"})});
     }
     if (auto remark = older_node_remark(cluster); !out.empty() && !remark.empty()) {
-        out.push_back(std::move(remark));
+        out.push_back({"older-node", std::move(remark)});
     }
     return out;
 }

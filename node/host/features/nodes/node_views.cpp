@@ -69,8 +69,9 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
             committed.cpu_milli += claim.need.cpu_milli;
             committed.memory_bytes += claim.need.memory_bytes;
             out.slots.push_back({{slot.job, slot.index, claim.epoch,
-                                  std::string{to_string(claim.state)}, claim.detail, claim.canary},
-                                 claim.restarts});
+                                  std::string{to_string(claim.state)}, claim.canary},
+                                 claim.restarts,
+                                 status_of(claim)});
         }
     }
     out.committed = view_resources(committed);

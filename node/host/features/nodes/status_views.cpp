@@ -1,5 +1,6 @@
 #include "node/host/features/nodes/status_views.h"
 
+#include "node/api/responses/status_json.h"
 #include "node/base/version.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
@@ -45,12 +46,16 @@ api::Status view_status(const Node& node, const Features& features) {
     out.nodes = view_standings(cluster);
     out.absent = view_absent(member->sight());
     out.network = view_network(member->sight());
-    out.warnings = features.warnings(*member);
+    auto warnings = features.warnings(*member);
     for (const auto& backup : node.format_backups()) {
-        out.warnings.push_back(backup +
-                               " holds unencrypted keys and secrets from before the upgrade; "
-                               "once no downgrade is planned, run 'shoal cluster secure', "
-                               "which deletes it");
+        warnings.push_back(
+            {"unencrypted-backup",
+             backup + " holds unencrypted keys and secrets from before the upgrade; once no "
+                      "downgrade is planned, run 'shoal cluster secure', which deletes it"});
+    }
+    out.warning_details = warnings;
+    for (const auto& one : warnings) {
+        out.warnings.push_back(one.text);
     }
     out.lone_images = view_lone_images(cluster);
     add_totals(cluster, out);
@@ -73,8 +78,8 @@ json view_events(const EventLog& log, std::uint64_t since) {
         all.push_back({{"sequence", event.sequence},
                        {"at", show_time(event.at)},
                        {"kind", event.kind},
-                       {"subject", event.subject},
-                       {"text", event.text}});
+                       {"subject", event.subject}});
+        api::put_status(all.back(), "text", {event.text, event.code});
     }
     return {{"next", next}, {"events", std::move(all)}};
 }

@@ -108,7 +108,7 @@ std::optional<api::VolumeReplica> view_group_replica(const placement::View& view
         if (is_of(claim, *replica.spec) && is_over(claim, *replica.spec)) return std::nullopt;
         if (owner.first != holder) continue;
         out.state = std::string{to_string(claim.state)};
-        out.detail = claim.detail;
+        out.detail = status_of(claim);
         out.restarts = claim.restarts;
         out.since = show_time(claim.since);
     }
@@ -137,6 +137,7 @@ api::VolumeMove view_group_move(const ClusterView& cluster, const GroupRecord& g
     out.to_standing = to_string(standing_of(cluster, move.to));
     out.active = move.active;
     out.error = move.error;
+    out.cause = to_string(move.cause);
     if (move.sealed != WallTime{}) out.sealed = show_time(move.sealed);
     return out;
 }

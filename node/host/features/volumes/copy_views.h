@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/api/responses/volumes.h"
+#include "node/api/warning.h"
 #include "node/host/core/member.h"
 #include "placement/model/copy_records.h"
 
@@ -17,6 +18,6 @@ void add_volume_copies(const Member& member, const job::VolumeId& id, api::Volum
 [[nodiscard]] std::string kept_copy_origin(const placement::CopyRecord& copy);
 
 // Each begins with "volume NAME.INDEX: ", by which router/response_filter.cpp finds its project.
-[[nodiscard]] std::vector<std::string> volume_copy_warnings(const Member& member);
+[[nodiscard]] api::Warnings volume_copy_warnings(const Member& member);
 
 }  // namespace shoal::host

@@ -13,7 +13,7 @@ namespace {
 // clang-format off
 
 constexpr auto kVolumeShapes = std::to_array<Shape>({
-    {"DeletedVolume", "name:text volume:text node:text node_id:text size:number deleted:text expires:text"},
+    {"DeletedVolume", "name:text volume:volume node:text node_id:text size:number deleted:text expires:text"},
     {"FileEdit", "path:text change:text"},
     {"VolumeChange", "name:text group?:text round?:number to_id?:text"},
 });
@@ -42,10 +42,9 @@ constexpr auto kVolumeRoutes = std::to_array<Route>({
 
 VolumesFeature::VolumesFeature() : Feature(kVolumeRoutes, kVolumeShapes) {}
 
-std::vector<std::string> VolumesFeature::warnings(const Member& member) const {
+api::Warnings VolumesFeature::warnings(const Member& member) const {
     auto out = volume_recovery_warnings(member);
-    const auto of_copies = volume_copy_warnings(member);
-    out.insert(out.end(), of_copies.begin(), of_copies.end());
+    append(out, volume_copy_warnings(member));
     return out;
 }
 
