@@ -31,6 +31,12 @@ export interface Canaries {
   weight: number;
 }
 
+export interface Cause {
+  cause?: string;
+  output?: string;
+  output_at?: number;
+}
+
 export interface Drain extends Maintenance {
   name: string;
   standing: string;
@@ -39,7 +45,7 @@ export interface Drain extends Maintenance {
   finished?: boolean;
 }
 
-export interface EndingSlot {
+export interface EndingSlot extends Cause {
   job: string;
   index: number;
   node: string;
@@ -85,7 +91,7 @@ export interface JobRelease extends ReleaseLine {
   job: string;
 }
 
-export interface JobRun {
+export interface JobRun extends Cause {
   time: string;
   state: string;
   detail: string;
@@ -245,8 +251,17 @@ export interface NodeLinks {
   links: LinkTo[];
 }
 
-export interface NodeSlot extends RemainingReplica {
+export interface NodeReplica {
+  job: string;
+  index: number;
+  epoch: number;
+  state: string;
+  canary: boolean;
+}
+
+export interface NodeSlot extends NodeReplica, Cause {
   restarts: number;
+  detail: string;
 }
 
 export interface PastRelease {
@@ -260,7 +275,7 @@ export interface PastRelease {
   jobs: ReleasedJob[];
 }
 
-export interface Pending {
+export interface Pending extends Cause {
   index: number;
   sentence: string;
   of?: string;
@@ -280,7 +295,7 @@ export interface ReleaseDiff {
   jobs: JobChange[];
 }
 
-export interface ReleaseFailure {
+export interface ReleaseFailure extends Cause {
   reason: string;
   index: number;
   node: string;
@@ -288,7 +303,7 @@ export interface ReleaseFailure {
   hook?: string;
 }
 
-export interface ReleaseLine {
+export interface ReleaseLine extends Cause {
   state: string;
   generation: number;
   summary: string;
@@ -308,16 +323,11 @@ export interface ReleasedJob {
   changed: string[];
 }
 
-export interface RemainingReplica {
-  job: string;
-  index: number;
-  epoch: number;
-  state: string;
+export interface RemainingReplica extends NodeReplica {
   detail: string;
-  canary: boolean;
 }
 
-export interface Replica {
+export interface Replica extends Cause {
   state: string;
   node: string;
   epoch: number;
@@ -391,6 +401,7 @@ export interface Status {
   containerd_socket?: string;
   seeds: Seed[];
   warnings: string[];
+  warning_details?: Warning[];
   network?: Network | null;
   trust?: string | null;
   disputes?: string[];
@@ -495,10 +506,11 @@ export interface VolumeMove {
   to_standing: string;
   active: boolean;
   error: string;
+  cause?: string;
   sealed?: string;
 }
 
-export interface VolumeReplica {
+export interface VolumeReplica extends Cause {
   slot: string;
   state: string;
   detail: string;
@@ -509,4 +521,11 @@ export interface VolumeReplica {
 export interface Vote {
   witness: string;
   found: string;
+}
+
+export interface Warning {
+  kind: string;
+  text: string;
+  job?: string;
+  volume?: string;
 }
