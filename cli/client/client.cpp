@@ -181,9 +181,4 @@ Failure failure_of(const std::string& wanted, const Json& error) {
     return {exit_of(code), wanted, message, text_at(error, "hint"), cause, code};
 }
 
-Cause cause_at(const Json& object, const char* name) {
-    return api::with_code({text_at(object, name), {parse_cause(text_at(object, "cause"))}})
-        .code.cause;
-}
-
 }  // namespace shoal::cli

@@ -16,11 +16,11 @@ Outcome<View> accept_directory(Context& context, const std::string& argument,
     const auto wanted = "accept the directory of volume " + argument;
     const auto volume = find_one_volume(context, wanted, argument);
     if (!volume) return failed(volume.error());
-    const auto name = text_at(*volume, "name");
-    const auto node = text_at(*volume, "node");
+    const auto& name = volume->name;
+    const auto& node = volume->node;
     const auto sure =
         confirm(context, wanted,
-                printable(text_at(*volume, "condition") == "lost"
+                printable(volume->condition == "lost"
                               ? "its replicas start empty on " + node +
                                     ", and its standbys and backups are kept"
                               : "it continues with the data that is on " + node +
@@ -36,8 +36,8 @@ Outcome<View> accept_directory(Context& context, const std::string& argument,
         if (!written) return failed(written.error());
         restarts.push_back({job, count_at(written->body, "generation")});
     }
-    const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
-        return !now.contains("condition") || text_at(now, "condition") == "sound";
+    const auto shown = await_volume(context, wanted, name, [](const Volume& now) -> Outcome<bool> {
+        return now.condition.empty() || now.condition == "sound";
     });
     if (!shown) return failed(shown.error());
     const auto text =

@@ -83,7 +83,9 @@ bool writes_to_volume(const job::Spec& spec, const std::string& volume) {
 Result<void> check_volume_mount(const Grant& grant, const Inventory& inventory,
                                 const job::Spec& spec, const job::Mount& mount) {
     const auto& volume = mount.source;
-    const bool is_new = is_unused_volume(inventory.view, volume);
+    // Whoever mounts a deleted volume's name can purge it. An implied name follows from the job's.
+    const bool is_new = is_unused_volume(inventory.view, volume) &&
+                        (mount.implied || !inventory.is_in_trash || !inventory.is_in_trash(volume));
     if (is_new ? has_foreign_prefix(grant, inventory.view, volume)
                : !covers_volume(grant, inventory, volume)) {
         return deny_shared_name(grant, "volume", volume);

@@ -17,6 +17,7 @@ struct Inventory {
     const placement::View& view;
     // Returns the project that is recorded as the owner of a volume, or an empty string.
     std::function<std::string(const std::string& volume)> volume_owner{};
+    std::function<bool(const std::string& volume)> is_in_trash{};
 };
 
 // Denies a container that has privileges, the host's network or a directory of the host.

@@ -97,6 +97,8 @@ class VolumeRecovery(ProcessTest):
         until(lambda: self.volumes("--deleted") == [name], "it is in the trash", self.agent)
         for token, expected in ((shop, [name]), (blog, [])):
             self.assertEqual(self.shoal("volume", "ls", "-q", "--deleted", env=token).out.split(), expected)
+        claim = ("run", "-d", "--name", "blog/w", "-v", name.removesuffix(".0") + ":/d", "test/busybox:1")
+        self.assertIn("volume", self.shoal(*claim, env=blog, code=1).err)
         advice = " ".join(self.shoal("backup", "restore", "--job", "shop", code=1).err.split())
         self.assertIn(f"shoal volume restore {name}", advice)
         self.assertNotIn("--allow-empty", advice)

@@ -3,6 +3,7 @@
 #include "node/access/policy.h"
 #include "node/base/ascii.h"
 #include "node/host/core/request_audit.h"
+#include "node/host/core/volume_trash.h"
 
 #include <spdlog/spdlog.h>
 
@@ -122,7 +123,10 @@ access::Inventory inventory_of(const ClusterView& cluster) {
         return version == nullptr || version->tombstone ? std::string{}
                                                         : to_text(version->body.view());
     };
-    return {cluster.view(), volume_owner};
+    const auto is_in_trash = [cluster](const std::string& volume) {
+        return std::ranges::count(volumes_in_trash(cluster), volume, &job::VolumeId::name) != 0;
+    };
+    return {cluster.view(), volume_owner, is_in_trash};
 }
 
 }  // namespace shoal::host

@@ -3,12 +3,12 @@
 #include "node/access/ownership.h"
 #include "node/agent/facts.h"
 #include "node/api/released_texts.h"
+#include "node/api/responses/status_json.h"
 #include "node/host/core/access.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/openapi.h"
 #include "node/host/router/requests.h"
 #include "node/host/router/schema.h"
-#include "node/host/router/status_json.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -121,7 +121,7 @@ private:
         // The event of an older node has its subject before the clauses that are known.
         const auto status = !object.contains("cause") && text.starts_with(start)
                                 ? own_words(start) + api::with_code({text.substr(start.size())})
-                                : status_at(object, name);
+                                : api::status_at(object, name);
         if (status.output().empty()) return;
         object[name] = status.text.substr(0, status.code.output_at) + kHiddenText;
     }

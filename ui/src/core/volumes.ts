@@ -3,56 +3,11 @@ import { useEffect, useState } from "preact/hooks";
 import { path, request } from "./api";
 import { groupBy } from "./format";
 import { type Loaded, pause, useApi, whileHidden } from "./live";
+import type { VolumeCopy, Volume as VolumeRow } from "./types";
 
-interface Placed {
-  node: string;
-  node_id: string;
-  standing: string;
-  state: string;
-  size?: number;
-}
-
-/** A stale copy has an empty ID. */
-export interface Copy extends Placed {
-  id: string;
-  usable: boolean;
-  volumes: string[];
-  age_s?: number;
-  origin?: string;
-  host_directories?: string[];
-  error?: string;
-  takeover_obstacle?: string;
-}
-
-/** What one node has of a volume. */
-interface VolumeRow extends Placed {
-  name: string;
-  volume: string;
-  holder: boolean;
-  used: boolean;
-  /** The job of an anonymous volume. */
-  job: string;
-  since: string;
-  condition: string;
-  size_is_whole?: boolean;
-  path?: string;
-  expires?: string;
-  slots: string[];
-  standbys: Copy[];
-  kept: Copy[];
-  tasks: Copy[];
-  replicas: { slot: string; state: string; detail: string; restarts: number }[];
-  group?: {
-    id: string;
-    volumes: string[];
-    excluded: string[];
-    phase: string;
-    shortage: string;
-    takeover_after_ms?: number;
-  };
-  move?: { to: string; to_standing: string };
-  backup?: { age_s?: number; error: string };
-}
+/** A stale copy has an empty ID, and none of the fields that describe a transfer. */
+export type Copy = Partial<VolumeCopy> &
+  Pick<VolumeCopy, "id" | "node" | "node_id" | "standing" | "state" | "usable" | "volumes">;
 
 export interface Volume extends VolumeRow {
   copies: Copy[];

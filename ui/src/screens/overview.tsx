@@ -9,6 +9,8 @@ import { type Decision, Decisions, decisionsOf } from "../parts/decisions";
 import { EventTable } from "./activity";
 import { ClusterMap } from "./map";
 
+const DECISION_WARNINGS = ["volume-absent", "volume-decision"];
+
 const CONCERNS_SHOWN = 6;
 
 function Attention({ all, jobs }: { all: Concern[]; jobs: Job[] }) {
@@ -61,8 +63,11 @@ export function Overview() {
   const routes = useApi<Route[]>("/v1/routes").data ?? [];
   const data = status && nodes && jobs && slots && volumes && { status, nodes, jobs, slots };
   const decisions = decisionsOf(volumes ?? []);
+  const warnings = (status?.warning_details ?? []).filter(
+    (one) => !(DECISION_WARNINGS.includes(one.kind) && decisions.some(({ volume }) => volume.volume === one.volume)),
+  );
   const others = data
-    ? concerns(data.status, data.nodes, unexplained(data.jobs, data.slots, decisions), data.slots, routes)
+    ? concerns(warnings, data.nodes, unexplained(data.jobs, data.slots, decisions), data.slots, routes)
     : [];
   return (
     <>

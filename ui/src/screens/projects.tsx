@@ -3,7 +3,7 @@ import { byName, groupBy, matches, projectOf, shortImage } from "../core/format"
 import { jobState } from "../core/health";
 import { useApi } from "../core/live";
 import { href, useFilter } from "../core/location";
-import type { Job, Route, Slot } from "../core/types";
+import type { Job, Route } from "../core/types";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Tabs, Time } from "../parts/basics";
 import { jobLogs, LogsButton } from "../parts/dock";
 import { Logs } from "../parts/logs";
@@ -33,7 +33,7 @@ function ShortList({ items, screen }: { items: string[]; screen?: string }) {
 }
 
 /** A port that names no host port gets those that the nodes have chosen. */
-function portsOf({ ports = [] }: Job & { ports?: string[] }, slots: (Slot & { port_ranges?: string[] })[]): string[] {
+function portsOf({ ports }: Job, slots: Slot[]): string[] {
   return ports.flatMap((port, index) => {
     const chosen = slots.flatMap((slot) => (!slot.outdated && (slot.port_ranges ?? slot.ports)[index]) || []);
     return port.includes(":") || chosen.length === 0 ? port : chosen.map((host) => `${host}:${port}`);
@@ -61,7 +61,7 @@ function ServiceTable({ jobs, slotsOf }: { jobs: Job[]; slotsOf: (job: Job) => S
             title: "State",
             cell: (job) => (
               <>
-                <State is={jobState(job, slotsOf(job))} />{" "}
+                <State is={jobState(job)} />{" "}
                 {job.expires && (
                   <span class="faint">
                     expires <Time at={job.expires} />
@@ -116,7 +116,7 @@ export function Projects() {
       <Await value={useApi<Job[]>("/v1/jobs")}>
         {(all) => {
           const projects = groupBy(
-            all.filter((job) => matches(filter, job.name, job.image, jobState(job, slotsOf(job)))),
+            all.filter((job) => matches(filter, job.name, job.image, jobState(job))),
             (job) => projectOf(job.name),
           );
           if (projects.size === 0)
