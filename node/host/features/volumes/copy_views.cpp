@@ -188,7 +188,7 @@ void add_volume_copies(const Member& member, const job::VolumeId& id, api::Volum
                      .round = group->round,
                      .shortage = group->shortage};
         if (const auto after = placement::holder_patience(view, *group))
-            out.group->takeover_after_ms = *after / std::chrono::milliseconds{1};
+            out.group.takeover_after_ms = *after / std::chrono::milliseconds{1};
     }
     if (const auto* moved = holder ? last_moved_group(view, *holder, id) : nullptr) {
         out.move = view_group_move(member.cluster(), *moved);
