@@ -58,7 +58,7 @@ class Owners(TeamTest):
         for path in ("/v1/kv/shop/pod", "/v1/secrets/pod?project=shop"):
             self.assertEqual(self.b.api("PUT", path, {"value": MARKER})[0], 200)
         for name in ("pod", "site"):
-            until(lambda: MARKER in json.dumps(self.job(self.b, "shop/" + name)["slots"]), "a command fails", self.a)
+            until(lambda: MARKER in self.job(self.b, "shop/" + name)["slots"][0]["detail"], "a command fails", self.a)
         routes = RouteList(self.get("admin", "/v1/openapi.json"))
         own, read = ([self.get(role, "/v1/jobs/shop/" + name) for name in JOBS] for role in ("deploy", "read"))
         fields = [path for _, path, kind in routes.texts({"$ref": "#/components/schemas/NewJob"}, "")
@@ -70,6 +70,9 @@ class Owners(TeamTest):
                 self.assertIn("(hidden)", json.dumps(values_at(read, path)))
         self.assertEqual(leaks_in(self.responses("read", JOBS)), [])
         self.assert_other_team_sees_nothing(JOBS)
+        for path in ("/v1/status", "/v1/slots", "/v1/events", "/v1/volumes"):
+            self.assertEqual(routes.answer("GET " + path, 200, self.get("admin", path + "?node=a")), [])
+        self.assertLessEqual({("Cause", "output"), ("Cause", "output_at"), ("Warning", "kind")}, routes.seen)
         warnings = self.get("deploy", "/v1/status")["warning_details"]
         self.assertIn(("volume-missing", "shop/waits"), [(one["kind"], one.get("job")) for one in warnings])
         self.assertEqual(self.get("read", "/v1/jobs/shop/waits/explain")["pending"][0]["cause"], "volume-unavailable")

@@ -10,6 +10,7 @@ export type Copy = Partial<VolumeCopy> &
   Pick<VolumeCopy, "id" | "node" | "node_id" | "standing" | "state" | "usable" | "volumes">;
 
 export interface Volume extends VolumeRow {
+  condition: string;
   copies: Copy[];
 }
 
@@ -41,7 +42,8 @@ function mergeRows(rows: VolumeRow[]): Volume[] {
       .filter((row) => row !== main)
       .map((row) => ({ ...row, id: "", usable: row.state === "stale" && row.used, volumes: groupOf(main) }));
     const standbys = isExcluded(main) ? [] : main.standbys;
-    return { ...main, copies: [...standbys, ...main.tasks, ...main.kept, ...stale] };
+    const copies = [...standbys, ...main.tasks, ...main.kept, ...stale];
+    return { ...main, condition: main.condition ?? "sound", copies };
   });
 }
 

@@ -65,7 +65,7 @@ function takeoverRisk(volume: Volume, copy: Copy): string | undefined {
 
 export function takeOver(volume: Volume, copy: Copy): Action {
   const risk = takeoverRisk(volume, copy);
-  const isStandby = volume.standbys.includes(copy);
+  const isStandby = volume.standbys.some((one) => one === copy);
   const excluded = isStandby ? (volume.group?.excluded ?? []) : [];
   const flags = [...(copy.id ? ["--copy", copy.id] : ["--stale"]), ...(risk ? ["--force"] : [])];
   return {

@@ -3,7 +3,7 @@ import { byName, groupBy, matches, projectOf, shortImage } from "../core/format"
 import { jobState } from "../core/health";
 import { useApi } from "../core/live";
 import { href, useFilter } from "../core/location";
-import type { Job, Route } from "../core/types";
+import type { Job, Route, Slot } from "../core/types";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Tabs, Time } from "../parts/basics";
 import { jobLogs, LogsButton } from "../parts/dock";
 import { Logs } from "../parts/logs";
