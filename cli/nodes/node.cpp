@@ -71,6 +71,15 @@ std::string notes(const api::Node& node, std::string_view separator = ", ") {
     return join(out, separator);
 }
 
+void add_wide_cells(const ClusterNode& node, std::vector<Cell>& row) {
+    row.push_back({std::to_string(node.replicas)});
+    row.push_back({node.runtime ? committed_cpus(node) : "-"});
+    row.push_back({node.runtime ? committed_memory(node) : "-"});
+    row.push_back({node.id});
+    row.push_back({labels_of(node)});
+    row.push_back({std::to_string(node.incarnation)});
+}
+
 std::string list(const Context& context, const std::vector<ClusterNode>& nodes) {
     std::vector<std::string> header = {"NAME", "STANDING", "ADDRESS", "ZONE", "VERSION", "RTT"};
     if (context.wide()) {
@@ -84,7 +93,6 @@ std::string list(const Context& context, const std::vector<ClusterNode>& nodes) 
     Table table{header};
     table.wrap_last_column(context.width());
     for (const auto& node : nodes) {
-        const bool runs = node.runtime;
         std::vector<Cell> row = {
             {node.name + (node.self ? "*" : "")},
             standing_of(node),
@@ -93,14 +101,7 @@ std::string list(const Context& context, const std::vector<ClusterNode>& nodes) 
             {node.version},
             {round_trip(node)},
         };
-        if (context.wide()) {
-            row.push_back({std::to_string(node.replicas)});
-            row.push_back({runs ? committed_cpus(node) : "-"});
-            row.push_back({runs ? committed_memory(node) : "-"});
-            row.push_back({node.id});
-            row.push_back({labels_of(node)});
-            row.push_back({std::to_string(node.incarnation)});
-        }
+        if (context.wide()) add_wide_cells(node, row);
         if (is_mixed) row.push_back({node.platform});
         // Each on its own line on a terminal, which is narrow; in a pipe a row is a line.
         const auto note = notes(node, context.width() == 0 ? ", " : "\n");

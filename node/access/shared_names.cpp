@@ -21,6 +21,17 @@ bool project_exists(const placement::View& view, const std::string& project) {
     return false;
 }
 
+// Whether a removed job of another project would get this name again with the next `up`.
+bool is_name_of_removed_job(const Grant& grant, const placement::View& view,
+                            const std::string& name) {
+    for (auto end = name.find('-'); end != std::string::npos; end = name.find('-', end + 1)) {
+        auto job = name;
+        job[end] = '/';
+        if (view.jobs.contains(job) && !grant.covers_job(job)) return true;
+    }
+    return false;
+}
+
 std::string kind_of(const job::ServedName& served) {
     return served.kind == NameKind::Service ? "service name" : "host";
 }
@@ -31,12 +42,15 @@ bool is_foreign_default(const Grant& grant, const placement::View& view, const j
     const auto& name = served.name;
     if (served.kind == NameKind::Service) {
         return name != job::plain_name_of(spec.name, {}) &&
-               has_foreign_prefix(grant, view, name.substr(name.rfind('.') + 1), "-/");
+               (has_foreign_prefix(grant, view, name.substr(name.rfind('.') + 1), "-/") ||
+                is_name_of_removed_job(grant, view, name));
     }
     if (!name.ends_with(job::kDefaultHostSuffix)) return false;
     const auto labels = name.substr(0, name.size() - job::kDefaultHostSuffix.size());
     const auto project = labels.substr(labels.rfind('.') + 1);
-    return !grant.covers_project(project) && project_exists(view, project);
+    const auto job = project + "/" + labels.substr(0, labels.find('.'));
+    return !grant.covers_project(project) &&
+           (project_exists(view, project) || view.jobs.contains(job));
 }
 
 // Pages of one host share its cookies, so a host stays with the projects that have it.

@@ -334,7 +334,7 @@ void each_member(Is<RouteAuth> auto& auth, auto&& see) {
 void each_member(Is<FixedResponse> auto& response, auto&& see) {
     see(Member{"status", "status code, from 200 to 599"}, form::Plain{}, response.status);
     see(Member{"type", "content type; default text/plain"}, form::Plain{}, response.type);
-    see(Member{"body", "at most 12000 bytes"}, form::Plain{}, response.body);
+    see(confidential(Member{"body", "at most 12000 bytes"}), form::Plain{}, response.body);
 }
 
 void each_member(Is<Route> auto& route, auto&& see) {

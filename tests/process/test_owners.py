@@ -18,7 +18,8 @@ CHECK = {"test": ["CMD", *WORDS], "interval_ms": 200}
 JOBS = {
     "pod": {**PROGRAM, "containers": [{"name": "side", "image": "example/side", **PROGRAM}], "post_start": HOOKS,
             "pre_stop": HOOKS, "probes": [{"type": "liveness", **CHECK}],
-            "routes": [{"host": "shop.test", "port": 80, "tls": "off", "request_headers": VARIABLES}]},
+            "routes": [{"host": "shop.test", "port": 80, "tls": "off", "request_headers": VARIABLES},
+                       {"host": "fixed.test", "tls": "off", "respond": {"status": 200, "body": MARKER}}]},
     "site": {"health": CHECK, "files": [{"target": "/site", "content": MARKER}],
              "on_change": {"signal": "HUP", "check": CHECK["test"]},
              "mounts": [{"type": "volume", "source": "shop_data", "target": "/data"}]},

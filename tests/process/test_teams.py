@@ -119,6 +119,14 @@ class Teams(FacesTest):
         self.call("shop", "POST /v1/jobs/shop/x/resume", {}, 403)
         self.call("shop", "POST /v1/jobs/shop/x/stop", {})
 
+    def test_a_removed_job_keeps_its_default_names(self):
+        self.start()
+        self.put("blog/web", **route())
+        self.call("blog", "DELETE /v1/jobs/blog/web")
+        self.refused("service name 'blog-web'", **named("blog-web"))
+        self.refused("host 'web.blog.shoal.internal'", **route("web.blog.shoal.internal"))
+        self.put("blog/web", **route())
+
     def test_a_new_secret_has_no_prefix_of_another_project(self):
         self.start()
         self.put("blog/web")

@@ -43,7 +43,8 @@ void Row::write(nlohmann::json& object) const {
     auto value = codec_->write(value_);
     if (presence_ == Presence::IfSet && value == nlohmann::json(value.type())) return;
     if (presence_ != Presence::OrNull && value.is_null()) return;
-    if (presence_ == Presence::OrNull && value == std::string{}) value = nullptr;
+    if (presence_ == Presence::OrNull && value == nlohmann::json(nlohmann::json::value_t::string))
+        value = nullptr;
     if (name_.empty()) {
         using Fields = nlohmann::json::object_t;
         object.get_ref<Fields&>().merge(value.get_ref<Fields&>());

@@ -167,7 +167,8 @@ json job_schemas() {
     }
     wanted["required"] = json::array({"name", "image"});
     const json told{{"$ref", "#/components/schemas/NewJob"}};
-    return {{"NewJob", std::move(wanted)},
+    return {{"RouteSettings", schema_of_object<job::Route>()},
+            {"NewJob", std::move(wanted)},
             {"Job", {{"allOf", json::array({told, json{{"required", std::move(all)}}})}}}};
 }
 

@@ -13,7 +13,7 @@ namespace {
 constexpr auto kGatewayShapes = std::to_array<Shape>({
     {"RouteService", "job:text port:number weight:number"},
     {"RouteReplica", "replica:text node:text address:text canary:flag share:number"},
-    {"Route", "route:text host:text path:text url:text job:job tls:text state:text maintenance:flag services:[RouteService] replicas:[RouteReplica] settings:{} problems:[text] notes:[text]"},
+    {"Route", "route:text host:text path:text url:text job:job tls:text state:text maintenance:flag services:[RouteService] replicas:[RouteReplica] settings:RouteSettings problems:[text] notes:[text]"},
     {"RouteRequest", "time:text client:text method:text host:text path:text status:number bytes:number duration_ms:number route:text job:job replica:text"},
     {"Block", "range:text expires?:text"},
     {"Certificate", "host:text job:job source:text problem:text issuer?:text issued?:text expires?:text"},

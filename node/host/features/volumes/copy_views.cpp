@@ -71,6 +71,11 @@ api::VolumeCopy view_copy(const Member& member, const VolumeId& id, const NodeId
     return out;
 }
 
+std::vector<api::VolumeCopy>& list_for(CopyState state, api::Volume& volume) {
+    if (state == CopyState::Standby) return volume.standbys;
+    return state == CopyState::Kept ? volume.kept : volume.tasks;
+}
+
 void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord* group,
                     api::Volume& out) {
     const auto& index = placement::copy_index(member.cluster().view());
@@ -92,9 +97,7 @@ void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord*
     }
     for (const auto& copy : others) {
         if (member.cluster().view().has_left(copy.node)) continue;
-        auto& other = copy->state == CopyState::Kept ? out.kept : out.tasks;
-        auto& list = copy->state == CopyState::Standby ? out.standbys : other;
-        list.push_back(view_copy(member, id, copy.node, *copy.record));
+        list_for(copy->state, out).push_back(view_copy(member, id, copy.node, *copy.record));
     }
 }
 
