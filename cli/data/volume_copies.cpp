@@ -168,6 +168,9 @@ Outcome<View> remove_volume_copy(Context& context, const std::string& name,
     const auto begun = context.client.call_at(
         copy->node_id,
         {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(copy->id)});
+    if (!begun && begun.error().cause == Cause::TokenRefused) {
+        return failed({Exit::Failed, wanted, begun.error().happened, "ask an administrator"});
+    }
     if (!begun) return failed(begun.error());
     const auto gone = await_copy_gone(context, wanted, volume->name, copy->id);
     if (!gone) return failed(gone.error());

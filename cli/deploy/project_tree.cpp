@@ -34,19 +34,23 @@ std::string service_of(const Step& step) {
     return value_in(step.job.labels, compose::kServiceLabel);
 }
 
+std::string shown_source(const std::string& type, const std::string& source,
+                         const std::vector<HostFolder>& folders) {
+    if (type == "docker-socket") {
+        return source.empty() ? "Docker socket" : fmt::format("Docker socket for {}", source);
+    }
+    for (const auto& folder : folders) {
+        if (folder.volume != source || folder.moved) continue;
+        return folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
+    }
+    return source;
+}
+
 // What outlives a container or comes from outside it, "shop_data -> /data:ro"; memory does not.
 std::vector<std::string> mounts_of(const Job& job, const std::vector<HostFolder>& folders) {
     std::vector<std::string> out;
     for (const auto& mount : job.mounts) {
-        auto source = mount.source;
-        for (const auto& folder : folders) {
-            if (folder.volume != source || folder.moved) continue;
-            source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
-            break;
-        }
-        if (mount.type == "docker-socket") {
-            source = source.empty() ? "Docker socket" : fmt::format("Docker socket for {}", source);
-        }
+        auto source = shown_source(mount.type, mount.source, folders);
         if (source.empty() || mount.type == "scratch") continue;
         if (!mount.subpath.empty()) source.append("/").append(mount.subpath);
         const auto line =
@@ -54,6 +58,11 @@ std::vector<std::string> mounts_of(const Job& job, const std::vector<HostFolder>
         if (std::ranges::count(out, line) == 0) out.push_back(line);
     }
     return out;
+}
+
+std::vector<std::string> reachable_ports(const api::Slot& slot, const std::string& host) {
+    if (host.empty() || has_exited(slot)) return {};
+    return host_ports_of(slot);
 }
 
 // "migrate (init)", "proxy (companion)"
@@ -221,16 +230,15 @@ std::string list_of_places(const compose::Project& project, const std::vector<Jo
         const auto& wishes = job.ports;
         auto protocols = protocols_of(project, job);
         for (const auto& slot : job.slots) {
-            const auto given = host_ports_of(slot);
-            const auto host = hosts.find(slot.node);
-            if (host == hosts.end() || host->second.empty() || has_exited(slot)) continue;
+            const auto& host = hosts[slot.node];
+            const auto given = reachable_ports(slot, host);
             for (std::size_t i = 0; i < wishes.size() && i < given.size(); ++i) {
                 const auto port = parse_published(wishes[i]);
                 if (!port || ++count > kPlacesMax) continue;
-                out += printable(fmt::format(
-                           "{}  {}", slot_name(job.name, slot),
-                           place_of(*port, protocols[wishes[i]], given[i], host->second))) +
-                       "\n";
+                out +=
+                    printable(fmt::format("{}  {}", slot_name(job.name, slot),
+                                          place_of(*port, protocols[wishes[i]], given[i], host))) +
+                    "\n";
             }
         }
     }

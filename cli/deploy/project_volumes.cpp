@@ -62,15 +62,10 @@ VolumeNames stored_volumes(const std::vector<Volume>& volumes) {
     return out;
 }
 
-// Takes the volumes that other jobs own or mount out of `names`, and returns a line for each.
-Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Job>& own,
-                                               const std::vector<Volume>& volumes,
-                                               VolumeNames& names) {
-    const auto all = fetch_jobs(context.client);
-    if (!all) return failed(all.error());
-    const auto own_names = column(own, &Job::name);
+// The mounts of a job do not list its anonymous volumes.
+std::vector<std::string> spare_anonymous(const std::vector<std::string>& own_names,
+                                         const std::vector<Volume>& volumes, VolumeNames& names) {
     std::vector<std::string> out;
-    // The mounts of a job do not list its anonymous volumes.
     for (const auto& volume : volumes) {
         const auto& owner = volume.job;
         const auto& name = volume.volume;
@@ -78,6 +73,17 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
             continue;
         out.push_back(fmt::format("volume {} stays, because it belongs to job '{}'", name, owner));
     }
+    return out;
+}
+
+// Takes the volumes that other jobs own or mount out of `names`, and returns a line for each.
+Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Job>& own,
+                                               const std::vector<Volume>& volumes,
+                                               VolumeNames& names) {
+    const auto all = fetch_jobs(context.client);
+    if (!all) return failed(all.error());
+    const auto own_names = column(own, &Job::name);
+    auto out = spare_anonymous(own_names, volumes, names);
     for (const auto& name : column(*all, &JobLine::name)) {
         if (names.empty() || std::ranges::count(own_names, name) > 0) continue;
         const auto job = fetch_job(context.client, name, "inspect " + name);

@@ -92,6 +92,10 @@ void Settling::observe(milliseconds now, const std::vector<Job>& jobs) {
     }
     if (!all_well || !same) steady_since_.reset();
     if (all_well && !steady_since_) steady_since_ = now;
+    update_stage(now, lasting);
+}
+
+void Settling::update_stage(milliseconds now, bool lasting) {
     const bool long_enough =
         steady_since_ && (!lasting || now - *steady_since_ >= api::kSteadyAfter);
     stage_ = long_enough ? Stage::Settled : steady_since_ ? Stage::Steady : Stage::Going;

@@ -62,6 +62,7 @@ private:
 
     // False: it differs from the last time.
     bool note(std::chrono::milliseconds now, const std::string& name, const api::Slot& slot);
+    void update_stage(std::chrono::milliseconds now, bool lasting);
     [[nodiscard]] bool crashes(std::chrono::milliseconds now, const Slot& slot) const;
 
     std::vector<Awaited> awaited_;
