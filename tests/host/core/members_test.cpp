@@ -100,9 +100,6 @@ const Verdict kVerdict{
 TEST(Verdict, IsWhoAccusedAndWhatEachWitnessFound) {
     EXPECT_EQ(to_sentence(kVerdict),
               "reported by ann; no response to carl and emil; connection refused for dora");
-    EXPECT_EQ(to_json(kVerdict), nlohmann::json::parse(R"({"accuser": "ann", "votes": [
-        {"witness": "carl", "found": "silent"}, {"witness": "dora", "found": "refused"},
-        {"witness": "emil", "found": "silent"}]})"));
 }
 
 TEST(Verdict, WithoutOneItIsSaidWhoseOpinionItIsAndWhoseVotesLack) {

@@ -8,23 +8,32 @@ namespace {
 using std::chrono::minutes;
 using Texts = std::vector<std::string>;
 
+Texts warning_texts(const Warnings& warnings, Instant now) {
+    Texts out;
+    for (const auto& warning : warnings.at(now)) {
+        out.push_back(warning.text);
+    }
+    return out;
+}
+
 TEST(Warnings, StandUntilTheyAreTakenBack) {
     Warnings warnings;
-    warnings.set("runtime", "it is away");
-    warnings.set("runtime", "it does not answer");
-    EXPECT_EQ(warnings.at(Instant{minutes{60}}), Texts{"it does not answer"});
+    warnings.set("runtime", {"runtime", "it is away"});
+    warnings.set("runtime", {"runtime", "it does not answer"});
+    EXPECT_EQ(warning_texts(warnings, Instant{minutes{60}}), Texts{"it does not answer"});
     EXPECT_TRUE(warnings.erase("runtime"));
     EXPECT_FALSE(warnings.erase("runtime"));
-    EXPECT_EQ(warnings.at({}), Texts{});
+    EXPECT_EQ(warning_texts(warnings, {}), Texts{});
 }
 
 TEST(Warnings, FadeWhenTheirCauseIsSeenNoMore) {
     Warnings warnings;
-    warnings.set("twin", "at a", Instant{minutes{2}});
-    EXPECT_EQ(warnings.at(Instant{minutes{1}}), Texts{"at a"});
-    warnings.set("twin", "at a", Instant{minutes{3}});
-    EXPECT_EQ(warnings.at(Instant{minutes{2}}), Texts{"at a"}) << "seen again meanwhile";
-    EXPECT_EQ(warnings.at(Instant{minutes{3}}), Texts{});
+    warnings.set("twin", {"twin", "at a"}, Instant{minutes{2}});
+    EXPECT_EQ(warning_texts(warnings, Instant{minutes{1}}), Texts{"at a"});
+    warnings.set("twin", {"twin", "at a"}, Instant{minutes{3}});
+    EXPECT_EQ(warning_texts(warnings, Instant{minutes{2}}), Texts{"at a"})
+        << "seen again meanwhile";
+    EXPECT_EQ(warning_texts(warnings, Instant{minutes{3}}), Texts{});
 }
 
 }  // namespace

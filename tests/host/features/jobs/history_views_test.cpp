@@ -46,7 +46,7 @@ TEST_F(HistoryView, ListsTheReleaseThatTookEffectBeforeAConcurrentOne) {
 
     std::vector<std::string> messages;
     for (const auto& row : view_history(lone.agent(), history_of(lone.agent(), "web").value())) {
-        messages.push_back(row.at("message").get<std::string>());
+        messages.push_back(row.message);
     }
     EXPECT_THAT(messages, testing::ElementsAre("winner", "loser", "first"));
 }
@@ -61,7 +61,7 @@ TEST_F(HistoryView, ComparesAReleaseWithItsPredecessorAfterAnAutomaticRollback) 
 
     std::vector<std::string> changed;
     for (const auto& row : view_history(lone.agent(), history)) {
-        changed.push_back(row.at("jobs").at(0).at("changed").dump());
+        changed.push_back(nlohmann::json(row.jobs.at(0).changed).dump());
     }
     EXPECT_THAT(changed, testing::ElementsAre(R"(["image"])", R"(["image"])", "[]"));
 }
