@@ -147,7 +147,8 @@ class ProjectsApart(Wired):
         self.hears(self.web.place, *fallback(self.db), self.db.name)
         self.until(users, "the connection from before the upgrade is noticed")
         self.assertEqual(users(), {"shop/x": "blog/db"})
-        self.assertEqual(re.findall(r"job (\S+) has used", self.second.shoal("status", "-o", "json").out), ["shop/x"])
+        warnings = self.second.ask("status")["warning_details"]
+        self.assertEqual([one["job"] for one in warnings if one["kind"] == "legacy-access"], ["shop/x"])
         for project in ("shop", "blog"):
             token = self.second.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()
             team = {"SHOAL_API_TOKEN": token}

@@ -76,7 +76,8 @@ TEST_F(JobView, CountsNoReplicaThatHasToMoveAsUpdated) {
     const auto view = view_job(lone.agent(), "web", WallTime{}).value();
     EXPECT_EQ(view.at("state"), "healthy");
     EXPECT_EQ(view.at("release").dump(),
-              R"({"awaits_verdict":false,"generation":1,"healthy":2,"number":1,"state":"current",)"
+              R"({"awaits_verdict":false,"cause":"other",)"
+              R"("generation":1,"healthy":2,"number":1,"state":"current",)"
               R"("steady":false,"summary":"release 1 is current","updated":2,"wait_ms":0,)"
               R"("wanted":3})");
 }
