@@ -239,7 +239,7 @@ class Marathon(FacesTest):
                    mounts=[{"type": "volume", "source": "data", "target": "/data"}, {"type": "tmpfs", "target": "/t"}])
 
         def settings():
-            state = ("generation", "slots", "healthy", "release", "before")
+            state = ("generation", "slots", "healthy", "release", "before", "state")
             return {key: value for key, value in self.job(a, "shop%2Fweb").items() if key not in state}
 
         def update(members, **changes):

@@ -38,6 +38,18 @@ class VolumeIdentity(VolumeTest):
         self.assertNotEqual(volume(standby)["since"], since)
         self.assertEqual(Path(volume(standby)["kept"][0]["path"], "file").read_text(), "rows")
 
+    def test_the_disk_of_a_lone_node_under_a_new_identity_waits_until_it_is_a_member(self):
+        self.cluster("a")
+        node = self.run_job(self.nodes[0], "db", ["data"], restart="always")
+        self.await_stored_record(node)
+        self.power_off(node)
+        Path(node.data, "identity.key").unlink()
+        node.start()
+        self.shows(node, ["ps"], "may be a clone")
+        self.warns(node, "shoal cluster recover")
+        self.shoal(node, "cluster", "recover", "-y")
+        until(lambda: self.healthy_on(node, "db"), "the replica runs", node)
+
     def test_a_copied_directory_runs_and_overwrites_no_standby_until_the_original_returns(self):
         holder, standby = self.with_standby("a", "b")
         original = self.boot_with_other_directory(holder, is_copy=True)
