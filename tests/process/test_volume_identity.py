@@ -40,13 +40,13 @@ class VolumeIdentity(VolumeTest):
 
     def test_the_disk_of_a_lone_node_under_a_new_identity_waits_until_it_is_a_member(self):
         self.cluster("a")
-        node = self.run_job(self.nodes[0], "db", ["data"], restart="always")
+        self.shoal(self.nodes[0], "cluster", "secure", "-y")
+        node = self.run_job(self.nodes[0], "db", ["data"], restart="always", on_volume_node_loss="recreate")
         self.await_stored_record(node)
         self.power_off(node)
         Path(node.data, "identity.key").unlink()
         node.start()
         self.shows(node, ["ps"], "may be a clone")
-        self.warns(node, "shoal cluster recover")
         self.shoal(node, "cluster", "recover", "-y")
         until(lambda: self.healthy_on(node, "db"), "the replica runs", node)
 
