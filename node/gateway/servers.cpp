@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <tuple>
 
 namespace shoal::gateway {
@@ -44,10 +45,21 @@ Target target_for(const placement::View& view, const placement::Claim& claim, Ta
     return target;
 }
 
+// A node that cannot reach the healthy replicas must not expose a newer version that has none.
+void drop_untried_versions(std::vector<catalog::Candidate>& all) {
+    std::optional<std::uint64_t> newest;
+    for (const auto& one : all) {
+        if (one.is_healthy()) newest = std::max(newest.value_or(0), one.claim->template_gen);
+    }
+    if (!newest) return;
+    std::erase_if(all, [&](const auto& one) { return one.claim->template_gen > *newest; });
+}
+
 Servers servers_of_target(const placement::View& view, const Target& target,
                           const AddressOf& address_of) {
     auto all = catalog::candidates_for(view, target.job);
     const bool needs_readiness = catalog::needs_readiness(view, target.job);
+    drop_untried_versions(all);
     std::erase_if(all, [&](const auto& one) {
         return (needs_readiness && !one.is_healthy()) ||
                address_of(one, target_for(view, *one.claim, target).port).empty();

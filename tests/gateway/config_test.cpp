@@ -112,5 +112,21 @@ TEST_F(Changes, AReplicaThatIsNotReadyNeverServes) {
     EXPECT_THAT(servers(), SizeIs(1));
 }
 
+TEST_F(GatewayTest, AnUntriedVersionDoesNotReplaceHealthyReplicasThatCannotBeReached) {
+    submit("web", {{.host = "web.test", .port = 80}});
+    const placement::Claim untried{.slot = {"web", 1},
+                                   .epoch = 2,
+                                   .template_gen = 2,
+                                   .state = placement::ClaimState::Starting};
+    view_.see(placement::ClaimSeen{kSelf, untried.slot, 2, untried});
+    const AddressOf only_local = [](const catalog::Candidate& one, std::uint16_t /*port*/) {
+        return std::string{*one.node == kSelf ? "10.0.0.1:80" : ""};
+    };
+    const auto entry = table().entries.begin()->second;
+    EXPECT_EQ(servers_of(view_, entry, only_local).size(), 1U);
+    run("web", 0);
+    EXPECT_EQ(servers_of(view_, entry, only_local).size(), 0U);
+}
+
 }  // namespace
 }  // namespace shoal::gateway

@@ -21,7 +21,8 @@ except ImportError:
 
 MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/reference/api.md")
 # Shapes that take a partition, a truncated log, a compatible API, or real containers and images.
-ELSEWHERE = {"RouteSettings", "AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort",
+ELSEWHERE = {"RouteSettings",
+             "AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort",
              "LegacyAccess"}
 # The manual's terms for values of `x-who`.
 CALLERS = {"everybody": "any caller", "not from another node": "local callers only",
