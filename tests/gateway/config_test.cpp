@@ -123,9 +123,9 @@ TEST_F(GatewayTest, AnUntriedVersionDoesNotReplaceHealthyReplicasThatCannotBeRea
         return std::string{*one.node == kSelf ? "10.0.0.1:80" : ""};
     };
     const auto entry = table().entries.begin()->second;
-    EXPECT_EQ(servers_of(view_, entry, only_local).size(), 1U);
+    EXPECT_EQ(servers_of(view_, entry, only_local).replicas.size(), 1U);
     run("web", 0);
-    EXPECT_EQ(servers_of(view_, entry, only_local).size(), 0U);
+    EXPECT_EQ(servers_of(view_, entry, only_local).replicas.size(), 0U);
 }
 
 }  // namespace
