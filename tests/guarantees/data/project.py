@@ -2,6 +2,7 @@
 import contextlib
 import http.client
 import json
+import os
 import pathlib
 import tempfile
 import threading
@@ -49,7 +50,8 @@ class Project:
         self.fleet, self.settings = fleet, settings
         self.name, self.port = f"p{number}", 8000 + number
         self.service, self.revision = "db", 0
-        self.directory = pathlib.Path(tempfile.mkdtemp())
+        # The default place is a tmpfs, and the guarantees do not cover a host directory there.
+        self.directory = pathlib.Path(tempfile.mkdtemp(dir=os.environ["TMPDIR"]))
         self.volume = self.holder = self.standby = None  # as listed after the last action
         self.copied, self.backed_up = set(), set()  # the records that shoal has said its standby and backup have
         self.answers = {}  # for each node, the time of the last request that it answered, and the records
