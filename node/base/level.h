@@ -25,6 +25,8 @@ inline constexpr std::uint32_t kAuditLevel = 4;
 inline constexpr std::uint32_t kMemberListLevel = 4;
 // Its nodes pass changes down a tree, and compare their stores by sketches.
 inline constexpr std::uint32_t kTreeLevel = 4;
-inline constexpr std::uint32_t kLevel = kReservationLevel;
+// Level 5 releases the jobs of a project together, and knows more settings of routes and probes.
+inline constexpr std::uint32_t kProjectReleaseLevel = 5;
+inline constexpr std::uint32_t kLevel = kProjectReleaseLevel;
 
 }  // namespace shoal
