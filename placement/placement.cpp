@@ -11,6 +11,7 @@
 #include "placement/model/state_backup.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/slots.h"
+#include "placement/controllers/project_controller.h"
 
 #include <algorithm>
 #include <functional>
@@ -28,6 +29,10 @@ void note_publishers(View& view, const GatewayPorts& gateway) {
             view.changed_jobs.note(name);
         }
     }
+}
+
+void forget_deleted_release(View& view, const std::string& name) {
+    if (view.project_release(name) == nullptr && !view.notes.contains(name)) view.releases.erase(name);
 }
 
 }  // namespace
@@ -52,6 +57,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     controllers_.push_back(std::make_unique<ExpiryController>(
         view_, executor_.volumes(), config.coordinator, std::move(actions)));
     controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
+    controllers_.push_back(std::make_unique<ProjectController>(view_, notes_));
     controllers_.push_back(std::make_unique<RunController>(view_, notes_));
     controllers_.push_back(std::make_unique<AlertController>(view_, notes_));
 }
@@ -99,11 +105,13 @@ Effects Placement::step(Instant now, const Input& input) {
                    },
                    [&](const CopyRequest& request) { copies_->request(now, request, out); },
                    [&](const CopyTaskDone& done) { copies_->task_done(now, done); },
-                   [&](const NoteSeen& seen) {
-                       changes_.jobs.insert(seen.job);
-                       if (!view_.see(seen)) return;
-                       executor_.job_changed(now, seen.job, out);
-                       coordinator_.wake(seen.job);
+                   [&](const ReleaseSeen& seen) {
+                       view_.releases[seen.name] = seen.release;
+                       forget_deleted_release(view_, seen.name);
+                       changes_.jobs.insert(seen.name);
+                   },
+                   [&](const ClaimRefused& refused) {
+                       executor_.claim_refused(now, {refused.slot, refused.epoch});
                    },
                    [&](const auto& event) { on(now, event, out); },
                },
@@ -282,8 +290,21 @@ void Placement::on(Instant now, const SecretChanged& changed, Effects& out) {
     }
 }
 
-void Placement::on(Instant now, const ClaimRefused& refused, Effects& /*out*/) {
-    executor_.claim_refused(now, {refused.slot, refused.epoch});
+void Placement::on(Instant now, const NoteSeen& seen, Effects& out) {
+    changes_.jobs.insert(seen.job);
+    if (!seen.job.starts_with(kReleasePrefix)) {
+        if (!view_.see(seen)) return;
+        executor_.job_changed(now, seen.job, out);
+        return coordinator_.wake(seen.job);
+    }
+    const bool has_changed = view_.notes.see(seen);
+    forget_deleted_release(view_, seen.job);
+    if (!has_changed) return;
+    for (const auto& name : view_.jobs_of(project_of_release(seen.job))) {
+        const JobView& known = view_.jobs.at(name);
+        if (!known.marked || release_name(*known.marked) != seen.job) continue;
+        on(now, JobChanged{name, known.gen, *known.marked, known.sealed_at}, out);
+    }
 }
 
 void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {

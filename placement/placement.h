@@ -95,7 +95,7 @@ private:
     void on(Instant now, const CheckReport& report, Effects& out);
     void on(Instant now, const JobChanged& changed, Effects& out);
     void on(Instant now, const ClaimsSeen& seen, Effects& out);
-    void on(Instant now, const ClaimRefused& refused, Effects& out);
+    void on(Instant now, const NoteSeen& seen, Effects& out);
     void on(Instant now, const FactsSeen& seen, Effects& out);
     void on(Instant now, const VolumeSeen& seen, Effects& out);
     void on(Instant now, const CopyFactSeen& seen, Effects& out);

@@ -26,6 +26,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -115,7 +116,7 @@ public:
 private:
     void on(Instant now, const Start& start, Effects& out);
     void on(Instant now, const Publish& publish, Effects& out);
-    void on(Instant now, const Write& write, Effects& out);
+    void on(Instant now, std::span<const Write> writes, Effects& out);
     void on(Instant now, const Receive& receive, Effects& out);
     void on(Instant now, const PeerChanged& changed, Effects& out);
     void on(Instant now, const PeerReset& reset, Effects& out);

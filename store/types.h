@@ -76,6 +76,16 @@ auto fields(Is<Write> auto& v) {
                     v.makes_room, v.above_gen);
 }
 
+// Writes that reach the disk together. If one with a request is refused, none is written, and only
+// that one is answered.
+struct WriteBatch {
+    std::vector<Write> writes{};
+};
+
+auto fields(Is<WriteBatch> auto& v) {
+    return std::tie(v.writes);
+}
+
 struct Receive {
     NodeId from{};
     Message message{};
@@ -168,7 +178,7 @@ auto fields(Is<SyncWith> auto& v) {
 }
 
 using Input = Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
-                                  PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith>>;
+                                  PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith, WriteBatch>>;
 
 // ---- effects
 

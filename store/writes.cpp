@@ -35,40 +35,50 @@ std::uint32_t count_members(const Peers& peers, std::uint32_t limit) {
     return count;
 }
 
+bool has_valid_size(const Write& write) {
+    return !write.key.empty() && write.key.size() <= kKeyBytesMax &&
+           (!write.body || write.body->size() <= kValueBytesMax);
+}
+
+bool ends_batch(const Write& refused) {
+    return refused.request != 0 && !SHOAL_MUTANT(WriteUntilRefused);
+}
+
 }  // namespace
 
-void Store::on(Instant now, const Write& write, Effects& out) {
-    const bool fits = !write.key.empty() && write.key.size() <= kKeyBytesMax &&
-                      (!write.body || write.body->size() <= kValueBytesMax);
-    const auto refuse = [&](std::string why) {
+void Store::on(Instant now, std::span<const Write> writes, Effects& out) {
+    const auto obstacle_of = [&](const Write& write) -> std::string {
+        if (!has_valid_size(write)) {
+            return "a key must have 1 to " + std::to_string(kKeyBytesMax) +
+               " bytes, and a value at most " + std::to_string(kValueBytesMax);
+        }
+        const auto lacking = places_lacking(write.key);
+        const bool has_room = write.makes_room
+                              ? lacking <= map_.deleted()
+                              : map_.has_deleted(lacking, known_to_all_before(now, write.wall));
+        if (lacking > 0 && !has_room) {
+            return "the cluster state has reached its limit of " + std::to_string(config_.keys_max) +
+            " names; a deleted name counts until an hour after every node has seen the deletion";
+        }
+        if (has_bytes_for(write)) return {};
+        return "the cluster state is full: its values, including their previous versions, use " +
+               std::to_string(map_.bytes() / kMiB) + " of " +
+               std::to_string(config_.bytes_max / kMiB) +
+               " MiB; delete some values, and store large ones elsewhere";
+    };
+    const auto queued = write_queue_.size();
+    for (const Write& write : writes) {
+        auto why = obstacle_of(write);
+        if (why.empty()) {
+            write_queue_.push_back(write);
+            continue;
+        }
         out.push_back(WriteDone{.request = write.request,
                                 .outcome = WriteOutcome::TooLarge,
                                 .key = write.key,
                                 .why = std::move(why)});
-    };
-    if (!fits) {
-        refuse("a key must have 1 to " + std::to_string(kKeyBytesMax) +
-               " bytes, and a value at most " + std::to_string(kValueBytesMax));
-        return;
+        if (ends_batch(write)) return write_queue_.resize(queued);
     }
-    const auto lacking = places_lacking(write.key);
-    const bool has_room = write.makes_room
-                              ? lacking <= map_.deleted()
-                              : map_.has_deleted(lacking, known_to_all_before(now, write.wall));
-    if (lacking > 0 && !has_room) {
-        refuse(
-            "the cluster state has reached its limit of " + std::to_string(config_.keys_max) +
-            " names; a deleted name counts until an hour after every node has seen the deletion");
-        return;
-    }
-    if (!has_bytes_for(write)) {
-        refuse("the cluster state is full: its values, including their previous versions, use " +
-               std::to_string(map_.bytes() / kMiB) + " of " +
-               std::to_string(config_.bytes_max / kMiB) +
-               " MiB; delete some values, and store large ones elsewhere");
-        return;
-    }
-    write_queue_.push_back(write);
 }
 
 // The version this write makes, or nothing if it is answered without making one.

@@ -11,11 +11,8 @@
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
 #include "node/job/pod.h"
-#include "node/job/sealed.h"
 #include "placement/model/copy_records.h"
-#include "placement/rules/accept.h"
-#include "placement/rules/older_nodes.h"
-#include "placement/rules/run_rules.h"
+#include "node/agent/job_writes.h"
 
 #include <algorithm>
 #include <optional>
@@ -88,6 +85,7 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
         [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
         [&](const VolumeExamined& seen) { errands_.push_back(placement::Input{seen}); },
+        [&](const DiskSpace& space) { errands_.push_back(placement::Input{space}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
         [&](const Seek& event) { errands_.push_back(membership::Input{event}); },
         [&](const trust::Request& request) { errands_.push_back(trust::Input{request}); },
@@ -134,8 +132,8 @@ WallTime Agent::wall_at(Instant now) const {
 // Tells placement the wall time before it handles an input: the last tick may be long ago, and
 // claims carry a time.
 void Agent::tell_time(Instant now) {
-    if (now - time_told_at_ < kTellTimeEvery) return;
-    time_told_at_ = now;
+    if (now - wall_.told_at < kTellTimeEvery) return;
+    wall_.told_at = now;
     errands_.push_back(placement::Input{placement::Tick{wall_at(now)}});
 }
 
@@ -156,6 +154,9 @@ void Agent::run_errands(Instant now, Effects& out) {
                 },
                 [&](const store::Input& in) {
                     carry_all(store_.step(now, in));
+for (const auto& entry : releases_.take_complete()) {
+tell_placement(entry);
+}
                     if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
                         leaving_.next_by = std::min(leaving_.next_by, now);
                     }
@@ -169,7 +170,7 @@ void Agent::run_errands(Instant now, Effects& out) {
 
 void Agent::on(Instant now, const Start& start, Effects& out) {
     wall_.time = start.wall;
-    wall_.read_at = time_told_at_ = now;
+    wall_.read_at = wall_.told_at = now;
     errands_.push_back(trust::Input{trust::Start{}});
     errands_.push_back(
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
@@ -305,46 +306,28 @@ void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
                      write.only_if_absent, parse_grave(write.key).has_value()}});
 }
 
-// The accepting node completes the job (placement/rules/accept.h) before it writes it.
 void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     if (!job.pieces.empty()) {
         errands_.push_back(store::Input{files_.submit(job)});
         return;
     }
-    const std::string key = job::key_of(job.spec.name);
-    const auto refuse = [&](const std::string& why) {
+    auto writes = writes_of({store_, placement_, now}, job);
+    if (!writes) {
         out.push_back(WriteDone{.request = job.request,
                                 .outcome = store::WriteOutcome::Failed,
-                                .key = key,
-                                .why = why});
-    };
-    if (const auto valid = job::validate(job.spec); !valid) return refuse(valid.error().detail);
-    const store::Version* known = store_.find(key);
-    std::optional<job::Spec> previous;
-    if (known != nullptr && !known->tombstone) {
-        auto opened = job::open(known->body.view(), facts_.level);
-        if (opened) previous = std::move(opened->spec);
+                                .key = job::key_of(job.spec.name),
+                                .why = writes.error().detail});
+        return;
     }
-    if (previous && (job.release || job.spec.release.number != 0)) {
-        previous->release = release_of(store_, *previous);
-    }
-    const job::Spec* before = previous ? &*previous : nullptr;
-    const auto generation = known == nullptr ? store_.first_generation(job.wall) : known->gen + 1;
-    job::Spec spec = placement::accept_job(placement_.view(), now, job.spec, before, generation);
-    placement::accept_trigger(spec, before, generation, job.wall);
-    auto record = assign_release(store_, placement_.view(), job, before, spec);
-    if (const auto valid = job::validate(spec.release); !valid) return refuse(valid.error().detail);
-    const auto stored = placement::stored_form(placement_.view(), spec);
-    if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");
-    if (record) errands_.push_back(store::Input{std::move(*record)});
-    const ClientWrite write{.request = job.request,
-                            .key = key,
-                            .body = job_body(placement_.view(), *stored),
-                            .submission = job.submission,
-                            .wall = job.wall,
-                            .acks = job.acks,
-                            .only_if_absent = job.only_if_absent};
-    on(now, write, out);
+    if (writes->record) errands_.push_back(store::Input{std::move(*writes->record)});
+    on(now, writes->job, out);
+}
+
+void Agent::on(Instant now, const ClientRelease& release, Effects& out) {
+    if (leaving_.step == Leaving::HandingOver) return on(now, ClientWrite{release.request}, out);
+    auto batch = releases_.submit(now, release);
+    if (!batch) return out.push_back(std::move(batch.error()));
+    errands_.push_back(store::Input{std::move(*batch)});
 }
 
 // When the others hear that this node has left, they replace what ran here, so nothing may run on:
@@ -389,7 +372,7 @@ void Agent::follow_leave(Instant now, Effects& out) {
 
 void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     wall_.time = tick.wall;
-    wall_.read_at = time_told_at_ = now;
+    wall_.read_at = wall_.told_at = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
     if (store_.wakeup() <= now) errands_.push_back(store::Input{store::Tick{}});
     if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
@@ -400,7 +383,11 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
         forget_the_gone();
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
         if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
+        queue_writes(errands_, releases_.collect(now, wall_.time));
     }
+    for (const auto& entry : releases_.substitutes()) {
+tell_placement(entry);
+}
     queue_writes(errands_, files_.collect(now, wall_.time));
 }
 
@@ -458,10 +445,6 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         publish_facts();
     }
     errands_.push_back(placement::Input{*told.devices});
-}
-
-void Agent::on(Instant /*now*/, const DiskSpace& space, Effects& /*out*/) {
-    errands_.push_back(placement::Input{space});
 }
 
 }  // namespace shoal::agent

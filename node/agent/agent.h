@@ -20,6 +20,7 @@
 #include "placement/placement.h"
 #include "store/store.h"
 #include "trust/trust.h"
+#include "node/agent/release_keeper.h"
 
 #include <cstdint>
 #include <deque>
@@ -94,7 +95,7 @@ private:
     void on(Instant now, const PrepareShutdown& shutdown, Effects& out);
     void on(Instant now, const Tick& tick, Effects& out);
     void on(Instant now, const HostFacts& told, Effects& out);
-    void on(Instant now, const DiskSpace& space, Effects& out);
+    void on(Instant now, const ClientRelease& release, Effects& out);
 
     void run_errands(Instant now, Effects& out);
     void carry(Instant now, const membership::Effect& effect, Effects& out);
@@ -107,7 +108,7 @@ private:
     void forget_the_gone();
     void tell_of_volume(const store::FactChanged& changed);
     void weigh_image(ByteView record);
-    void tell_refused(const std::string& key);
+    void tell_of_job(const store::EntryChanged& changed);
     void tell_placement(const store::FactChanged& changed);
     void tell_placement(const store::EntryChanged& changed);
     void publish_facts();
@@ -125,10 +126,10 @@ private:
     struct WallReading {
         WallTime time{};
         Instant read_at{};
+        Instant told_at{};  // to placement
     };
 
     WallReading wall_{};
-    Instant time_told_at_{};        // to placement
     placement::NodeFacts facts_{};  // without what maintenance_ applies to them
     placement::NodeMaintenance maintenance_{};
     bool unwell_ = false;  // as placement was told last
@@ -156,6 +157,7 @@ private:
     store::Store store_;
     placement::Placement placement_;
     FileKeeper files_;
+    ReleaseKeeper releases_{store_, placement_};
     trust::Trust trust_;
     ClaimDecoder decode_claim_;
     std::deque<Errand> errands_;

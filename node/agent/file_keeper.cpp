@@ -29,12 +29,13 @@ store::Write piece_write(const std::string& key, const Blob& bytes, std::uint64_
             .above_gen = above};
 }
 
+}  // namespace
+
 bool is_accepted(const WriteDone& done) {
     return done.outcome == store::WriteOutcome::Done ||
            done.outcome == store::WriteOutcome::NotEnough;
 }
 
-// A submission is only as safe as the piece with the fewest copies.
 WriteDone limited_by(WriteDone done, const WriteDone& piece) {
     if (!is_accepted(done) || piece.acked >= done.acked) return done;
     done.acked = piece.acked;
@@ -43,24 +44,26 @@ WriteDone limited_by(WriteDone done, const WriteDone& piece) {
     return done;
 }
 
-}  // namespace
-
 store::Write FileKeeper::submit(const ClientJob& job) {
     return next_write(submissions_[job.request] = Submission{.job = job});
 }
 
 // A piece that is there already is written again: that counts its copies, repairs a damaged one,
 // and wins over a deletion that is under way, whose generation is the next one.
-store::Write FileKeeper::next_write(const Submission& submission) const {
-    const ClientJob& job = submission.job;
-    const job::FilePiece& piece = job.pieces.at(submission.written);
-    const store::Version* known = store_.find(piece.key);
+store::Write write_of_piece(const store::Store& store, const ClientJob& job, const job::FilePiece& piece) {
+    const store::Version* known = store.find(piece.key);
     auto out = piece_write(piece.key, piece.bytes, known == nullptr ? 1 : known->gen + 1, job.wall);
     out.request = job.request;
     out.makes_room = known != nullptr && !known->tombstone;  // It takes no more room than before.
+    out.acks = job.acks;
+    return out;
+}
+
+store::Write FileKeeper::next_write(const Submission& submission) const {
+    auto out = write_of_piece(store_, submission.job, submission.job.pieces.at(submission.written));
     // Waiting once for demanded copies that do not come is enough.
     const auto& weakest = submission.weakest;
-    if (!weakest || weakest->outcome == store::WriteOutcome::Done) out.acks = job.acks;
+    if (weakest && weakest->outcome != store::WriteOutcome::Done) out.acks = 0;
     return out;
 }
 
@@ -144,7 +147,7 @@ std::set<std::string> FileKeeper::needed_keys() const {
         out.insert(keys.begin(), keys.end());
     };
     for (const auto& [name, known] : placement_.view().jobs) {
-        if (known.spec) add(*placement_.view().wish(name));
+        if (const job::Spec* stored = placement_.view().stored(name)) add(*stored);
     }
     for (const auto& [id, promise] : placement_.ledger().all()) {
         add(promise.spec);

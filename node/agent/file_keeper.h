@@ -26,6 +26,15 @@ struct FileKeeperConfig {
     Duration scan_every = std::chrono::minutes{1};   // at the next tick; it causes no wakeup
 };
 
+[[nodiscard]] store::Write write_of_piece(const store::Store& store, const ClientJob& job,
+                                          const job::FilePiece& piece);
+
+// Whether the write is in effect, even if it has too few copies.
+[[nodiscard]] bool is_accepted(const WriteDone& done);
+
+// A submission is only as safe as the piece with the fewest copies.
+[[nodiscard]] WriteDone limited_by(WriteDone done, const WriteDone& piece);
+
 class FileKeeper {
 public:
     // `store` and `placement` must outlive the keeper.

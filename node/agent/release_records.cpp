@@ -90,6 +90,14 @@ std::uint64_t highest_recorded(store::StoreView store, const std::string& name) 
     return out;
 }
 
+// The highest number that a release has used for the job, which must be stored.
+std::uint64_t last_number_of(store::StoreView store, const placement::View& view, const std::string& name) {
+    const job::Spec& stored = *view.stored(name);
+    const bool is_removed = stored.marks && stored.marks->role == job::MemberRole::Removed;
+    return std::max({release_of(store, stored).number, highest_recorded(store, name),
+                     is_removed ? stored.marks->release.number : 0});
+}
+
 // The number that another job got from the same command, or else the next one of the project.
 std::uint64_t number_for_release(store::StoreView store, const placement::View& view,
                                  const std::string& name, const SubmissionId& id) {
@@ -99,10 +107,10 @@ std::uint64_t number_for_release(store::StoreView store, const placement::View& 
     std::uint64_t shared = 0;
     for (const auto& other :
          project.empty() ? std::vector<std::string>(1, name) : released_jobs(view, project)) {
-        const job::Spec* wish = view.wish(other);
+        const job::Spec* wish = view.stored(other);
         if (wish == nullptr) continue;
         const job::ReleaseInfo release = release_of(store, *wish);
-        const auto last = std::max(release.number, highest_recorded(store, other));
+        const auto last = last_number_of(store, view, other);
         highest = std::max(highest, last);
         if (other == name) own = last;
         if (release.id == id) shared = release.number;
@@ -140,6 +148,13 @@ store::Write record_deletion(const StoredRecord& record, WallTime wall) {
             .wall = wall};
 }
 
+// Records that a job which returns was absent from the releases since its removal.
+store::Write record_return(store::StoreView store, const placement::View& view, const job::Spec& accepted) {
+    auto record = placement::newest_record(view, accepted.name);
+    record.until = accepted.release.number;
+    return record_write(record, store.find(job::key_of(accepted.name))->gen, accepted.release.at);
+}
+
 // Whether the winning version of a job was written without knowledge of the one in the view. The
 // winner can arrive before its ancestors; then the node that accepted the release assumes so.
 bool may_have_lost(store::StoreView store, const placement::View& view, const job::Spec& wish) {
@@ -167,22 +182,27 @@ job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish) {
 }
 
 std::vector<std::string> released_jobs(const placement::View& view, const std::string& project) {
-    const auto prefix = project + "/";
-    std::vector<std::string> out;
-    for (auto at = view.jobs.lower_bound(prefix);
-         at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
-        const auto& spec = at->second.spec;
-        if (spec && spec->remove_after_ms == 0 && !job::is_hook(*spec)) out.push_back(at->first);
-    }
+    auto out = view.jobs_of(project);
+    std::erase_if(out, [&](const std::string& name) {
+        const job::Spec& stored = *view.stored(name);
+        return stored.remove_after_ms != 0 || job::is_hook(stored);
+    });
     return out;
+}
+
+std::uint64_t next_release_number(store::StoreView store, const placement::View& view, const std::string& project) {
+    std::uint64_t highest = 0;
+    for (const auto& name : released_jobs(view, project)) {
+        highest = std::max(highest, last_number_of(store, view, name));
+    }
+    return highest + 1;
 }
 
 placement::JobHistory read_history(store::StoreView store, const placement::View& view,
                                    const std::string& name) {
-    const job::Spec& wish = *view.wish(name);
     placement::JobHistory out;
-    out.push_back(placement::record_release(view, wish));
-    out.front().spec.release = release_of(store, wish);
+    out.push_back(placement::newest_record(view, name));
+    out.front().spec.release = release_of(store, out.front().spec);
     for (const StoredRecord& stored : current_records_of(store, name)) {
         auto record = placement::decode_release_record(stored.version->body.view());
         const bool is_valid = record && record->spec.name == name && job::validate(record->spec);
@@ -221,25 +241,36 @@ std::optional<store::Write> assign_release(store::StoreView store, const placeme
     if (stored != nullptr && stored->release.number != 0) {
         record = placement::record_release(view, *stored);
     }
-    if (request.release && record && !makes_release(*stored, record->outcome, accepted)) {
+    // A rollback and a change of stored secrets are releases even if the job stays the same.
+    const bool may_continue = request.release && request.release->restores == 0 && !request.release->changes_secrets;
+    if (may_continue && record && !makes_release(*stored, record->outcome, accepted)) {
         accepted.release = stored->release;
     } else if (request.release) {
         job::ReleaseInfo& release = accepted.release;
         release = *request.release;
-        release.number = number_for_release(store, view, accepted.name, release.id);
+        if (release.number == 0) release.number = number_for_release(store, view, accepted.name, release.id);
         release.at = request.wall;
         release.node = view.self;
         release.first = stored == nullptr ? release.number : stored->release.first;
         release.template_gen = accepted.template_gen;
-        release.changes_secrets =
-            stored != nullptr && placement::differ_in_secrets(*stored, accepted);
+        if (stored != nullptr && placement::differ_in_secrets(*stored, accepted)) release.changes_secrets = true;
     }
+    if (request.release && view.is_retired(accepted.name)) return record_return(store, view, accepted);
     if (!record || request.only_if_absent || accepted.release == stored->release) {
         return std::nullopt;
     }
     // A change after an automatic rollback returns to a release with a lower number.
     record->until = std::max(accepted.release.number, stored->release.number + 1);
     return record_write(*record, store.find(job::key_of(accepted.name))->gen, request.wall);
+}
+
+std::optional<store::Write> record_removal(store::StoreView store, const placement::View& view,
+                                           const job::Spec& member) {
+    if (member.marks->role != job::MemberRole::Removed || job::is_hook(member)) return std::nullopt;
+    auto record = placement::record_release(view, member);
+    record.spec.release = release_of(store, member);
+    record.until = member.marks->release.number;
+    return record_write(record, store.find(job::key_of(member.name))->gen, member.marks->release.at);
 }
 
 Blob job_body(const placement::View& view, job::Spec stored) {

@@ -136,6 +136,13 @@ void queue_volume_fact(auto& errands, store::Fact fact) {
     }
 }
 
+void queue_refused_claim(auto& errands, const store::Notice& notice) {
+    if (notice.kind != store::NoticeKind::OverBudget) return;
+    if (const auto claim = placement::parse_claim_key(notice.detail)) {
+        errands.push_back(placement::Input{placement::ClaimRefused{claim->slot, claim->epoch}});
+    }
+}
+
 void queue_rollback(auto& errands, const store::Notice& notice) {
     if (notice.kind != store::NoticeKind::LogRaised) return;
     errands.push_back(placement::Input{CopyRequest{.action = placement::CopyAction::Distrust}});
@@ -238,7 +245,9 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    // A job with stored files takes several writes; the driver hears of the last.
                    [&](const store::WriteDone& e) {
-                       auto next = files_.written(e);
+                       const auto done = releases_.written(e);
+if (!done) return;
+auto next = files_.written(*done);
                        if (const auto* job = std::get_if<ClientJob>(&next)) {
                            Effects refusal;
                            on(now, *job, refusal);
@@ -256,7 +265,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        ask_for_strangers(now);
                    },
                    [&](const store::Notice& e) {
-                       if (e.kind == store::NoticeKind::OverBudget) tell_refused(e.detail);
+                       queue_refused_claim(errands_, e);
                        queue_rollback(errands_, e);
                        out.push_back(e);
                    },
@@ -378,12 +387,6 @@ void Agent::tell_placement(const store::FactChanged& changed) {
     errands_.push_back(placement::Input{placement::ClaimsSeen{{std::move(seen)}}});
 }
 
-void Agent::tell_refused(const std::string& key) {
-    if (const auto claim = placement::parse_claim_key(key)) {
-        errands_.push_back(placement::Input{placement::ClaimRefused{claim->slot, claim->epoch}});
-    }
-}
-
 void Agent::tell_of_volume(const store::FactChanged& changed) {
     const auto id = placement::parse_volume_key(changed.key);
     if (!id) return;
@@ -419,12 +422,17 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());
     }
-    if (!job::is_key(changed.key)) return;
+    if (auto seen = releases_.see_record(changed)) errands_.push_back(placement::Input{std::move(*seen)});
+    if (job::is_key(changed.key)) tell_of_job(changed);
+}
+
+void Agent::tell_of_job(const store::EntryChanged& changed) {
     placement::JobChanged job{.job = changed.key.substr(kJobPrefix.size()),
                               .gen = changed.winner.gen};
     if (!changed.winner.tombstone) {
         auto opened = job::open(changed.winner.body.view(), facts_.level);
         if (!opened || opened->spec.name != job.job || !job::validate(opened->spec)) return;
+        if (releases_.withholds(placement::release_name(opened->spec), changed.key)) return;
         job.spec = std::move(opened->spec);
         job.sealed_at = opened->sealed_at;
         if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_.time)) {

@@ -1,4 +1,5 @@
 #include "node/agent/secret_content.h"
+#include "placement/rules/released_secret.h"
 
 #include <utility>
 
@@ -6,12 +7,11 @@ namespace shoal::agent {
 namespace {
 
 Result<Blob> secret_value(const std::string& name, const std::string& job_name,
-                          store::StoreView store, const NodeId& self,
+                          const std::optional<placement::SecretRecord>& record, const NodeId& self,
                           const DecryptSecret& decrypt) {
     const auto waiting = [](const std::string& why) {
         return fail(Errc::Unavailable, "waiting, because this node " + why);
     };
-    const auto record = find_secret(store, name);
     if (!record) return waiting(placement::secret_obstacle(name, nullptr, job_name, self));
     const auto scope = placement::scope_of(*record);
     const auto why = placement::secret_obstacle(name, &scope, job_name, self);
@@ -38,9 +38,13 @@ std::optional<placement::SecretRecord> find_secret(store::StoreView store,
 }
 
 Result<void> load_secrets(placement::StartContainer& request, store::StoreView store,
-                          const NodeId& self, const DecryptSecret& decrypt) {
+                          const placement::View& view, const placement::Ledger& ledger, const DecryptSecret& decrypt) {
+    const placement::Promise* promise = ledger.find(placement::replica_id(request.id));
+    const job::Spec* version = promise == nullptr ? nullptr : &promise->spec;
     for (const job::SecretMount& mount : request.container.secrets) {
-        auto value = secret_value(mount.source, request.id.slot.job, store, self, decrypt);
+        auto record = find_secret(store, mount.source);
+        if (record) record = placement::secret_for(view, *record, version);
+        auto value = secret_value(mount.source, request.id.slot.job, record, view.self, decrypt);
         if (!value) return fail(value.error());
         request.container.files.push_back({.target = mount.target,
                                            .content = std::move(*value),

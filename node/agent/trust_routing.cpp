@@ -94,6 +94,10 @@ bool Agent::refuse_untrusted(const Input& input, Effects& out) {
         out.push_back(refusal_of_excluded_node(write->request, write->key));
         return true;
     }
+    if (const auto* release = std::get_if<ClientRelease>(&input)) {
+        out.push_back(refusal_of_excluded_node(release->request, {}));
+        return true;
+    }
     const auto* submitted = std::get_if<ClientJob>(&input);
     if (submitted == nullptr) return false;
     out.push_back(refusal_of_excluded_node(submitted->request, job::key_of(submitted->spec.name)));

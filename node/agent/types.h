@@ -14,6 +14,7 @@
 #include "trust/types.h"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <tuple>
 #include <variant>
@@ -138,6 +139,27 @@ auto fields(Is<ClientJob> auto& v) {
                     v.release);
 }
 
+// A client's release of a project: all of it is written, or nothing. One WriteDone answers it.
+struct ClientRelease {
+    std::uint64_t request = 0;
+    std::string project{};
+    job::ReleaseInfo info{};  // its user and message; `id` is the submission of all its writes
+    WallTime wall{};
+    std::uint32_t acks = 0;
+    std::vector<ClientJob> jobs{};  // Only their `spec`, `pieces` and `release` count.
+    std::vector<std::string> removals{};
+    std::vector<std::string> stops{};
+    std::vector<std::string> kept{};  // It waits for those whose own release is still open.
+    std::map<std::string, placement::SecretRecord> secrets{};
+    bool rollback = false;
+    std::uint32_t deadline_ms = 0;
+};
+
+auto fields(Is<ClientRelease> auto& v) {
+    return std::tie(v.request, v.project, v.info, v.wall, v.acks, v.jobs, v.removals, v.stops,
+                    v.kept, v.secrets, v.rollback, v.deadline_ms);
+}
+
 inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};
 
 // Leave the cluster for good: drain, then say LEFT, then MustStop. `now`: stop the containers at
@@ -190,7 +212,7 @@ using Input =
                         PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
                         Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
                         CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request,
-                        CopyRequest, CopyTaskDone, VolumeExamined>>;
+                        CopyRequest, CopyTaskDone, VolumeExamined, ClientRelease>>;
 
 // ---- effects, in the order they are to be carried out
 

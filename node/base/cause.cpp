@@ -32,7 +32,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "already-exists",
     "token-refused",
     "relay-broken",
-    "node-excluded",
+    "node-excluded", "deadline-exceeded", "aborted",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -34,10 +34,12 @@ enum class Cause : std::uint8_t {
     TokenRefused = 23,
     RelayBroken = 24,   // the request was passed on, and its outcome is unknown
     NodeExcluded = 25,  // the node is not in its cluster's member list
+    DeadlineExceeded = 26,  // of a release
+    Aborted = 27,
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::NodeExcluded;
+    return cause <= Cause::Aborted;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

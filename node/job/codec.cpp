@@ -26,6 +26,7 @@ Result<Opened> open(ByteView bytes, std::uint32_t level) {
     inner->template_hash = stored->template_hash;
     inner->before = std::move(stored->before);
     inner->release = std::move(stored->release);
+    inner->marks = std::move(stored->marks);
     return Opened{std::move(*inner), sealed_at};
 }
 

@@ -109,4 +109,10 @@ std::string canary_obstacle(const Spec& spec) {
     return "a canary runs beside the old replica, but both would need the same " + resource;
 }
 
+void request_restart(Spec& spec, const Spec& current) {
+    spec.template_gen = current.template_gen + 1;
+    if (spec.on_change.reloads()) spec.on_change.min_generation = current.on_change.min_generation + 1;
+    spec.hold.paused = false;
+}
+
 }  // namespace shoal::job

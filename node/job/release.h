@@ -122,4 +122,7 @@ auto fields(Is<ReleaseInfo> auto& v) {
 // Why the job cannot have canaries; empty if it can.
 [[nodiscard]] std::string canary_obstacle(const Spec& spec);
 
+// Makes the write of `spec` replace the replicas of `current`, even if nothing has changed.
+void request_restart(Spec& spec, const Spec& current);
+
 }  // namespace shoal::job

@@ -55,6 +55,7 @@ std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     inner.container.labels.clear();
     inner.before.reset();
     inner.release = {};
+    inner.marks.reset();
     File file;
     file.target = kSealedFile;
     file.content = Blob{encode(inner)};
@@ -66,6 +67,7 @@ std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     if (encode(out).size() > kSealedBytesMax) return std::nullopt;
     out.before = spec.before;  // These do not count towards the size of the job.
     out.release = spec.release;
+    out.marks = spec.marks;
     return out;
 }
 

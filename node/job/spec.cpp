@@ -144,6 +144,7 @@ Result<void> validate_release(const Spec& spec) {
     if (auto good = validate_hooks(spec); !good) return good;
     if (auto good = validate(spec.on_change); !good) return good;
     if (auto good = validate_protection(spec); !good) return good;
+    if (auto good = validate_marks(spec); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }
@@ -280,6 +281,7 @@ Spec with_template(Spec spec, const Before& before) {
         spec.route_state.since = before.routing->since;
     }
     spec.before.reset();
+    spec.marks.reset();
     detach_hooks(spec);
     return spec;
 }

@@ -33,6 +33,7 @@ std::vector<std::string> piece_keys(const Spec& spec) {
     };
     add(spec.container);
     if (spec.before) add(spec.before->container);
+    if (const auto previous = previous_version(spec)) add(previous->container);
     return out;
 }
 

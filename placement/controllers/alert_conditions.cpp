@@ -255,6 +255,9 @@ std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, cons
     } else if (auto rollback = requested_rollback_incident(view, spec, note)) {
         out.push_back(std::move(*rollback));
     }
+    if (auto text = stall_report(view, spec); !text.empty()) {
+        out.push_back({AlertKind::ReleaseStalled, note.stalled, std::move(text)});
+    }
     for (const AlertKind kind : {AlertKind::RunFailed, AlertKind::RunMissed}) {
         if (auto incident = run_incident(view, spec, note, kind)) {
             out.push_back(std::move(*incident));

@@ -52,9 +52,12 @@ NoteKeeper::Entry& NoteKeeper::entry_of(const std::string& job) {
 
 // An empty note: this node needs no copy.
 Note NoteKeeper::wanted_copy(const std::string& job, Entry& entry) const {
-    // The note may arrive before its job.
+    // The note may arrive before its job or its release.
     if (job::is_name(job) && !view_.jobs.contains(job)) return entry.own;
-    if (!view_.has_subject(job)) return {};
+    if (job.starts_with(kReleasePrefix) && !view_.releases.contains(job)) return entry.own;
+    const bool is_needed =
+        view_.has_subject(job) || view_.is_retired(job) || view_.project_release(job) != nullptr;
+    if (!is_needed) return {};
     if (SHOAL_MUTANT(NoteDiesWithNode)) return entry.own;
     entry.rank.refresh(view_, job);
     Note all = latest(job);

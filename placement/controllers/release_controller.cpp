@@ -4,24 +4,13 @@
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/member_progress.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::placement {
 namespace {
-
-// Whether the slot has a replica of the new template that has passed its trial and its monitor
-// period, or has completed.
-bool has_proven_replica(const View& view, const job::Spec& spec, std::uint32_t index) {
-    const auto& claims = view.claims_at({spec.name, index});
-    return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
-        const Claim& claim = item.second;
-        const bool has_passed =
-            stands(claim) && !claim.watched && view.is_present(item.first.first);
-        return is_of(claim, spec) && (has_passed || claim.state == ClaimState::Complete);
-    });
-}
 
 bool is_proven(const View& view, const job::Spec& spec) {
     if (spec.hold.canary != 0) return false;
@@ -31,38 +20,22 @@ bool is_proven(const View& view, const job::Spec& spec) {
     });
 }
 
-std::uint32_t present_members(const View& view) {
-    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [](const auto& peer) {
-        return present(peer.second.standing);
-    });
-    return static_cast<std::uint32_t>(others) + 1;
-}
-
 }  // namespace
 
 std::optional<ReleaseVerdict> judge_release(const View& view, const job::Spec& spec) {
     const Stumbles stumbles = stumbles_of(view, spec, update_pace(spec));
-    const std::optional<Held> hook = stumbles.too_many ? std::nullopt : failed_hook(view, spec);
-    const bool has_failed = stumbles.too_many || hook.has_value();
-    if (!has_failed && !(is_proven(view, spec) && is_verified(view, spec))) return std::nullopt;
-    ReleaseVerdict out{.generation = spec.template_gen,
-                       .hash = spec.template_hash,
-                       .sees = present_members(view),
-                       .proven = !has_failed};
-    if (out.proven) return out;
-    const Held& failed = hook ? *hook : *stumbles.first;
-    const Claim& claim = failed.claim;
-    out.index = claim.slot.index;
-    out.epoch = claim.epoch;
-    out.node = failed.node;
-    if (hook) out.hook = claim.slot.job;
-    const std::string replica = spec.global ? spec.name : to_string(claim.slot);
-    const auto why =
-        own_words((hook ? "hook " + out.hook : replica) + " on " + view.name_of(out.node) + ": ") +
-        (hook ? status_of(claim) : StatusText{claim.stumbled, claim.stumbled_code});
-    out.why = why.text;
-    out.why_code = why.code;
-    return out;
+    if (stumbles.too_many) {
+        const Claim& claim = stumbles.first->claim;
+        return failed_verdict(view, spec, *stumbles.first, {claim.stumbled, claim.stumbled_code});
+    }
+    if (const auto hook = failed_hook(view, spec)) {
+        return failed_verdict(view, spec, *hook, status_of(hook->claim));
+    }
+    if (!is_proven(view, spec) || !is_verified(view, spec)) return std::nullopt;
+    return ReleaseVerdict{.generation = spec.template_gen,
+                          .hash = spec.template_hash,
+                          .sees = members_seen(view),
+                          .proven = true};
 }
 
 void ReleaseController::step(Instant now, WallTime /*wall*/, const ViewChanges& changes,

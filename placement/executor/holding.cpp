@@ -52,6 +52,12 @@ DeleteVolume deletion_with_job(const VolumeId& id, const VolumeRecord& record) {
     return {.volume = id, .recoverable = record.expires == WallTime{}};
 }
 
+bool is_kept_for_owner(const View& view, const VolumeRecord& record, const VolumeId& id) {
+    const job::Spec* owner = view.stored(record.job);
+    return owner != nullptr &&
+           std::ranges::count(owner->container.mounts, id.name, &Mount::source) != 0;
+}
+
 bool writes_to(const Promise& promise, const VolumeId& id) {
     return std::ranges::any_of(promise.spec.container.mounts, [&](const Mount& mount) {
         return mount.kind == MountKind::Volume && mount.source == id.name && !mount.read_only;
@@ -61,6 +67,7 @@ bool writes_to(const Promise& promise, const VolumeId& id) {
 // A replica of a removed or stopped job that still writes to a volume of `next`, as after a service
 // was renamed. Returns null if there is none.
 const Promise* departing_writer(const Ledger& ledger, const Promise& next) {
+    if (SHOAL_MUTANT(StartBesideRemoved)) return nullptr;
     for (const VolumeId& id : volumes_of(next)) {
         for (const Promise* other : ledger.with_volume(id)) {
             const bool departs = other->draining && other->slot.job != next.slot.job &&
@@ -190,6 +197,7 @@ void Executor::drop_unused_volumes(const Promise& promise, Batch& rows, Effects&
 // Deletes the volumes that go with a deleted job. If a replica still has one, it goes when that
 // replica has ended.
 void Executor::drop_volumes_of(const std::string& job, Effects& out) {
+    if (view_.is_retired(job)) return;
     std::vector<DeleteVolume> gone;
     for (const auto& [id, record] : volumes_.all()) {
         if (record.job == job) gone.push_back(deletion_with_job(id, record));
@@ -205,7 +213,8 @@ void Executor::drop_volumes_of(const Promise& over, Effects& out) {
     if (!deleted) return;
     for (const VolumeId& id : volumes_of(over)) {
         const VolumeRecord* record = volumes_.find(id);
-        if (record == nullptr) continue;
+        // A retired job may return, even before its replica has stopped.
+        if (record == nullptr || is_kept_for_owner(view_, *record, id)) continue;
         // Another job may mount the volume by its name, and may have outlived its owner.
         const auto owner = view_.jobs.find(record->job);
         const bool is_owner_deleted = owner != view_.jobs.end() && !owner->second.spec;

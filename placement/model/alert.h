@@ -42,10 +42,11 @@ enum class AlertKind : std::uint8_t {
     // These concern the routes of a job.
     CertificateExpiring = 16,
     CertificateOk = 17,
+    ReleaseStalled = 18,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::CertificateOk;
+    return kind <= AlertKind::ReleaseStalled;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.

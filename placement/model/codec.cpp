@@ -90,6 +90,14 @@ Result<Note> decode_note(ByteView bytes) {
     return wire::decode<Note>(bytes);
 }
 
+Bytes encode_project_release(const ProjectRelease& release) {
+    return wire::encode(release);
+}
+
+Result<ProjectRelease> decode_project_release(ByteView bytes) {
+    return wire::decode<ProjectRelease>(bytes);
+}
+
 Bytes encode_promise(const Promise& promise) {
     return wire::encode(promise);
 }

@@ -22,6 +22,9 @@ struct ReleaseView {
     ReleasePhase phase = ReleasePhase::None;
     // The job with its last good template, while the phase is Unproven or Failed.
     std::shared_ptr<const job::Spec> fallback{};
+    // The version that the outcome of its project's release may still put in force.
+    std::shared_ptr<const job::Spec> alternative{};
+    bool retires = false;  // That release removes or stops the job.
 
     [[nodiscard]] bool is_going_back() const {
         return phase == ReleasePhase::RolledBack || phase == ReleasePhase::Reverted;

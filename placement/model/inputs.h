@@ -22,6 +22,7 @@
 #include "placement/model/secret_record.h"
 #include "placement/model/volume.h"
 #include "placement/model/webhook.h"
+#include "placement/model/project_release.h"
 
 #include <cstdint>
 #include <limits>
@@ -302,6 +303,6 @@ using Input = Choice<
                  RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
                  ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
                  WebhookChanged, DrainChanged, AlertSent, SelfExcluded, SecretChanged, CopyFactSeen,
-                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined, GatewayPorts>>;
+                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined, GatewayPorts, ReleaseSeen>>;
 
 }  // namespace shoal::placement

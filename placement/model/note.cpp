@@ -39,6 +39,18 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
     return all;
 }
 
+ReleaseOutcome join_outcomes(const ReleaseOutcome& a, const ReleaseOutcome& b) {
+    const auto rank = [](const ReleaseOutcome& one) {
+        return std::tuple_cat(std::tie(one.sees, one.result, one.job, one.applied), fields(one.failure));
+    };
+    const auto is_valid = [](const ReleaseOutcome& one) {
+        return one.result != ReleaseResult::None && one.failure.why.size() <= kVerdictReasonMax &&
+               one.applied.size() <= job::kReleaseMembersMax;
+    };
+    if (!is_valid(a)) return is_valid(b) ? b : ReleaseOutcome{};
+    return is_valid(b) && rank(b) > rank(a) ? b : a;
+}
+
 }  // namespace
 
 Note join(const Note& a, const Note& b) {
@@ -47,6 +59,8 @@ Note join(const Note& a, const Note& b) {
     out.webhook = std::max(a.webhook, b.webhook);
     out.verdicts = join_verdicts(a.verdicts, b.verdicts);
     out.requested = std::max(a.requested, b.requested);
+    out.outcome = join_outcomes(a.outcome, b.outcome);
+    out.stalled = std::max(a.stalled, b.stalled);
     out.runs = join_runs(a.runs, b.runs);
     return out;
 }

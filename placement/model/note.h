@@ -51,17 +51,47 @@ auto fields(Is<ReleaseVerdict> auto& v) {
                     v.why_code);
 }
 
+// Of two results of nodes that saw equally many members, the later one in this list counts.
+enum class ReleaseResult : std::uint8_t {
+    None = 0,
+    Dissolved = 1,   // A later write has replaced one of its jobs, and the others go on alone.
+    Failed = 2,
+    Superseded = 3,  // A concurrent release has won one of its jobs.
+    Succeeded = 4,
+};
+
+[[nodiscard]] constexpr bool valid(ReleaseResult result) {
+    return result <= ReleaseResult::Succeeded;
+}
+
+// The outcome of the release of a project.
+struct ReleaseOutcome {
+    std::uint32_t sees = 0;  // see ReleaseVerdict
+    ReleaseResult result = ReleaseResult::None;
+    std::string job{};  // the one that has failed, or that another write has replaced
+    ReleaseVerdict failure{};
+    std::vector<std::string> applied{};  // the deferred jobs that change even without a success
+    friend bool operator==(const ReleaseOutcome&, const ReleaseOutcome&) = default;
+};
+
+auto fields(Is<ReleaseOutcome> auto& v) {
+    return std::tie(v.sees, v.result, v.job, v.failure, v.applied);
+}
+
 struct Note {
+    static constexpr std::size_t kReleasedFields = 5;  // see fields_in_use()
     std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
     std::uint64_t requested = 0;    // the generation of the last request for a run that was served
     std::vector<RunRecord> runs{};  // the newest first
     std::vector<Alert> alerts{};
     WebhookStatus webhook{};  // only in the note of a webhook
+    ReleaseOutcome outcome{};  // only in the note of a project's release
+    std::uint64_t stalled = 0;  // the last template whose release made no progress for long
     friend bool operator==(const Note&, const Note&) = default;
 };
 
 auto fields(Is<Note> auto& v) {
-    return std::tie(v.verdicts, v.requested, v.runs, v.alerts, v.webhook);
+    return std::tie(v.verdicts, v.requested, v.runs, v.alerts, v.webhook, v.outcome, v.stalled);
 }
 
 // Merges two notes field by field. The result depends neither on the order of the notes nor on

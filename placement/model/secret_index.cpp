@@ -42,6 +42,18 @@ void SecretIndex::see_job(const std::string& name, const std::optional<job::Spec
     names_.emplace(name, std::move(secrets));
 }
 
+void SecretIndex::see_member(const job::Spec& stored, const ResolvedMember& member) {
+    job::Spec needs = member.wish.value_or(job::Spec{});
+    auto& mounts = needs.container.secrets;
+    if (const auto& other = member.alternative) {
+        mounts.insert(mounts.end(), other->container.secrets.begin(), other->container.secrets.end());
+        needs.routes.insert(needs.routes.end(), other->routes.begin(), other->routes.end());
+    }
+    // `up` deletes unused secrets of routes, but a rollback needs those of a retired job.
+    if (!member.wish) needs.routes = stored.routes;
+    see_job(stored.name, needs);
+}
+
 std::set<std::string> SecretIndex::users(const std::string& secret) const {
     const auto found = users_.find(secret);
     return found == users_.end() ? std::set<std::string>{} : found->second;

@@ -4,6 +4,7 @@
 #include "node/base/id.h"
 #include "node/job/spec.h"
 #include "placement/model/secret_record.h"
+#include "placement/model/project_release.h"
 
 #include <map>
 #include <optional>
@@ -19,6 +20,8 @@ public:
     bool see(const SecretChanged& changed);
     // `spec` is the job as it was written, or nothing if it was deleted.
     void see_job(const std::string& name, const std::optional<job::Spec>& spec);
+    // The same for a job with release marks.
+    void see_member(const job::Spec& stored, const ResolvedMember& member);
 
     [[nodiscard]] const std::map<std::string, SecretScope>& all() const { return scopes_; }
 

@@ -38,11 +38,18 @@ struct SecretRecord {
     std::vector<job::Constraint> constraints{};  // empty: every node can read it
     Blob value{};                                // encrypted if there are constraints
     std::vector<SecretKeyBox> boxes{};           // for the nodes that matched, ordered by node
+    // If the release of a project has written it: the name and the number of that release, and the
+    // encoded record that it has replaced.
+    std::string release{};
+    std::uint64_t number = 0;
+    Blob earlier{};
     friend bool operator==(const SecretRecord&, const SecretRecord&) = default;
+
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
 };
 
 auto fields(Is<SecretRecord> auto& v) {
-    return std::tie(v.project, v.constraints, v.value, v.boxes);
+    return std::tie(v.project, v.constraints, v.value, v.boxes, v.release, v.number, v.earlier);
 }
 
 [[nodiscard]] Bytes encode_secret(const SecretRecord& record);

@@ -1,6 +1,7 @@
 #include "placement/model/view.h"
 
 #include "node/base/ascii.h"
+#include "node/base/mutant.h"
 
 namespace shoal::placement {
 namespace {
@@ -14,6 +15,28 @@ void take_out(std::map<std::string, std::set<std::string>>& lists, const std::st
     if (list->second.empty()) lists.erase(list);
 }
 
+std::vector<std::string> rivals_of(const View& view, const std::string& name) {
+    const job::Spec* marked = view.marked(name);
+    return marked == nullptr ? std::vector<std::string>{} : marked->marks->rivals;
+}
+
+void put_in_force(JobView& known, const job::Spec& wish, const Note& note) {
+    InForce current = in_force(wish, note);
+    if (current.spec != wish) known.wish = std::make_shared<const job::Spec>(wish);
+    known.spec = std::move(current.spec);
+    known.release = std::move(current.release);
+}
+
+void put_member_in_force(View& view, JobView& known, const job::Spec& stored) {
+    known.marked = std::make_shared<const job::Spec>(stored);
+    const auto member = resolve_member(stored, view.outcome_for(stored));
+    view.secrets.see_member(stored, member);
+    if (member.wish) put_in_force(known, *member.wish, view.notes.joined(stored.name));
+    known.release.retires = member.retires;
+    if (!member.alternative) return;
+    known.release.alternative = std::make_shared<const job::Spec>(*member.alternative);
+}
+
 void remove_from_indexes(View& view, const std::string& name, const job::Spec& spec) {
     for (const job::Spec* version : view.versions(name)) {
         view.names.count(name, *version, -1);
@@ -21,6 +44,9 @@ void remove_from_indexes(View& view, const std::string& name, const job::Spec& s
     take_out(view.plain_names, lower(job::plain_name_of(name, spec.container.labels)), name);
     for (const After& after : spec.after) {
         take_out(view.dependents, after.job, name);
+    }
+    for (const auto& rival : rivals_of(view, name)) {
+        take_out(view.dependents, rival, name);
     }
     take_out(view.dependents, job::service_of_hook(spec), name);
     for (const Mount& mount : spec.container.mounts) {
@@ -41,10 +67,12 @@ void View::see(const JobChanged& job) {
     known = {job.gen, std::nullopt, job.sealed_at};
     routed.erase(job.job);
     if (!job.spec) return;
-    InForce current = in_force(*job.spec, notes.joined(job.job));
-    if (current.spec != *job.spec) known.wish = std::make_shared<const job::Spec>(*job.spec);
-    known.spec = std::move(current.spec);
-    known.release = std::move(current.release);
+    if (job.spec->marks) {
+        put_member_in_force(*this, known, *job.spec);
+    } else {
+        put_in_force(known, *job.spec, notes.joined(job.job));
+    }
+    if (!known.spec) return;
     if (!known.spec->routes.empty()) routed.insert(job.job);
     for (const job::Spec* version : versions(job.job)) {
         names.count(job.job, *version, 1);
@@ -52,6 +80,9 @@ void View::see(const JobChanged& job) {
     plain_names[lower(job::plain_name_of(job.job, known.spec->container.labels))].insert(job.job);
     for (const After& after : known.spec->after) {
         dependents[after.job].insert(job.job);
+    }
+    for (const auto& rival : rivals_of(*this, job.job)) {
+        dependents[rival].insert(job.job);
     }
     if (job::is_hook(*known.spec)) {
         dependents[job::service_of_hook(*known.spec)].insert(job.job);
@@ -65,15 +96,39 @@ void View::see(const JobChanged& job) {
 }
 
 std::vector<const job::Spec*> View::versions(const std::string& job) const {
-    std::vector<const job::Spec*> out{spec(job), release(job).fallback.get()};
+    std::vector<const job::Spec*> out{spec(job), release(job).fallback.get(), release(job).alternative.get()};
     std::erase(out, nullptr);
     return out;
+}
+
+std::vector<std::string> View::jobs_of(std::string_view project) const {
+    const auto prefix = std::string{project} + "/";
+    std::vector<std::string> out;
+    for (auto at = jobs.lower_bound(prefix); at != jobs.end() && at->first.starts_with(prefix); ++at) {
+        if (at->second.spec || at->second.marked) out.push_back(at->first);
+    }
+    return out;
+}
+
+const ProjectRelease* View::project_release(const std::string& name) const {
+    const auto found = releases.find(name);
+    return found == releases.end() || !found->second ? nullptr : &*found->second;
+}
+
+const ReleaseOutcome& View::outcome_for(const job::Spec& member) const {
+    if (SHOAL_MUTANT(OutcomeByNumber)) {
+        for (const auto& [name, known] : releases) {
+            if (known && known->info.number == member.marks->release.number)
+                return notes.joined(name).outcome;
+        }
+    }
+    return notes.joined(release_name(member)).outcome;
 }
 
 bool View::apply_note(const std::string& job) {
     if (spec(job) == nullptr) return false;
     const JobView& known = jobs.at(job);
-    see(JobChanged{job, known.gen, *wish(job), known.sealed_at});
+    see(JobChanged{job, known.gen, *stored(job), known.sealed_at});
     return true;
 }
 

@@ -33,11 +33,12 @@ class CopyIndex;
 
 struct JobView {
     std::uint64_t gen = 0;
-    std::optional<job::Spec> spec{};          // in force; nothing: the job was deleted
+    std::optional<job::Spec> spec{};          // in force; nothing: it was deleted or is retired
     std::uint32_t sealed_at = 0;              // see JobChanged
     mutable std::uint32_t level = 0;          // a cache of older_nodes.cpp; 0: not computed yet
     std::shared_ptr<const job::Spec> wish{};  // as it was written, if that differs from `spec`
     ReleaseView release{};
+    std::shared_ptr<const job::Spec> marked{};  // as it is stored, if it has release marks
 };
 
 struct PeerView {
@@ -87,6 +88,8 @@ struct View {
     // Since this node started, it has not ruled out that a standby took these volumes over.
     std::set<VolumeId> unconfirmed_volumes{};
     NameIndex names{};  // of the claims, and of the versions() of all jobs
+    // The releases of projects by name. A deleted one is empty, and stays as long as its note.
+    std::map<std::string, std::optional<ProjectRelease>> releases{};
 
     void see(const JobChanged& job);
 
@@ -237,13 +240,38 @@ struct View {
         return found != jobs.end() && found->second.wish ? found->second.wish.get() : spec(job);
     }
 
+    // The stored job if the release of a project has written it, even if it is retired; or null.
+    [[nodiscard]] const job::Spec* marked(const std::string& job) const {
+        const auto found = jobs.find(job);
+        return found == jobs.end() ? nullptr : found->second.marked.get();
+    }
+
+    // The job as it is stored, whatever has become of its release.
+    [[nodiscard]] const job::Spec* stored(const std::string& job) const {
+        return marked(job) != nullptr ? marked(job) : wish(job);
+    }
+
+    // A retired job counts as deleted, but a rollback can restore it with its anonymous volumes.
+    [[nodiscard]] bool is_retired(const std::string& job) const {
+        return spec(job) == nullptr && marked(job) != nullptr;
+    }
+
+    // The names of the project's jobs, including the retired ones.
+    [[nodiscard]] std::vector<std::string> jobs_of(std::string_view project) const;
+
+    // Null if this node does not have the whole release.
+    [[nodiscard]] const ProjectRelease* project_release(const std::string& name) const;
+
+    // The outcome of the release that has written the job, which must have marks.
+    [[nodiscard]] const ReleaseOutcome& outcome_for(const job::Spec& member) const;
+
     [[nodiscard]] const ReleaseView& release(const std::string& job) const {
         static const ReleaseView kNoRelease{};
         const auto found = jobs.find(job);
         return found == jobs.end() ? kNoRelease : found->second.release;
     }
 
-    // The job that is in force, and the one that an automatic rollback may still put in its place.
+    // The job that is in force, and those that the end of a release may still put in its place.
     [[nodiscard]] std::vector<const job::Spec*> versions(const std::string& job) const;
 
     // With these devices, this node has all that some job had lacked here.

@@ -12,6 +12,10 @@ namespace {
 
 // The lowest level that knows every field that the job uses.
 std::uint32_t level_of(const job::Spec& spec) {
+    const auto& marks = spec.marks;
+    if (marks && (marks->reverts || marks->deferred || marks->ends_job() || !marks->rivals.empty())) {
+        return kProjectReleaseLevel;
+    }
     // The accepting node marks shared ports, so no member of the job names them.
     std::uint32_t level = any_shared(spec.container.ports) ? kOneNetworkLevel : kFirstLevel;
     while (level < kLevel && !job::members_above(level, spec).empty()) {
@@ -39,6 +43,7 @@ bool needs_seal(const View& view, std::uint32_t level) {
 
 std::uint32_t level_needed(const View& view, const std::string& job) {
     if (view.older.empty() || view.own_level() == kFirstLevel) return 0;
+    if (job.starts_with(kReleasePrefix)) return kProjectReleaseLevel;
     const auto found = view.jobs.find(job);
     if (found == view.jobs.end() || !found->second.spec) return 0;
     const JobView& known = found->second;
@@ -65,7 +70,7 @@ std::optional<job::Spec> late_seal(const View& view, const std::string& job) {
     const JobView& known = view.jobs.at(job);
     if (known.sealed_at != 0 || job::seal_level(*known.spec) != 0) return std::nullopt;
     if (!needs_seal(view, level)) return std::nullopt;
-    return job::seal(*view.wish(job), std::max(level, job::kSealLevel));
+    return job::seal(*view.stored(job), std::max(level, job::kSealLevel));
 }
 
 }  // namespace shoal::placement

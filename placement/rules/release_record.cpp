@@ -11,6 +11,11 @@ namespace shoal::placement {
 namespace {
 
 RecordedOutcome recorded_outcome(const View& view, const job::Spec& wish) {
+    const job::Spec* marked = view.marked(wish.name);
+    if (marked != nullptr && !marked->marks->ends_job() && is_undone(*marked, view.outcome_for(*marked).result) &&
+        (!wish.before || wish.before->release != wish.release)) {
+        return view.outcome_for(*marked).job == wish.name ? RecordedOutcome::Failed : RecordedOutcome::RolledBack;
+    }
     // `stop` and `restart` give a good release a new template, which may never get a verdict.
     if (!wish.before || wish.before->release == wish.release) return RecordedOutcome::Good;
     const ReleasePhase phase = in_force(wish, view.notes.joined(wish.name)).release.phase;
@@ -47,6 +52,7 @@ job::Spec release_settings(job::Spec spec) {
     spec.hold = {};
     spec.before.reset();
     spec.release = {};
+    spec.marks.reset();
     spec.on_change.min_generation = 0;
     spec.trigger = {};
     spec.run = {};
@@ -86,6 +92,19 @@ ReleaseRecord record_release(const View& view, const job::Spec& wish) {
     out.spec.replicas = std::max(wish.replicas, 1U);
     out.outcome = recorded_outcome(view, wish);
     out.completed = has_completed_replica(view, wish);
+    return out;
+}
+
+ReleaseRecord newest_record(const View& view, const std::string& name) {
+    if (!view.is_retired(name)) return record_release(view, *view.wish(name));
+    const job::Spec& marked = *view.marked(name);
+    ReleaseRecord out = record_release(view, marked);
+    out.removed = true;
+    if (marked.marks->ends_job()) {
+        out.spec.release = marked.marks->release;
+        out.spec.release.first = marked.release.first;
+        out.outcome = RecordedOutcome::Good;
+    }
     return out;
 }
 

@@ -17,10 +17,6 @@
 
 namespace shoal::placement {
 
-// The labels that `stop` and `up` set.
-inline constexpr const char* kStoppedJobLabel = "shoal.stopped";
-inline constexpr const char* kComposeJobLabel = "shoal.project";
-
 inline constexpr std::uint64_t kNotReplaced = std::numeric_limits<std::uint64_t>::max();
 
 // What was known about a release when it was replaced.
@@ -35,11 +31,12 @@ struct ReleaseRecord {
     std::uint64_t until = kNotReplaced;  // the number of the release that replaced it
     RecordedOutcome outcome = RecordedOutcome::Good;
     bool completed = false;  // a replica of it had exited with status 0
+    bool removed = false;  // the job did not exist in this release
     friend bool operator==(const ReleaseRecord&, const ReleaseRecord&) = default;
 };
 
 auto fields(Is<ReleaseRecord> auto& v) {
-    return std::tie(v.spec, v.until, v.outcome, v.completed);
+    return std::tie(v.spec, v.until, v.outcome, v.completed, v.removed);
 }
 
 // Whether the release lost against a concurrent write, so that no later release builds on it.
@@ -63,6 +60,9 @@ auto fields(Is<ReleaseRecord> auto& v) {
 
 // Describes the job as it was written. `until` is left for the caller to set.
 [[nodiscard]] ReleaseRecord record_release(const View& view, const job::Spec& wish);
+
+// The newest record of a job in the view, which may be retired.
+[[nodiscard]] ReleaseRecord newest_record(const View& view, const std::string& name);
 
 // The releases of one job, in the reverse order of their writes. The first one is the job itself.
 using JobHistory = std::vector<ReleaseRecord>;

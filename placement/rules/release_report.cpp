@@ -17,6 +17,12 @@ Duration wait_at_pace(const Pace& pace, std::uint64_t replicas) {
     return pace.delay * batches + pace.monitor * 2;  // The first and the last batch are monitored.
 }
 
+// The job's own failure, or else the one that has undone the release of its project.
+const ReleaseVerdict& failure_of_release(const View& view, const job::Spec& wish) {
+    const ReleaseVerdict* own = verdict_on(wish, view.notes.joined(wish.name));
+    return own != nullptr && !own->proven ? *own : view.outcome_for(wish).failure;
+}
+
 }  // namespace
 
 std::string_view to_string(ReleaseState state) {
@@ -49,7 +55,7 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
         "release " + std::to_string(release_number(wish.release, wish.template_gen));
     if (phase == ReleasePhase::Failed || phase == ReleasePhase::RolledBack) {
         out.state = phase == ReleasePhase::Failed ? ReleaseState::Failed : ReleaseState::RolledBack;
-        const ReleaseVerdict& verdict = *verdict_on(wish, view.notes.joined(spec.name));
+        const ReleaseVerdict& verdict = failure_of_release(view, wish);
         out.failure = verdict;
         out.reason = own_words(release + " failed: ") + StatusText{verdict.why, verdict.why_code};
         return out;
@@ -89,6 +95,18 @@ StatusText release_summary(const ReleaseReport& report, const job::Spec& spec) {
 
 Duration configured_wait(const job::Spec& spec, std::uint64_t replicas) {
     return wait_at_pace(update_pace(spec), replicas) + wait_at_pace(rollback_pace(spec), replicas);
+}
+
+std::string stall_report(const View& view, const job::Spec& spec) {
+    const job::Spec* marked = view.marked(spec.name);
+    if (marked == nullptr || view.notes.joined(spec.name).stalled != spec.template_gen ||
+        view.release(spec.name).phase == ReleasePhase::Proven ||
+        view.outcome_for(*marked).result != ReleaseResult::None) {
+        return {};
+    }
+    return spec.name + ": release " + std::to_string(spec.release.number) +
+           " has made no progress for 10 minutes; to end it: shoal abort " +
+           std::string{job::project_of(spec.name)};
 }
 
 }  // namespace shoal::placement

@@ -46,4 +46,7 @@ struct ReleaseReport {
 // periods.
 [[nodiscard]] Duration configured_wait(const job::Spec& spec, std::uint64_t replicas);
 
+// A sentence if the release of its project has made no progress with the job; otherwise empty.
+[[nodiscard]] std::string stall_report(const View& view, const job::Spec& spec);
+
 }  // namespace shoal::placement

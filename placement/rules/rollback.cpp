@@ -3,6 +3,8 @@
 #include "node/base/mutant.h"
 #include "node/job/protection_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/rollback_secrets.h"
+#include "node/job/port_range.h"
 
 #include <algorithm>
 #include <utility>
@@ -10,65 +12,45 @@
 namespace shoal::placement {
 namespace {
 
-// Whether a write of the job would run a task such as a migration. runs_once() does not fit here:
-// it includes workers without a restart policy, which have to be rolled back.
-bool is_one_off_task(const View& view, const ReleaseRecord& version) {
-    const job::Spec& spec = version.spec;
-    if (job::has_trigger(spec) || SHOAL_MUTANT(RollbackMigrates)) return false;
-    if (job::is_batch(spec) || (version.completed && !says_it_serves(spec))) return true;
-    const auto dependents = view.dependents.find(spec.name);
-    if (dependents == view.dependents.end()) return false;
-    for (const auto& name : dependents->second) {
-        for (const job::After& after : view.spec(name)->after) {
-            if (after.job == spec.name && after.condition == job::After::Condition::Complete) {
-                return true;
-            }
-        }
-    }
-    return false;
+// The job in force, or a retired job as it was.
+const job::Spec& latest_version(const View& view, const std::string& name) {
+    return view.is_retired(name) ? *view.marked(name) : *view.spec(name);
 }
 
-// The secret as the version in force has it, or else as the written or the last good one has it.
-// The secrets of a failed release come last, because they may be what made it fail.
-const job::File* current_secret(const View& view, const std::string& name,
-                                const job::File& recorded) {
-    const job::Spec& wish = *view.wish(name);
-    std::vector<const job::Template*> containers{&view.spec(name)->container, &wish.container};
-    if (wish.before) {
-        const bool has_failed = view.release(name).phase == ReleasePhase::Failed;
-        containers.insert(has_failed ? containers.begin() : containers.end(),
-                          &wish.before->container);
+bool has_failed_in(const ReleaseRecord& version) {
+    return version.outcome == RecordedOutcome::Failed || version.outcome == RecordedOutcome::RolledBack;
+}
+
+// The newest release of the job. After an automatic rollback and a `scale`, it is not the first.
+const ReleaseRecord& last_attempt(const JobHistory& history) {
+    const ReleaseRecord* out = &history.front();
+    for (const ReleaseRecord& version : history) {
+        const bool is_later = version.spec.release.number > out->spec.release.number;
+        if (is_later && has_failed_in(version) && !is_overwritten(version)) out = &version;
     }
-    for (const job::Template* container : containers) {
-        for (const job::File& file : container->files) {
-            if (file.secret && file.target == recorded.target &&
-                file.container == recorded.container)
-                return &file;
-        }
-    }
-    return nullptr;
+    return *out;
 }
 
 // A dependency keeps its current form, because the job that it names may not be rolled back.
 std::vector<job::After> restored_dependencies(const View& view, const job::Spec& recorded) {
-    const auto& current = view.spec(recorded.name)->after;
+    const auto& current = latest_version(view, recorded.name).after;
     std::vector<job::After> out;
     for (const job::After& after : recorded.after) {
         const auto same = std::find_if(current.begin(), current.end(),
                                        [&](const job::After& one) { return one.job == after.job; });
         if (same != current.end()) {
             out.push_back(*same);
-        } else if (view.spec(after.job) != nullptr) {
+        } else if (view.stored(after.job) != nullptr) {
             out.push_back(after);
         }
     }
     return out;
 }
 
-// The recorded job with the current number of replicas, time to live and secrets. It has no
+// The recorded job with the current number of replicas and time to live. It has no
 // canaries and waits for no hook job, because release_settings() resets both.
-Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
-    const job::Spec& current = *view.spec(recorded.name);
+job::Spec restored_job(const View& view, const job::Spec& recorded) {
+    const job::Spec& current = latest_version(view, recorded.name);
     job::Spec out = release_settings(recorded);
     out.replicas = out.global == current.global ? current.replicas : recorded.replicas;
     const auto stopped = current.container.labels.find(kStoppedJobLabel);
@@ -79,17 +61,6 @@ Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
     out.expires = current.expires;
     job::keep_protection(out, current);
     out.after = restored_dependencies(view, recorded);
-    for (job::File& file : out.container.files) {
-        if (!file.secret) continue;
-        const job::File* secret = current_secret(view, out.name, file);
-        if (secret == nullptr) {
-            return fail(Errc::Conflict, "release " + std::to_string(recorded.release.number) +
-                                            " of " + out.name + " needs the secret " + file.target +
-                                            ", and the history keeps no secrets");
-        }
-        file.content = secret->content;
-        file.stored = secret->stored;
-    }
     return out;
 }
 
@@ -99,12 +70,17 @@ std::uint64_t original_number(const ReleaseRecord& version) {
     return release.restores != 0 ? release.restores : release.number;
 }
 
-RollbackStep step_for_newer_job(const job::Spec& spec) {
+RollbackStep step_for_newer_job(const job::Spec& spec, const RollbackOptions& options) {
     const auto step = [&](RollbackAction action, const char* reason) {
         return RollbackStep{.job = spec.name, .action = action, .reason = reason};
     };
     if (!spec.container.labels.contains(kComposeJobLabel)) {
         return step(RollbackAction::Keep, "it was created later, but not by 'shoal up'");
+    }
+    const bool is_reached =
+        !spec.routes.empty() || std::ranges::any_of(spec.container.ports, job::names_host_port);
+    if (options.lacks_removed_jobs && is_reached) {
+        return step(RollbackAction::Keep, "warning: it may have replaced a job that cannot be restored");
     }
     if (job::volumes_of(spec.container.mounts, 0).empty()) {
         return step(RollbackAction::Remove, "it was created later");
@@ -126,8 +102,7 @@ std::string remark_on_protection(const job::Spec& recorded, const job::Spec& res
 std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets,
                               const std::string& more) {
     std::string out;
-    if (wanted.outcome == RecordedOutcome::Failed ||
-        wanted.outcome == RecordedOutcome::RolledBack) {
+    if (has_failed_in(wanted)) {
         out =
             "warning: this version failed in release " + std::to_string(wanted.spec.release.number);
     }
@@ -138,37 +113,70 @@ std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets
     return out;
 }
 
-Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
-                                   const job::ReleaseInfo& to) {
+// Whether the job has to be written even if it has the settings of the target.
+bool needs_write(const View& view, const JobHistory& history, const job::ReleaseInfo& to) {
+    const std::string& name = history.front().spec.name;
+    if (view.is_retired(name)) return true;
+    if (view.wish(name)->marks || view.release(name).retires) return to.number < view.marked(name)->marks->release.number;
+    const ReleaseRecord& last = last_attempt(history);
+    return &last != &history.front() && to.number < last.spec.release.number;
+}
+
+Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
+                                    const ReleaseRecord& wanted, bool is_forced,
+                                    const RollbackOptions& options) {
     const ReleaseRecord& current = history.front();
-    const ReleaseRecord* wanted = version_at(history, to);
     RollbackStep out{.job = current.spec.name};
-    if (wanted == &current) return out;
+    job::Spec restored = restored_job(view, wanted.spec);
+    const auto filled = fill_secrets(view, history, wanted, options.secrets, restored);
+    if (!filled) return fail(filled.error());
+    out.reason = remark_on_protection(wanted.spec, restored);
+    const bool restarts = std::ranges::any_of(restored.container.secrets, [&](const auto& mount) {
+        return options.stored_secrets.contains(mount.source);
+    });
+    const bool restores_secrets = restarts || differ_in_secrets(restored, *view.stored(out.job));
+    if (!restores_secrets && !is_forced && !options.secrets && current.spec.release.changes_secrets) {
+        out.reason.append(out.reason.empty() ? "" : "; ")
+            .append("secrets are not rolled back; add --secrets to restore them");
+    }
+    if (!restores_secrets && !is_forced &&
+        without_secrets(release_settings(restored)) == release_settings(current.spec)) {
+        return out;
+    }
+    out.reason = remark_on_restore(wanted, restores_secrets, out.reason);
+    out.action = RollbackAction::Restore;
+    out.spec = std::move(restored);
+    out.spec.release.restores = original_number(wanted);
+    if (restarts) job::request_restart(out.spec, latest_version(view, out.job));
+    return out;
+}
+
+// The version that the job had at that release. If the cluster has undone the next release, that is
+// the version in force, which may be older than a failed one of the target.
+const ReleaseRecord* target_version(const View& view, const JobHistory& history,
+                                    const job::ReleaseInfo& to) {
+    const job::Spec* wish = view.wish(history.front().spec.name);
+    const ReleaseRecord* out = version_at(history, to);
+    if (wish == nullptr || !wish->marks || out == nullptr || out == &history.front()) return out;
+    const job::ReleaseInfo& restored = view.spec(wish->name)->release;
+    return restored.number <= to.number ? version_at(history, restored) : out;
+}
+
+Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
+                                   const job::ReleaseInfo& to, const RollbackOptions& options) {
+    const ReleaseRecord& current = history.front();
+    const ReleaseRecord* wanted = target_version(view, history, to);
+    RollbackStep out{.job = current.spec.name};
+    const bool was_absent = wanted == nullptr ? current.spec.release.first > to.number : wanted->removed;
+    const bool is_forced = needs_write(view, history, to);
+    if ((wanted == &current && !is_forced) || (was_absent && current.removed)) return out;
     if (is_one_off_task(view, wanted == nullptr ? current : *wanted)) {
         out.reason = "it runs once, and a rollback does not run it again";
         return out;
     }
-    if (wanted == nullptr) {
-        if (current.spec.release.first > to.number) return step_for_newer_job(*view.spec(out.job));
-        return fail(missing_version(out.job, to));
-    }
-    auto restored = restored_job(view, wanted->spec);
-    if (!restored) return fail(restored.error());
-    out.reason = remark_on_protection(wanted->spec, *restored);
-    const bool restores_secrets = differ_in_secrets(*restored, *view.wish(out.job));
-    if (!restores_secrets && current.spec.release.changes_secrets) {
-        out.reason.append(out.reason.empty() ? "" : "; ")
-            .append("secrets are not rolled back; restore their contents and run 'shoal up'");
-    }
-    if (!restores_secrets &&
-        without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
-        return out;
-    }
-    out.reason = remark_on_restore(*wanted, restores_secrets, out.reason);
-    out.action = RollbackAction::Restore;
-    out.spec = std::move(*restored);
-    out.spec.release.restores = original_number(*wanted);
-    return out;
+    if (was_absent) return step_for_newer_job(*view.spec(out.job), options);
+    if (wanted == nullptr) return fail(missing_version(out.job, to));
+    return restoring_step(view, history, *wanted, is_forced, options);
 }
 
 bool is_running_migration(const View& view, const job::Spec& hook) {
@@ -199,11 +207,12 @@ void add_hook_steps(const View& view, const RollbackStep& service, std::vector<R
 }
 
 Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHistory>& jobs,
-                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to) {
+                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to, const RollbackOptions& options) {
     RollbackPlan out{.from = from, .to = to};
     for (const JobHistory& history : jobs) {
-        auto step = rollback_step(view, history, to);
+        auto step = rollback_step(view, history, to, options);
         if (!step) return fail(step.error());
+        if (step->action == RollbackAction::Keep && history.front().removed) continue;
         add_hook_steps(view, *step, out.steps);
         out.steps.push_back(std::move(*step));
     }
@@ -219,16 +228,32 @@ Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHis
 bool is_default_target(const View& view, const std::vector<JobHistory>& jobs,
                        const job::ReleaseInfo& release) {
     return std::all_of(jobs.begin(), jobs.end(), [&](const JobHistory& history) {
-        const ReleaseRecord* wanted = version_at(history, release);
+        const ReleaseRecord* wanted = target_version(view, history, release);
         if (wanted == nullptr || wanted == &history.front()) return true;
         if (is_overwritten(*wanted)) return false;
         const bool goes_back = original_number(*wanted) <= original_number(history.front());
-        return (goes_back && wanted->outcome == RecordedOutcome::Good) ||
+        return (goes_back && (wanted->outcome == RecordedOutcome::Good || wanted->removed)) ||
                is_one_off_task(view, *wanted);
     });
 }
 
 }  // namespace
+
+bool is_one_off_task(const View& view, const ReleaseRecord& version) {
+    const job::Spec& spec = version.spec;
+    if (job::has_trigger(spec) || SHOAL_MUTANT(RollbackMigrates)) return false;
+    if (job::is_batch(spec) || (version.completed && !says_it_serves(spec))) return true;
+    const auto dependents = view.dependents.find(spec.name);
+    if (dependents == view.dependents.end()) return false;
+    for (const auto& name : dependents->second) {
+        for (const job::After& after : view.spec(name)->after) {
+            if (after.job == spec.name && after.condition == job::After::Condition::Complete) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
 
 std::string_view to_string(RollbackAction action) {
     switch (action) {
@@ -250,18 +275,18 @@ Error missing_version(const std::string& job, const job::ReleaseInfo& release) {
 }
 
 Result<RollbackPlan> plan_rollback(const View& view, const std::vector<JobHistory>& jobs,
-                                   const std::optional<job::ReleaseInfo>& to) {
+                                   const std::optional<job::ReleaseInfo>& to, const RollbackOptions& options) {
     job::ReleaseInfo from;
     for (const JobHistory& history : jobs) {
-        const job::ReleaseInfo& release = history.front().spec.release;
+        const job::ReleaseInfo& release = last_attempt(history).spec.release;
         if (release.number > from.number) from = release;
     }
-    if (to) return rollback_plan_to(view, jobs, from, *to);
+    if (to) return rollback_plan_to(view, jobs, from, *to, options);
     for (const job::ReleaseInfo& release : releases_of(jobs)) {
         if (release.number >= from.number || !is_default_target(view, jobs, release)) continue;
-        auto plan = rollback_plan_to(view, jobs, from, release);
+        auto plan = rollback_plan_to(view, jobs, from, release, options);
         // Only a repeated rollback passes over a release that changes nothing.
-        const bool is_empty = plan && plan->steps.front().action == RollbackAction::Keep;
+        const bool is_empty = plan && (plan->steps.empty() || plan->steps.front().action == RollbackAction::Keep);
         if (!is_empty || from.restores == 0) return plan;
     }
     return fail(Errc::Conflict, "the history has no earlier good release");

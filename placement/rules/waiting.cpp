@@ -3,6 +3,7 @@
 #include "placement/rules/hook_jobs.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/handover.h"
 
 #include <algorithm>
 #include <map>
@@ -147,6 +148,7 @@ std::optional<std::string> run_waits_for(const View& view, const After& after,
 }  // namespace
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
+    if (auto reason = waits_for_handover(view, spec)) return reason;
     if (auto reason = waits_for_service(view, spec)) return reason;
     if (spec.after.empty()) return std::nullopt;
     const std::int64_t run = spec.run.time_ms;

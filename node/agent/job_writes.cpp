@@ -1,0 +1,199 @@
+#include "node/agent/job_writes.h"
+
+#include "node/agent/file_keeper.h"
+#include "node/agent/release_records.h"
+#include "node/agent/secret_content.h"
+#include "node/job/sealed.h"
+#include "placement/rules/accept.h"
+#include "placement/rules/member_marks.h"
+#include "placement/rules/older_nodes.h"
+#include "placement/rules/released_secret.h"
+#include "placement/rules/run_rules.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::agent {
+namespace {
+
+std::uint64_t next_generation(const store::Store& store, const std::string& name, WallTime wall) {
+    const store::Version* known = store.find(job::key_of(name));
+    return known == nullptr ? store.first_generation(wall) : known->gen + 1;
+}
+
+// The job that a write replaces. Of one with marks, only the view knows which version counts.
+std::optional<job::Spec> replaced_job(const WriteContext& context, const std::string& name) {
+    const auto& view = context.placement.view();
+    const store::Version* known = context.store.find(job::key_of(name));
+    if (known == nullptr || known->tombstone) return std::nullopt;
+    auto opened = job::open(known->body.view(), view.own_level());
+    if (!opened) return std::nullopt;
+    if (!opened->spec.marks) return std::move(opened->spec);
+    const job::Spec* wish = view.wish(name);
+    return wish == nullptr ? std::nullopt : std::optional{*wish};
+}
+
+struct AcceptedJob {
+    job::Spec spec{};
+    std::optional<store::Write> record{};
+};
+
+// The accepting node completes the job (placement/rules/accept.h) before it writes it.
+Result<AcceptedJob> accept_request(const WriteContext& context, const ClientJob& request) {
+    if (const auto valid = job::validate(request.spec); !valid) return fail(valid.error());
+    const auto& view = context.placement.view();
+    auto previous = replaced_job(context, request.spec.name);
+    if (previous && (request.release || request.spec.release.number != 0)) {
+        previous->release = release_of(context.store, *previous);
+    }
+    const job::Spec* before = previous ? &*previous : nullptr;
+    const auto generation = next_generation(context.store, request.spec.name, request.wall);
+    AcceptedJob out{placement::accept_job(view, context.now, request.spec, before, generation)};
+    placement::accept_trigger(out.spec, before, generation, request.wall);
+    out.record = assign_release(context.store, view, request, before, out.spec);
+    if (const auto valid = job::validate(out.spec.release); !valid) return fail(valid.error());
+    return out;
+}
+
+Result<Blob> stored_body(const placement::View& view, const job::Spec& spec) {
+    if (const auto valid = job::validate_marks(spec); !valid) return fail(valid.error());
+    auto stored = placement::stored_form(view, spec);
+    if (!stored) return fail(Errc::TooLarge, "more than 64 KiB in one job, counting its encoding");
+    return job_body(view, std::move(*stored));
+}
+
+class ReleaseBatch {
+public:
+    ReleaseBatch(const WriteContext& context, const ClientRelease& request)
+        : context_(context),
+          request_(request),
+          view_(context.placement.view()),
+          name_(placement::release_name(request.project, request.info.id)),
+          record_{.info = request.info, .deadline_ms = request.deadline_ms} {
+        record_.info.number = next_release_number(context.store, view_, request.project);
+        record_.info.at = request.wall;
+        record_.info.node = view_.self;
+        // The first release has nothing to return to, and its logs explain its failure.
+        record_.rollback = request.rollback && record_.info.number > 1;
+    }
+
+    Result<store::WriteBatch> build() {
+        if (context_.store.map().made_by(request_.info.id, name_) == nullptr) {
+            const auto added = make_draft().and_then([&](const auto& draft) { return add_members(draft); });
+            if (!added) return fail(added.error());
+            for (const auto& [name, secret] : request_.secrets) {
+                add_secret(name, secret);
+            }
+        }
+        add(name_, Blob{placement::encode_project_release(record_)});
+        // The history may be left out if the cluster state is full, so it comes last.
+        batch_.writes.insert(batch_.writes.end(), history_.begin(), history_.end());
+        return std::move(batch_);
+    }
+
+private:
+    void add(std::string key, Blob body) {
+        batch_.writes.push_back({request_.request, std::move(key), std::move(body),
+                                 request_.info.id, request_.wall, request_.acks});
+    }
+
+    Result<job::Spec> accept_member(ClientJob member) {
+        member.request = request_.request;
+        member.wall = request_.wall;
+        member.acks = request_.acks;
+        if (member.release) member.release->number = record_.info.number;
+        for (const job::FilePiece& piece : member.pieces) {
+            if (!pieces_.insert(piece.key).second) continue;
+            batch_.writes.push_back(write_of_piece(context_.store, member, piece));
+        }
+        auto accepted = accept_request(context_, member);
+        if (!accepted) return fail(accepted.error());
+        if (accepted->record) history_.push_back(std::move(*accepted->record));
+        return std::move(accepted->spec);
+    }
+
+    Result<placement::ReleaseDraft> make_draft() {
+        placement::ReleaseDraft out{request_.project, record_.info, record_.rollback, {},
+                                    request_.removals, request_.stops, request_.kept};
+        const auto is_gone = [&](const std::string& name) { return view_.spec(name) == nullptr; };
+        std::erase_if(out.removals, is_gone);
+        std::erase_if(out.stops, is_gone);
+        std::erase_if(out.awaited, [&](const std::string& name) {
+            const job::Spec* marked = view_.marked(name);
+            return marked == nullptr || view_.outcome_for(*marked).result == placement::ReleaseResult::Succeeded;
+        });
+        for (const ClientJob& member : request_.jobs) {
+            auto spec = accept_member(member);
+            if (!spec) return fail(spec.error().code, member.spec.name + ": " + spec.error().detail);
+            out.jobs.push_back(std::move(*spec));
+        }
+        return out;
+    }
+
+    Result<void> add_members(const placement::ReleaseDraft& draft) {
+        auto& listed = record_.members;
+        for (const job::Spec& spec : mark_members(view_, context_.placement.ledger().gateway(), draft)) {
+            auto body = stored_body(view_, spec);
+            if (!body) return fail(body.error().code, spec.name + ": " + body.error().detail);
+            add(job::key_of(spec.name), std::move(*body));
+            listed.push_back({spec.name, next_generation(context_.store, spec.name, request_.wall)});
+            if (auto record = record_removal(context_.store, view_, spec)) history_.push_back(std::move(*record));
+        }
+        for (const auto& name : draft.awaited) {
+            if (std::ranges::count(listed, name, &placement::ReleaseMember::job) == 0) listed.push_back({name});
+        }
+        return {};
+    }
+
+    void add_secret(const std::string& name, placement::SecretRecord secret) {
+        if (const auto known = find_secret(context_.store, name)) {
+            auto earlier = placement::secret_in_use(view_, name, *known);
+            if (record_.rollback && placement::may_roll_back(view_, known->release)) {
+                earlier = placement::earlier_secret(*known).value_or(earlier);
+            }
+            if (known->value == secret.value && earlier.value == secret.value) return;
+            // Without a changed job, there is no release that could fail or be rolled back.
+            if (!request_.jobs.empty()) {
+                secret.release = name_;
+                secret.number = record_.info.number;
+                secret.earlier = Blob{placement::encode_secret(earlier)};
+            }
+        }
+        add(secret_key(name), Blob{placement::encode_secret(secret)});
+        record_.secrets.push_back(name);
+    }
+
+    const WriteContext& context_;
+    const ClientRelease& request_;
+    const placement::View& view_;
+    std::string name_;
+    placement::ProjectRelease record_;
+    store::WriteBatch batch_;
+    std::vector<store::Write> history_;
+    std::set<std::string> pieces_;
+};
+
+}  // namespace
+
+Result<JobWrites> writes_of(const WriteContext& context, const ClientJob& request) {
+    const auto& view = context.placement.view();
+    auto accepted = accept_request(context, request);
+    if (!accepted) return fail(accepted.error());
+    job::Spec& spec = accepted->spec;
+    if (!request.release && request.spec.template_gen != 0) {
+        spec = placement::keep_marks(view, std::move(spec));
+    } else {
+        spec.marks.reset();
+    }
+    auto body = stored_body(view, spec);
+    if (!body) return fail(body.error());
+    return JobWrites{std::move(accepted->record),
+                     {request.request, job::key_of(spec.name), std::move(*body), request.submission,
+                      request.wall, request.acks, request.only_if_absent && !view.is_retired(spec.name)}};
+}
+
+Result<store::WriteBatch> writes_of(const WriteContext& context, const ClientRelease& request) {
+    return ReleaseBatch{context, request}.build();
+}
+
+}  // namespace shoal::agent
