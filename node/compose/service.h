@@ -8,6 +8,7 @@
 #include "node/compose/yaml/reading.h"
 #include "node/job/spec.h"
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -22,6 +23,15 @@ struct PreStartHook {
     std::string image{};  // empty: that of the service
     bool privileged = false;
     bool per_replica = false;  // it is an init container instead of a job
+};
+
+// When a workload of a Helm chart runs, relative to the chart's other workloads.
+struct HelmHook {
+    enum class Phase : std::uint8_t { Never, Before, After };
+
+    Phase install = Phase::Never;
+    Phase upgrade = Phase::Never;
+    std::int32_t weight = 0;
 };
 
 struct Service {
@@ -54,6 +64,9 @@ struct Service {
     bool only_verifies = false;  // it runs only as the verify job of other services
     bool is_job = false;         // it is an entry of the top-level `jobs`
     std::string kind{};          // of a workload in Kubernetes manifests
+    std::optional<HelmHook> helm_hook{};
+    // The values that it uses from Secrets which Helm manages, by the names of the Secrets.
+    std::map<std::string, std::vector<Blob>> helm_secrets{};
 };
 
 // "services.web", "jobs.report" or "Deployment/web"

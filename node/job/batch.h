@@ -21,10 +21,10 @@ namespace shoal::job {
 struct Spec;
 
 // What happens to a tick while the previous run is in progress.
-enum class Concurrency : std::uint8_t { Forbid = 0, Queue = 1 };
+enum class Concurrency : std::uint8_t { Forbid = 0, Queue = 1, Replace = 2 };
 
 [[nodiscard]] constexpr bool valid(Concurrency policy) {
-    return policy <= Concurrency::Queue;
+    return policy <= Concurrency::Replace;
 }
 
 // What happens to ticks that passed while no node could start them.

@@ -36,15 +36,18 @@ struct HealthCheck {
     std::uint32_t retries = 0;
     std::uint32_t start_period_ms = 0;
     std::uint32_t start_interval_ms = 0;
+    bool follow_redirects = false;  // of Http and Https: those that stay on the same host
     Rest rest{};
     friend bool operator==(const HealthCheck&, const HealthCheck&) = default;
+
+    static constexpr std::size_t kReleasedFields = 7;  // see fields_in_use()
 
     [[nodiscard]] friend constexpr bool valid(Kind which) { return which <= Kind::Grpc; }
 };
 
 auto fields(Is<HealthCheck> auto& v) {
     return std::tie(v.kind, v.test, v.interval_ms, v.timeout_ms, v.retries, v.start_period_ms,
-                    v.start_interval_ms, v.rest);
+                    v.start_interval_ms, v.follow_redirects, v.rest);
 }
 
 inline constexpr std::uint32_t kCheckEveryMin = 100;  // milliseconds; each check is a process

@@ -149,6 +149,9 @@ void each_member(Is<Probe> auto& probe, auto&& see) {
     see(Member{"retries", "consecutive failures after which the probe has failed; default 3"}, form::Plain{}, probe.check.retries);
     see(Member{"successes", "readiness only: consecutive passes after which the container is ready; default 1"}, form::Plain{}, probe.successes);
     see_container(probe, see);
+    // It is written only if it is set, because older nodes and clients do not know it.
+    if (std::is_const_v<std::remove_reference_t<decltype(probe)>> && !probe.check.follow_redirects) return;
+    see(Member{"follow_redirects", "HTTP and HTTPS only: follow redirects to the same host, and judge the last response; default false", "", "", 5}, form::Plain{}, probe.check.follow_redirects);
 }
 
 void each_member(Is<PodContainer> auto& container, auto&& see) {
@@ -232,7 +235,7 @@ void each_member(Is<After> auto& after, auto&& see) {
 void each_member(Is<Schedule> auto& schedule, auto&& see) {
     see(Member{"cron", "run on a schedule: five fields such as '30 2 * * mon-fri', a shortcut such as @daily, or '@every 10m'", "--cron", "SCHEDULE", 4}, form::Plain{}, schedule.cron);
     see(Member{"timezone", "IANA time zone of the schedule, such as Europe/Berlin; default UTC", "--timezone", "ZONE", 4}, form::Plain{}, schedule.timezone);
-    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}}), schedule.concurrency);
+    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards, replace stops the previous one", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}, {"replace", Concurrency::Replace}}), schedule.concurrency);
     see(Member{"missed_fires", "what to do about runs that were due while no node could start them: one starts the newest (default), skip starts none", "--missed-fires", "POLICY", 4}, form::words<MissedFires>({{"one", MissedFires::One}, {"skip", MissedFires::Skip}}), schedule.missed_fires);
 }
 
