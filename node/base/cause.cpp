@@ -33,6 +33,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "token-refused",
     "relay-broken",
     "node-excluded",
+    "rate-limited",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -34,10 +34,11 @@ enum class Cause : std::uint8_t {
     TokenRefused = 23,
     RelayBroken = 24,   // the request was passed on, and its outcome is unknown
     NodeExcluded = 25,  // the node is not in its cluster's member list
+    RateLimited = 26,   // a registry has had too many requests
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::NodeExcluded;
+    return cause <= Cause::RateLimited;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

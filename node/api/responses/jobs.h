@@ -116,6 +116,10 @@ struct JobDependency {
     bool required = false;
 };
 
+struct JobProbe {
+    bool follow_redirects = false;
+};
+
 // A job with the parts of its specification that clients often read; the agent never writes it.
 // A job::Spec cannot serve, because its parser rejects hidden values and the fields of newer
 // agents.
@@ -127,6 +131,7 @@ struct JobDetails : JobStatus {
     std::string publish{};
     std::string on_volume_node_loss{};
     std::uint64_t ttl_ms = 0;
+    std::vector<JobProbe> probes{};
 };
 
 }  // namespace shoal::api

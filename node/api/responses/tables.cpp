@@ -181,9 +181,14 @@ static Table table_of(JobDependency& v) {
     return table("JobDependency", ROW(job), ROW(condition), ROW(required));
 }
 
+static Table table_of(JobProbe& v) {
+    return table("JobProbe", ROW(follow_redirects));
+}
+
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
-                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms));
+                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms),
+                 ROW(probes));
 }
 
 static Table table_of(Resources& v) {
