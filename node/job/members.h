@@ -332,6 +332,8 @@ void each_member(Is<RouteAuth> auto& auth, auto&& see) {
     see(Member{"forward_port", "container port of that job; default: its only port"}, form::Plain{}, auth.forward_port);
     see(Member{"forward_path", "path that is requested from that job; default /"}, form::Plain{}, auth.forward_path);
     see(Member{"forward_headers", "headers that are copied from its response into the request"}, form::Plain{}, auth.forward_headers);
+    see(Member{"forward_cookies", "send the client the cookies that the job sets when it admits a request", "", "", kProjectReleaseLevel}, form::Plain{}, auth.forward_cookies);
+    see(Member{"allow_preflight", "admit CORS preflight requests without authentication", "", "", kProjectReleaseLevel}, form::Plain{}, auth.allow_preflight);
 }
 
 void each_member(Is<FixedResponse> auto& response, auto&& see) {
@@ -368,6 +370,9 @@ void each_member(Is<Route> auto& route, auto&& see) {
     see(Member{"response_headers", "headers to set in each response; an empty value removes one"}, kPlain, route.response_headers);
     see(Member{"respond", "response that the gateway sends itself, see below"}, form::Sparse{}, route.respond);
     see(Member{"redirect", "URL to which requests are redirected, with their path and query"}, kPlain, route.redirect);
+    see(Member{"compress", "compress text responses with gzip", "", "", kProjectReleaseLevel}, kPlain, route.compress);
+    see(Member{"rewrite_redirects", "with strip_path, redirect PATH to PATH/, and add the path to the replicas' redirects", "", "", kProjectReleaseLevel}, kPlain, route.rewrite_redirects);
+    see(Member{"replica_tls", "connect to the replicas with TLS, without verifying their certificates", "", "", kProjectReleaseLevel}, kPlain, route.replica_tls);
 }
 
 void each_member(Is<Spec> auto& spec, auto&& see) {

@@ -5,6 +5,7 @@
 #include "node/base/rest.h"
 #include "node/base/time.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -36,13 +37,18 @@ struct RouteAuth {
     std::uint16_t forward_port = 0;
     std::string forward_path{};
     std::vector<std::string> forward_headers{};
+    bool forward_cookies = false;  // The client gets the cookies that the forward job sets.
+    bool allow_preflight = false;  // CORS preflight requests need no authentication.
     Rest rest{};
     friend bool operator==(const RouteAuth&, const RouteAuth&) = default;
+
+    static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
 };
 
 auto fields(Is<RouteAuth> auto& v) {
     return std::tie(v.basic, v.bearer, v.jwt_keys, v.jwt_issuer, v.jwt_audience, v.forward_job,
-                    v.forward_port, v.forward_path, v.forward_headers, v.rest);
+                    v.forward_port, v.forward_path, v.forward_headers, v.forward_cookies,
+                    v.allow_preflight, v.rest);
 }
 
 struct FixedResponse {
@@ -86,8 +92,13 @@ struct Route {
     std::map<std::string, std::string> response_headers{};
     FixedResponse respond{};
     std::string redirect{};
+    bool compress = false;
+    bool rewrite_redirects = false;
+    bool replica_tls = false;  // Older nodes could not decode another RouteProtocol.
     Rest rest{};
     friend bool operator==(const Route&, const Route&) = default;
+
+    static constexpr std::size_t kReleasedFields = 26;  // see fields_in_use()
 
     [[nodiscard]] bool is_proxied() const { return respond.status == 0 && redirect.empty(); }
 };
@@ -96,7 +107,8 @@ auto fields(Is<Route> auto& v) {
     return std::tie(v.host, v.path, v.exact, v.prefix, v.strip_path, v.port, v.protocol, v.tls,
                     v.cert, v.key, v.replica_hosts, v.weight, v.sticky, v.shard, v.auth, v.allow,
                     v.rate, v.concurrent, v.max_body, v.breaker, v.cache_ms, v.timeout_ms,
-                    v.request_headers, v.response_headers, v.respond, v.redirect, v.rest);
+                    v.request_headers, v.response_headers, v.respond, v.redirect, v.compress,
+                    v.rewrite_redirects, v.replica_tls, v.rest);
 }
 
 // What the cluster records about the routes of a job. It is no part of a release.
@@ -105,12 +117,15 @@ struct RouteState {
     std::map<std::string, WallTime> since{};
     // The overrides of `shoal route weight`: "" for the job, or the number of a slot.
     std::map<std::string, std::uint32_t> weights{};
+    bool moves_sticky = false;  // Sticky clients leave the replicas whose weight is 0.
     Rest rest{};
     friend bool operator==(const RouteState&, const RouteState&) = default;
+
+    static constexpr std::size_t kReleasedFields = 2;  // see fields_in_use()
 };
 
 auto fields(Is<RouteState> auto& v) {
-    return std::tie(v.since, v.weights, v.rest);
+    return std::tie(v.since, v.weights, v.moves_sticky, v.rest);
 }
 
 }  // namespace shoal::job

@@ -1,0 +1,108 @@
+#include "node/job/route_guards.h"
+
+#include "node/job/route_rules.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <tuple>
+
+namespace shoal::job {
+namespace {
+
+struct Guard {
+    const char* name;
+    bool (*is_set)(const Route&);
+    void (*copy)(const Route& from, Route& to);
+};
+
+constexpr auto kGuards = std::to_array<Guard>({
+    {"auth", has_auth,
+     [](const Route& from, Route& to) {
+         to.auth = from.auth;
+         if (!to.auth.forward_job.empty()) to.cache_ms = 0;
+     }},
+    {"allow", [](const Route& route) { return !route.allow.empty(); },
+     [](const Route& from, Route& to) { to.allow = from.allow; }},
+    {"rate", [](const Route& route) { return !route.rate.empty(); },
+     [](const Route& from, Route& to) { to.rate = from.rate; }},
+    {"concurrent", [](const Route& route) { return route.concurrent != 0; },
+     [](const Route& from, Route& to) { to.concurrent = from.concurrent; }},
+    {"max_body", [](const Route& route) { return route.max_body != 0; },
+     [](const Route& from, Route& to) { to.max_body = from.max_body; }},
+    {"tls", [](const Route& route) { return route.tls != RouteTls::Off; },
+     [](const Route& from, Route& to) {
+         std::tie(to.tls, to.cert, to.key) = std::tie(from.tls, from.cert, from.key);
+     }},
+});
+
+// A closer match has a higher rank. 0: the pattern does not match the host.
+int host_match_rank(const std::string& pattern, const std::string& host) {
+    if (pattern == host) return 3;
+    const auto dot = host.find('.');
+    if (dot != std::string::npos && pattern == "*" + host.substr(dot)) return 2;
+    return pattern == kAnyHost ? 1 : 0;
+}
+
+// A route covers those whose key begins with its own. No path contains '?'.
+std::string covered_path_key(const Route& route) {
+    if (route.exact) return route.path + "/?";
+    return route.prefix || route.path.ends_with('/') ? route.path : route.path + "/";
+}
+
+void add_removed_guards(const Route* from, const Route* to, const Route& place,
+                        std::set<std::string>& out) {
+    if (from == nullptr || to == nullptr) return;
+    for (const Guard& guard : kGuards) {
+        if (!guard.is_set(*from) || guard.is_set(*to)) continue;
+        out.insert(std::string{guard.name} + " of " + route_label(place));
+    }
+    if (from->respond.status >= 400 && to->is_proxied()) {
+        out.insert("response " + std::to_string(from->respond.status) + " of " +
+                   route_label(place));
+    }
+}
+
+}  // namespace
+
+const Route* covering_route(const std::vector<Route>& routes, const Route& route) {
+    const auto wanted = covered_path_key(route);
+    const Route* out = nullptr;
+    std::pair<int, std::size_t> best{};
+    for (const Route& one : routes) {
+        const int host_rank = host_match_rank(one.host, route.host);
+        if (host_rank == 0) continue;
+        const auto key = covered_path_key(one);
+        const std::pair rank{host_rank, key.size()};
+        if (!wanted.starts_with(key) || rank <= best) continue;
+        best = rank;
+        out = &one;
+    }
+    return out;
+}
+
+std::vector<std::string> removed_guards(const std::vector<Route>& from,
+                                        const std::vector<Route>& to) {
+    std::set<std::string> out;
+    for (const auto* routes : {&from, &to}) {
+        for (const Route& place : *routes) {
+            add_removed_guards(covering_route(from, place), covering_route(to, place), place, out);
+        }
+    }
+    return {out.begin(), out.end()};
+}
+
+Route with_guards_of(Route route, const Route& other) {
+    for (const Guard& guard : kGuards) {
+        if (!guard.is_set(route) && guard.is_set(other)) guard.copy(other, route);
+    }
+    const auto is_allowed = [&](const std::string& range) {
+        return std::ranges::count(route.allow, range) != 0;
+    };
+    if (!other.allow.empty() && std::ranges::all_of(other.allow, is_allowed)) {
+        route.allow = other.allow;  // A list that has only become shorter is an added guard too.
+    }
+    return route;
+}
+
+}  // namespace shoal::job

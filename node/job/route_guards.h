@@ -1,0 +1,22 @@
+// Compares the guards of two versions of a job's routes.
+#pragma once
+
+#include "node/job/route.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::job {
+
+// Returns the one of `routes` that gets the requests for the host and path of `route`, or null.
+[[nodiscard]] const Route* covering_route(const std::vector<Route>& routes, const Route& route);
+
+// Names each guard that requests must pass with `from` but not with `to`: "auth of shop.test/api".
+// Requests that `to` does not serve at all lose no guard.
+[[nodiscard]] std::vector<std::string> removed_guards(const std::vector<Route>& from,
+                                                      const std::vector<Route>& to);
+
+// Returns `route` with the guards that only `other` has.
+[[nodiscard]] Route with_guards_of(Route route, const Route& other);
+
+}  // namespace shoal::job
