@@ -34,6 +34,9 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "relay-broken",
     "node-excluded",
     "rate-limited",
+    "preparing",
+    "not-listening",
+    "probation",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

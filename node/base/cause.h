@@ -35,10 +35,13 @@ enum class Cause : std::uint8_t {
     RelayBroken = 24,   // the request was passed on, and its outcome is unknown
     NodeExcluded = 25,  // the node is not in its cluster's member list
     RateLimited = 26,   // a registry has had too many requests
+    Preparing = 27,     // the replica gets its images while its predecessor still serves
+    NotListening = 28,  // the port of a route accepts no connections yet
+    Probation = 29,     // a new replica has crashed, and has not run for long enough since
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::RateLimited;
+    return cause <= Cause::Probation;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

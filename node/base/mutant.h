@@ -125,6 +125,7 @@ enum class Mutant : std::uint8_t {
     AnyCompletionCounts,  // a hook's completion for an earlier release lets a new one start
     HoleWaitsForHook,     // a lost replica is not replaced while the new version waits for a hook
     ProveUnverified,      // a release is proven before its verify job has completed
+    StopOutdatedHooks,    // a release stops the running pre_start hook of the one before it
     // reloads
     KeepRejectedFiles,  // files that fail the check of a reload stay in the container
     ForgetReload,       // an agent that restarts leaves the files of an interrupted reload

@@ -35,6 +35,7 @@
 namespace shoal::placement {
 
 class Pod;
+struct HandoverState;
 
 struct ExecutorConfig {
     Duration ticket_life = std::chrono::seconds{5};
@@ -136,6 +137,7 @@ public:
 
 private:
     class Supervisor;  // pods/supervisor.h
+    class Handover;    // handover.h
 
     // How a promise is doing.
     struct Run {
@@ -171,6 +173,7 @@ private:
         ProbeWatch probes{};              // of the main container
         Health readiness = Health::None;  // of a running replica that has probes or is a pod
         std::unique_ptr<Pod> pod;
+        std::unique_ptr<HandoverState> handover;  // never null
     };
 
     struct PendingAward {

@@ -6,6 +6,7 @@
 #include "placement/model/ledger.h"
 #include "placement/model/view.h"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::placement {
@@ -24,9 +25,16 @@ public:
     void begin(Instant now, const View& view, const job::Spec& running);
 
     // It is not healthy any more.
-    void suspend() { ends_ = kNever; }
+    void suspend() { ends_ = probation_ends_ = kNever; }
 
-    // Returns true if the monitor period has ended now.
+    // A new replica that has crashed is on probation until it has been healthy for a minute.
+    void put_on_probation() { is_on_probation_ = true; }
+
+    [[nodiscard]] bool is_on_probation() const { return is_on_probation_; }
+
+    [[nodiscard]] Instant probation_ends() const { return probation_ends_; }
+
+    // Returns true if the monitor period or the probation has ended now.
     bool expire(Instant now);
 
     // The replica has exited, turned unhealthy or failed to start, and its node is not at fault.
@@ -36,15 +44,17 @@ public:
     // Takes over the failure that a claim from before the agent's restart reports.
     void restore(const Claim* published, const job::Spec& running);
 
-    [[nodiscard]] Instant due() const { return ends_; }
+    [[nodiscard]] Instant due() const { return std::min(ends_, probation_ends_); }
 
-    [[nodiscard]] bool is_running() const { return ends_ != kNever; }
+    [[nodiscard]] bool is_running() const { return due() != kNever; }
 
     // The first failure that counted; empty if none did.
     [[nodiscard]] const StatusText& stumble() const { return stumble_; }
 
 private:
     Instant ends_ = kNever;
+    Instant probation_ends_ = kNever;
+    bool is_on_probation_ = false;
     bool has_passed_ = false;  // the replica was healthy for a whole monitor period
     StatusText stumble_{};
 };

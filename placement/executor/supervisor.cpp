@@ -11,6 +11,8 @@
 
 namespace shoal::placement {
 
+struct HandoverState {};
+
 Executor::Run::Run() = default;
 Executor::Run::~Run() = default;
 

@@ -99,16 +99,19 @@ auto fields(Is<CheckReport> auto& v) {
 // ---- what the runtime is asked
 
 struct StartContainer {
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
     ContainerId id{};
     Template container{};  // in a pod: from job::container_template()
     std::vector<std::uint16_t> host_ports{};
     // It uses the network of replica_id(id), which remains when the container exits.
     bool in_pod = false;
+    // In a pod, containers with a lower number stop first. The runtime records it for a shutdown.
+    std::uint32_t stop_order = 0;
     friend bool operator==(const StartContainer&, const StartContainer&) = default;
 };
 
 auto fields(Is<StartContainer> auto& v) {
-    return std::tie(v.id, v.container, v.host_ports, v.in_pod);
+    return std::tie(v.id, v.container, v.host_ports, v.in_pod, v.stop_order);
 }
 
 // The evidence a container is stopped on. There is no other reason to stop one; silence is none.
@@ -168,15 +171,20 @@ auto fields(Is<ReloadContainer> auto& v) {
 // Run the container's check or one of its hooks once. Answered by a CheckReport with the same
 // number, however long that takes.
 struct CheckContainer {
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
     ContainerId id{};
     std::uint64_t number = 0;
     HealthCheck check{};                  // resolved
     std::optional<job::ExecHook> hook{};  // if set, `check` repeats its command and timeout
+    // If set, these images are fetched and unpacked instead. A stop of the container cancels that.
+    std::vector<std::string> images{};
+    // If set, the check instead fails while a gateway has a connection to one of these ports.
+    std::vector<std::uint16_t> idle_ports{};
     friend bool operator==(const CheckContainer&, const CheckContainer&) = default;
 };
 
 auto fields(Is<CheckContainer> auto& v) {
-    return std::tie(v.id, v.number, v.check, v.hook);
+    return std::tie(v.id, v.number, v.check, v.hook, v.images, v.idle_ports);
 }
 
 }  // namespace shoal::placement

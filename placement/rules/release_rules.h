@@ -24,6 +24,7 @@ struct RolloutRules {
     bool tolerates = false;  // some new replicas have failed, and the rollout goes on without them
     bool halted = false;     // too many have, and the verdict is not in the view yet
     std::uint32_t canaries = 0;  // so many of the lowest slots get a canary
+    bool upkeep = false;         // only lost and drained replicas are replaced (upkeep.h)
 };
 
 [[nodiscard]] RolloutRules rollout_rules(const View& view, const job::Spec& spec);
