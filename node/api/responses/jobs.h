@@ -120,6 +120,12 @@ struct JobProbe {
     bool follow_redirects = false;
 };
 
+struct MountedFile {
+    std::string target{};
+    std::string container{};
+    std::string digest{};
+};
+
 // A job with the parts of its specification that clients often read; the agent never writes it.
 // A job::Spec cannot serve, because its parser rejects hidden values and the fields of newer
 // agents.
@@ -132,6 +138,7 @@ struct JobDetails : JobStatus {
     std::string on_volume_node_loss{};
     std::uint64_t ttl_ms = 0;
     std::vector<JobProbe> probes{};
+    std::vector<MountedFile> files{};
 };
 
 }  // namespace shoal::api

@@ -185,10 +185,14 @@ static Table table_of(JobProbe& v) {
     return table("JobProbe", ROW(follow_redirects));
 }
 
+static Table table_of(MountedFile& v) {
+    return table("MountedFile", ROW(target), ROW(container), ROW(digest));
+}
+
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
                  ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms),
-                 ROW(probes));
+                 ROW(probes), ROW(files));
 }
 
 static Table table_of(Resources& v) {
