@@ -159,7 +159,7 @@ void add_notify_commands(Program& program) {
         .required();
     add.add_option("--on", arguments->kinds,
                    "kinds to send, separated by commas: job.down, job.up, release.failed, "
-                   "release.rolled-back, run.failed, run.missed, node.down, node.up, "
+                   "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
                    "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
                    "backup.ok, certificate.expiring, certificate.ok, heartbeat (default: all)")
         .type_name("KINDS")

@@ -69,7 +69,7 @@ store::Write deletion_of(const std::string& key, std::uint64_t gen, WallTime wal
 
 tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now, const ClientRelease& request) {
     const auto name = placement::release_name(request.project, request.info.id);
-    WriteDone refusal{.request = request.request, .outcome = store::WriteOutcome::Exists, .key = name};
+    WriteDone refusal{.request = request.request, .outcome = store::WriteOutcome::Exists, .key = name, .why = "meets another one that is being written"};
     // The view shows a release only once it is on disk, so another one would ignore it until then.
     for (const auto& [id, other] : submissions_) {
         if (other.release != name && store_.find(other.release) == nullptr &&
@@ -79,7 +79,7 @@ tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now, co
     }
     auto batch = writes_of({store_, placement_, now}, request);
     if (!batch) {
-        refusal.outcome = store::WriteOutcome::Failed;
+        refusal.outcome = store::WriteOutcome::TooLarge;
         refusal.why = batch.error().detail;
         return tl::unexpected{refusal};
     }

@@ -32,7 +32,11 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "already-exists",
     "token-refused",
     "relay-broken",
-    "node-excluded", "deadline-exceeded", "aborted",
+    "node-excluded",
+    "rate-limited",
+    "preparing",
+    "not-listening",
+    "probation", "deadline-exceeded", "aborted", "older-node",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -149,6 +149,9 @@ void each_member(Is<Probe> auto& probe, auto&& see) {
     see(Member{"retries", "consecutive failures after which the probe has failed; default 3"}, form::Plain{}, probe.check.retries);
     see(Member{"successes", "readiness only: consecutive passes after which the container is ready; default 1"}, form::Plain{}, probe.successes);
     see_container(probe, see);
+    // It is written only if it is set, because older nodes and clients do not know it.
+    if (std::is_const_v<std::remove_reference_t<decltype(probe)>> && !probe.check.follow_redirects) return;
+    see(Member{"follow_redirects", "HTTP and HTTPS only: follow redirects to the same host, and judge the last response; default false", "", "", 5}, form::Plain{}, probe.check.follow_redirects);
 }
 
 void each_member(Is<PodContainer> auto& container, auto&& see) {
@@ -232,7 +235,7 @@ void each_member(Is<After> auto& after, auto&& see) {
 void each_member(Is<Schedule> auto& schedule, auto&& see) {
     see(Member{"cron", "run on a schedule: five fields such as '30 2 * * mon-fri', a shortcut such as @daily, or '@every 10m'", "--cron", "SCHEDULE", 4}, form::Plain{}, schedule.cron);
     see(Member{"timezone", "IANA time zone of the schedule, such as Europe/Berlin; default UTC", "--timezone", "ZONE", 4}, form::Plain{}, schedule.timezone);
-    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}}), schedule.concurrency);
+    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards, replace stops the previous one", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}, {"replace", Concurrency::Replace}}), schedule.concurrency);
     see(Member{"missed_fires", "what to do about runs that were due while no node could start them: one starts the newest (default), skip starts none", "--missed-fires", "POLICY", 4}, form::words<MissedFires>({{"one", MissedFires::One}, {"skip", MissedFires::Skip}}), schedule.missed_fires);
 }
 
@@ -329,6 +332,8 @@ void each_member(Is<RouteAuth> auto& auth, auto&& see) {
     see(Member{"forward_port", "container port of that job; default: its only port"}, form::Plain{}, auth.forward_port);
     see(Member{"forward_path", "path that is requested from that job; default /"}, form::Plain{}, auth.forward_path);
     see(Member{"forward_headers", "headers that are copied from its response into the request"}, form::Plain{}, auth.forward_headers);
+    see(Member{"forward_cookies", "send the client the cookies that the job sets when it admits a request", "", "", kProjectReleaseLevel}, form::Plain{}, auth.forward_cookies);
+    see(Member{"allow_preflight", "admit CORS preflight requests without authentication", "", "", kProjectReleaseLevel}, form::Plain{}, auth.allow_preflight);
 }
 
 void each_member(Is<FixedResponse> auto& response, auto&& see) {
@@ -365,6 +370,9 @@ void each_member(Is<Route> auto& route, auto&& see) {
     see(Member{"response_headers", "headers to set in each response; an empty value removes one"}, kPlain, route.response_headers);
     see(Member{"respond", "response that the gateway sends itself, see below"}, form::Sparse{}, route.respond);
     see(Member{"redirect", "URL to which requests are redirected, with their path and query"}, kPlain, route.redirect);
+    see(Member{"compress", "compress text responses with gzip", "", "", kProjectReleaseLevel}, kPlain, route.compress);
+    see(Member{"rewrite_redirects", "with strip_path, redirect PATH to PATH/, and add the path to the replicas' redirects", "", "", kProjectReleaseLevel}, kPlain, route.rewrite_redirects);
+    see(Member{"replica_tls", "connect to the replicas with TLS, without verifying their certificates", "", "", kProjectReleaseLevel}, kPlain, route.replica_tls);
 }
 
 void each_member(Is<Spec> auto& spec, auto&& see) {

@@ -3,6 +3,8 @@
 #include "placement/rules/canary.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/slots.h"
+#include "node/job/route_guards.h"
+#include "node/base/ascii.h"
 
 #include <algorithm>
 
@@ -57,6 +59,7 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
         out.state = phase == ReleasePhase::Failed ? ReleaseState::Failed : ReleaseState::RolledBack;
         const ReleaseVerdict& verdict = failure_of_release(view, wish);
         out.failure = verdict;
+        out.removed_guards = job::removed_guards(wish.routes, spec.routes);
         out.reason = own_words(release + " failed: ") + StatusText{verdict.why, verdict.why_code};
         return out;
     }
@@ -88,9 +91,10 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
 
 StatusText release_summary(const ReleaseReport& report, const job::Spec& spec) {
     if (report.state != ReleaseState::RolledBack) return report.reason;
+    const auto guards = report.removed_guards.empty() ? "" : ", without the " + shoal::join(report.removed_guards, ", ");
     return report.reason +
            own_words("; rolled back to release " +
-                     std::to_string(release_number(spec.release, spec.template_gen)));
+                     std::to_string(release_number(spec.release, spec.template_gen)) + guards);
 }
 
 Duration configured_wait(const job::Spec& spec, std::uint64_t replicas) {

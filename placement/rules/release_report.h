@@ -30,6 +30,7 @@ struct ReleaseReport {
     // "release 8 failed: web.0 on n2: its health check failed 2 times"
     StatusText reason{};
     std::optional<CanaryReport> canary{};  // until the promotion, also during a pause
+    std::vector<std::string> removed_guards{};  // of its routes, by a rollback
 };
 
 // The number by which messages name a release. Without one, the generation takes its place.

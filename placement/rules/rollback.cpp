@@ -5,6 +5,7 @@
 #include "placement/rules/slots.h"
 #include "placement/rules/rollback_secrets.h"
 #include "node/job/port_range.h"
+#include "node/job/route_guards.h"
 
 #include <algorithm>
 #include <utility>
@@ -144,6 +145,9 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
         return out;
     }
     out.reason = remark_on_restore(wanted, restores_secrets, out.reason);
+    for (const auto& guard : job::removed_guards(current.spec.routes, restored.routes)) {
+        out.reason.append(out.reason.empty() ? "" : "; ").append("warning: this removes the " + guard);
+    }
     out.action = RollbackAction::Restore;
     out.spec = std::move(restored);
     out.spec.release.restores = original_number(wanted);

@@ -78,7 +78,7 @@ FLOORS = {
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/gateway", "features/services", "features/ui",
+FEATURE_ORDER = ("features/gateway", "features/services", "features/ui", "features/secrets",
                  "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.

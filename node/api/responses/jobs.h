@@ -116,6 +116,16 @@ struct JobDependency {
     bool required = false;
 };
 
+struct JobProbe {
+    bool follow_redirects = false;
+};
+
+struct MountedFile {
+    std::string target{};
+    std::string container{};
+    std::string digest{};
+};
+
 // A job with the parts of its specification that clients often read; the agent never writes it.
 // A job::Spec cannot serve, because its parser rejects hidden values and the fields of newer
 // agents.
@@ -127,6 +137,8 @@ struct JobDetails : JobStatus {
     std::string publish{};
     std::string on_volume_node_loss{};
     std::uint64_t ttl_ms = 0;
+    std::vector<JobProbe> probes{};
+    std::vector<MountedFile> files{};
 };
 
 }  // namespace shoal::api

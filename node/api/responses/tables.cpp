@@ -89,7 +89,16 @@ static Table table_of(Canaries& v) {
 
 static Table table_of(Release& v) {
     return table("Release", base<ReleaseLine>(v), base<ReleaseStatus>(v), ROW(number),
-                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary));
+                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary), ROW(retires).if_set(), ROW(removed_guards).if_set());
+}
+
+static Table table_of(RolloutJob& v) {
+    return table("RolloutJob", ROW(name), ROW(action), ROW(state), ROW(wanted), ROW(ready));
+}
+
+static Table table_of(Rollout& v) {
+    return table("Rollout", ROW(id), ROW(number), ROW(state), ROW(rollback), ROW(deadline_ms),
+                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure));
 }
 
 static Table table_of(Before& v) {
@@ -122,7 +131,7 @@ static Table table_of(RollbackStep& v) {
 }
 
 static Table table_of(RollbackPlan& v) {
-    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed));
+    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed), ROW(secrets).if_set());
 }
 
 static Table table_of(JobRun& v) {
@@ -181,9 +190,18 @@ static Table table_of(JobDependency& v) {
     return table("JobDependency", ROW(job), ROW(condition), ROW(required));
 }
 
+static Table table_of(JobProbe& v) {
+    return table("JobProbe", ROW(follow_redirects));
+}
+
+static Table table_of(MountedFile& v) {
+    return table("MountedFile", ROW(target), ROW(container), ROW(digest));
+}
+
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
-                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms));
+                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms),
+                 ROW(probes), ROW(files));
 }
 
 static Table table_of(Resources& v) {
@@ -340,7 +358,7 @@ static Shapes shapes_of() {
 
 const Shapes& response_shapes() {
     static const Shapes kShapes =
-        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, JobLine,
+        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout, JobLine,
                   JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
     return kShapes;
 }
@@ -364,6 +382,7 @@ template const Codec& codec_of<ReleaseDiff>();
 template const Codec& codec_of<RemainingReplica>();
 template const Codec& codec_of<Resources>();
 template const Codec& codec_of<RollbackPlan>();
+template const Codec& codec_of<Rollout>();
 template const Codec& codec_of<Status>();
 template const Codec& codec_of<Volume>();
 template const Codec& codec_of<VolumeMove>();

@@ -15,6 +15,7 @@
 #include "node/job/stored_files.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/released_secret.h"
 
 #include <fmt/format.h>
 
@@ -109,7 +110,7 @@ Result<ClusterExport> collect(const Member& member) {
     collect_isolation(isolation::Policy{cluster}, out);
     for (const auto& [key, held] : cluster.store().map().all()) {
         const auto* version = is_exported_key(key) ? cluster.store().find(key) : nullptr;
-        if (version != nullptr && !version->tombstone) out.entries[key] = version->body;
+        if (version != nullptr && !version->tombstone) out.entries[key] = portable_entry(cluster, key, version->body);
     }
     for (const auto& [name, scope] : cluster.view().secrets.all()) {
         if (scope.nodes.empty()) continue;
@@ -146,6 +147,15 @@ std::set<VolumeId> listed_volumes(const std::vector<Snapshot>& known, const std:
         }
     }
     return out;
+}
+
+Blob portable_entry(const ClusterView& cluster, const std::string& key, const Blob& body) {
+    if (!key.starts_with(placement::kSecretPrefix)) return body;
+    const auto stored = placement::decode_secret(body.view());
+    if (!stored || stored->release.empty()) return body;
+    auto secret = placement::secret_in_use(cluster.view(), key.substr(placement::kSecretPrefix.size()), *stored);
+    secret.number = 0;
+    return Blob{placement::encode_secret(secret)};
 }
 
 job::Spec portable_job(job::Spec spec) {

@@ -4,6 +4,7 @@
 #include "node/gateway/text.h"
 #include "node/host/features/gateway/keys.h"
 #include "node/job/cidr.h"
+#include "placement/rules/released_secret.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -91,7 +92,9 @@ Blob encode_key_set(const KeySet& set) {
 
 Result<std::string> read_route_secret(const ClusterView& cluster, const std::string& job,
                                       const std::string& name) {
-    const auto record = agent::find_secret(cluster.store(), name);
+    const auto& view = cluster.view();
+    auto record = agent::find_secret(cluster.store(), name);
+    if (record) record = placement::secret_for(view, *record, placement::serving_version(view, job));
     const auto subject = "the secret '" + name + "' ";
     if (!record) return fail(Errc::NotFound, subject + "is missing; shoal secret put " + name);
     if (!placement::scope_of(*record).allows_job(job)) {

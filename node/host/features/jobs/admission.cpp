@@ -3,6 +3,10 @@
 #include "node/access/shared_names.h"
 #include "node/gateway/admission.h"
 #include "node/host/features/gateway/stored.h"
+#include "placement/rules/waiting.h"
+#include "placement/rules/member_marks.h"
+#include "node/host/features/gateway/secret_checks.h"
+#include "node/host/features/jobs/job_ownership.h"
 
 #include <fmt/format.h>
 
@@ -11,13 +15,12 @@
 namespace shoal::host::jobs {
 namespace {
 
-OperationResult<void> admit_write(const ClusterView& cluster, const access::Grant& grant,
+OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view, const access::Grant& grant,
                                   const job::Spec& written, WriteKind kind) {
-    const auto& view = cluster.view();
     const auto spec = kind == WriteKind::Renewal
                           ? placement::in_force(written, view.notes.joined(written.name)).spec
                           : written;
-    if (const auto owned = access::check_job(grant, inventory_of(cluster), spec); !owned) {
+    if (const auto owned = access::check_job(grant, inventory_of(cluster, &view), spec); !owned) {
         return reject(owned.error());
     }
     const auto settings = gateway::read_settings(cluster);
@@ -27,14 +30,75 @@ OperationResult<void> admit_write(const ClusterView& cluster, const access::Gran
     return reject(served.error().code, served.error().detail, "shoal route ls");
 }
 
+// A release that rolls back adopts the jobs of an unfinished one, and so decides about them.
+OperationResult<void> admit_adoptions(const placement::View& view, const access::Grant& grant,
+                                      const agent::ClientRelease& release) {
+    for (const auto& name : view.jobs_of(release.project)) {
+        const job::Spec& stored = *view.stored(name);
+        if (!release.rollback || !placement::may_roll_back(view, placement::release_name(stored))) continue;
+        if (const auto good = access::check_host_access(grant, view, stored); !good) return reject(good.error());
+    }
+    return {};
+}
+
 }  // namespace
+
+OperationError about_job(const std::string& name, OperationError error) {
+    if (error.code != Errc::Denied) error.detail = "job '" + name + "': " + error.detail;
+    return error;
+}
+
+OperationResult<void> Admission::check(const ClusterView& cluster, const access::Grant& grant,
+                                       const agent::ClientRelease& release) {
+    placement::View view = cluster.view();
+    for (const auto& [name, secret] : release.secrets) {
+        (void)view.secrets.see({name, placement::scope_of(secret)});
+    }
+    for (const agent::ClientJob& member : release.jobs) {
+        const job::Spec& spec = member.spec;
+        if (const auto valid = job::validate(spec); !valid) {
+            return reject(about_job(spec.name, {valid.error().code, valid.error().detail}));
+        }
+        const auto admitted = admit_write(cluster, view, grant, spec, WriteKind::Whole);
+        if (!admitted) return reject(about_job(spec.name, admitted.error()));
+        view.see(placement::JobChanged{.job = spec.name, .spec = spec});
+    }
+    for (const auto& name : release.removals) {
+        view.see(placement::JobChanged{name});
+    }
+    for (const agent::ClientJob& member : release.jobs) {
+        if (const auto good = placement::check_order(view, member.spec); !good) return reject(good.error());
+    }
+    if (const auto good = gateway::check_route_secrets(cluster, view, release.secrets); !good) {
+        return reject(good.error());
+    }
+    return admit_adoptions(cluster.view(), grant, release);
+}
+
+void Admission::write(Member& member, const Caller& caller, agent::ClientRelease release,
+                      const WriteCallback& done) {
+    const auto& cluster = member.cluster();
+    if (!was_written(cluster, placement::release_name(release.project, release.info.id), release.info.id)) {
+        const auto admitted = check(cluster, caller.grant, release);
+        if (!admitted) return done(reject(admitted.error()));
+        for (const auto& name : release.removals) {
+            if (const auto* spec = cluster.view().spec(name)) record_volume_owners(member, caller, *spec);
+        }
+        for (const agent::ClientJob& one : release.jobs) {
+            record_volume_owners(member, caller, one.spec);
+            gateway::end_orphaned_maintenance(member, one.spec);
+        }
+    }
+    auto completion = completing(cluster, release.info.id, "the release", done);
+    member.submit(AdmissionPass{}, std::move(release), std::move(completion));
+}
 
 void Admission::write(Member& member, const access::Grant& grant, agent::ClientJob job,
                       WriteKind kind, const WriteCallback& done) {
     const auto& cluster = member.cluster();
     // The store answers a repeated request like the first one, and writes nothing.
     if (!was_written(cluster, job::key_of(job.spec.name), job.submission)) {
-        const auto admitted = admit_write(cluster, grant, job.spec, kind);
+        const auto admitted = admit_write(cluster, cluster.view(), grant, job.spec, kind);
         if (!admitted) return done(reject(admitted.error()));
         // A host can also lose its last route by an edit, an expiry or an automatic rollback.
         if (kind != WriteKind::Backup) gateway::end_orphaned_maintenance(member, job.spec);

@@ -66,11 +66,15 @@ void add_secret_changes(const placement::JobHistory& history, const job::Spec& f
 }
 
 std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
-    const job::Spec& in_force = *view.spec(version.spec.name);
+    const job::Spec* in_force = view.spec(version.spec.name);
     if (version.until == placement::kNotReplaced) {
-        return std::string{to_string(placement::report_release(view, in_force).state)};
+        const job::Spec* marked = view.marked(version.spec.name);
+        const bool is_undone = marked != nullptr && !marked->marks->ends_job() && marked->release.id == marked->marks->release.id &&
+                               placement::is_undone(*marked, view.outcome_for(*marked).result);
+        if (is_undone) return "rolled-back";
+        return std::string{in_force == nullptr ? "current" : to_string(placement::report_release(view, *in_force).state)};
     }
-    if (placement::is_same_release(version.spec.release, in_force.release)) return "current";
+    if (in_force != nullptr && placement::is_same_release(version.spec.release, in_force->release)) return "current";
     if (runs_as_last_good(view, version.spec)) return "current";
     if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
     return version.outcome == placement::RecordedOutcome::RolledBack ? "rolled-back" : "replaced";
@@ -103,6 +107,7 @@ std::optional<api::ReleasedJob> view_released_job(const placement::View& view,
         }
     }
     if (version->spec.release.changes_secrets) changed.push_back("secrets");
+    if (version->removed) changed.assign(1, "removed");
     return api::ReleasedJob{.name = version->spec.name,
                             .state = state_of_version(view, *version),
                             .created = version->spec.release.first == release.number,
@@ -133,31 +138,12 @@ Result<const job::Spec*> spec_in_release(const placement::JobHistory& history,
     if (version == nullptr && current.release.first <= release.number) {
         return fail(placement::missing_version(current.name, release));
     }
-    return version == nullptr ? nullptr : &version->spec;
+    return version == nullptr || version->removed ? nullptr : &version->spec;
 }
 
 // Only the name is left of a removed job. `name` is the part of it after the project.
 bool is_hook_job_name(std::string_view name) {
     return name.ends_with("/verify") || name.find("/pre-") != std::string_view::npos;
-}
-
-// Their history was deleted with them. Hook jobs are left out, because no rollback restores one.
-std::vector<std::string> jobs_removed_since(const ClusterView& cluster, const std::string& project,
-                                            const job::ReleaseInfo& since) {
-    std::vector<std::string> out;
-    const auto prefix = job::key_of(project + "/");
-    const auto& all = cluster.store().map().all();
-    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
-         ++at) {
-        const store::Version& version = at->second.versions.at(at->second.winner);
-        if (!version.tombstone || version.wall <= since.at) continue;
-        if (version.submission == since.id)
-            continue;  // That release is a rollback that removed it.
-        if (is_hook_job_name(std::string_view{at->first}.substr(prefix.size()))) continue;
-        out.push_back(at->first.substr(agent::kJobPrefix.size()));
-        if (out.size() == kRemovedListedMax) break;
-    }
-    return out;
 }
 
 // Whether the release lost against a concurrent one in every job that it changed.
@@ -183,6 +169,24 @@ void put_winners_first(ReleaseHistory& history) {
 }
 
 }  // namespace
+
+std::vector<std::string> jobs_removed_since(const ClusterView& cluster, const std::string& project,
+                                            const job::ReleaseInfo& since) {
+    std::vector<std::string> out;
+    const auto prefix = job::key_of(project + "/");
+    const auto& all = cluster.store().map().all();
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const store::Version& version = at->second.versions.at(at->second.winner);
+        if (!version.tombstone || version.wall <= since.at) continue;
+        if (version.submission == since.id)
+            continue;  // That release is a rollback that removed it.
+        if (is_hook_job_name(std::string_view{at->first}.substr(prefix.size()))) continue;
+        out.push_back(at->first.substr(agent::kJobPrefix.size()));
+        if (out.size() == kRemovedListedMax) break;
+    }
+    return out;
+}
 
 OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std::string& name) {
     const auto& view = cluster.view();
@@ -260,7 +264,7 @@ api::RollbackPlan view_rollback(const ClusterView& cluster, const ReleaseHistory
     for (const placement::RollbackStep& step : plan.steps) {
         std::vector<api::ChangedField> changes;
         if (step.action == placement::RollbackAction::Restore) {
-            changes = view_release_changes(*cluster.view().wish(step.job), step.spec, show_values);
+            changes = view_release_changes(*cluster.view().stored(step.job), step.spec, show_values);
         }
         jobs.push_back(
             {{step.job, std::string{to_string(step.action)}, std::move(changes)}, step.reason});

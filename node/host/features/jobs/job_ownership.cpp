@@ -99,10 +99,14 @@ OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller
                                 const job::Spec& spec) {
     auto allowed =
         allow(caller, "PUT", {.path = "/v1/jobs/" + spec.name, .cluster = &cluster, .spec = &spec});
+    return allowed ? check_image_owners(cluster, spec) : allowed;
+}
+
+OperationResult<void> check_image_owners(const ClusterView& cluster, const job::Spec& spec) {
     for (const auto& image : job::pod_images(spec.container)) {
-        if (allowed) allowed = check_image_owner(cluster, spec, image);
+        if (auto good = check_image_owner(cluster, spec, image); !good) return good;
     }
-    return allowed;
+    return {};
 }
 
 void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec) {

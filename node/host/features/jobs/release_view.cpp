@@ -22,6 +22,18 @@ api::ReleaseLine release_line(const placement::ReleaseReport& report, const job:
             .summary = placement::release_summary(report, spec)};
 }
 
+// Says that a release has ended without the change that it had deferred.
+std::string postponement_report(const placement::View& view, const job::Spec& stored) {
+    using enum placement::ReleaseResult;
+    const auto& outcome = view.outcome_for(stored);
+    if (!stored.marks->deferred || outcome.result == None || outcome.result == Succeeded ||
+        placement::is_undone(stored, outcome.result) || std::ranges::count(outcome.applied, stored.name) != 0) {
+        return {};
+    }
+    return stored.name + (stored.marks->ends_job() ? " was not removed" : " keeps its earlier version") +
+           ", because release " + std::to_string(stored.marks->release.number) + " has not succeeded: shoal up";
+}
+
 }  // namespace
 
 std::optional<api::ReleaseLine> unfinished_release(const placement::View& view,
@@ -53,12 +65,24 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, Wall
         release.canary = {
             .wanted = canary->wanted, .ready = canary->ready, .weight = canary->weight};
     }
-    if (!report.failure) return;
-    release.failure = {.reason = report.reason,
-                       .index = report.failure->index,
-                       .node = display_name(cluster, report.failure->node),
-                       .epoch = report.failure->epoch,
-                       .hook = report.failure->hook};
+    release.retires = cluster.view().release(spec.name).retires;
+    release.removed_guards = report.removed_guards;
+    if (report.failure) release.failure = view_failure(cluster, *report.failure, report.reason);
+}
+
+api::ReleaseFailure view_failure(const ClusterView& cluster, const placement::ReleaseVerdict& verdict, const StatusText& reason) {
+    return {reason, verdict.index, display_name(cluster, verdict.node), verdict.epoch, verdict.hook};
+}
+
+api::Warnings release_warnings(const placement::View& view) {
+    api::Warnings out;
+    for (const auto& [name, known] : view.jobs) {
+        if (!known.spec || !known.marked) continue;
+        auto text = placement::stall_report(view, *known.spec);
+        if (text.empty()) text = postponement_report(view, *known.marked);
+        if (!text.empty()) out.push_back({.kind = "release", .text = std::move(text), .job = name});
+    }
+    return out;
 }
 
 void add_release_to_slots(const placement::View& view, const job::Spec& spec,
