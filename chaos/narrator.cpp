@@ -61,6 +61,7 @@ std::string tell(const agent::Input& input) {
             [](const agent::ClientJob& e) {
                 return "accepts job " + e.spec.name + " x" + std::to_string(e.spec.replicas);
             },
+            [](const agent::ClientRelease& e) { return "accepts a release of " + e.project; },
             [](const agent::ClientWrite& e) {
                 return e.body ? std::string{} : "accepts the end of " + e.key;
             },

@@ -4,6 +4,7 @@
 #include "node/base/overloaded.h"
 #include "placement/controllers/alert_controller.h"
 #include "placement/controllers/expiry.h"
+#include "placement/controllers/project_controller.h"
 #include "placement/controllers/release_controller.h"
 #include "placement/controllers/removal.h"
 #include "placement/controllers/run_controller.h"
@@ -11,7 +12,6 @@
 #include "placement/model/state_backup.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/slots.h"
-#include "placement/controllers/project_controller.h"
 
 #include <algorithm>
 #include <functional>
@@ -32,7 +32,8 @@ void note_publishers(View& view, const GatewayPorts& gateway) {
 }
 
 void forget_deleted_release(View& view, const std::string& name) {
-    if (view.project_release(name) == nullptr && !view.notes.contains(name)) view.releases.erase(name);
+    if (view.project_release(name) == nullptr && !view.notes.contains(name))
+        view.releases.erase(name);
 }
 
 }  // namespace

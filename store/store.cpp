@@ -91,9 +91,11 @@ Effects Store::step(Instant now, const Input& input) {
     Effects out;
     std::visit(
         Overloaded{[&](const PeerVersion& told) { overlay_.set_older(told.peer, told.is_older); },
-[&](const Write& write) { on(now, std::span{&write, 1}, out); },
-[&](const WriteBatch& batch) { on(now, std::span{batch.writes}, out); },
-[&](const auto& event) { on(now, event, out); }},
+                   [&](const Write& write) {
+                       on(now, std::span{&write, 1}, out);
+                   },
+                   [&](const WriteBatch& batch) { on(now, std::span{batch.writes}, out); },
+                   [&](const auto& event) { on(now, event, out); }},
         input);
     if (started_ && own_.ready()) stage_facts(now, out);
     if (started_ && !writes_ && !write_queue_.empty()) stage_writes(now, out);

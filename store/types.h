@@ -177,8 +177,9 @@ auto fields(Is<SyncWith> auto& v) {
     return std::tie(v.peer);
 }
 
-using Input = Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
-                                  PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith, WriteBatch>>;
+using Input =
+    Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
+                        PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith, WriteBatch>>;
 
 // ---- effects
 

@@ -50,15 +50,17 @@ void Store::on(Instant now, std::span<const Write> writes, Effects& out) {
     const auto obstacle_of = [&](const Write& write) -> std::string {
         if (!has_valid_size(write)) {
             return "a key must have 1 to " + std::to_string(kKeyBytesMax) +
-               " bytes, and a value at most " + std::to_string(kValueBytesMax);
+                   " bytes, and a value at most " + std::to_string(kValueBytesMax);
         }
         const auto lacking = places_lacking(write.key);
         const bool has_room = write.makes_room
-                              ? lacking <= map_.deleted()
-                              : map_.has_deleted(lacking, known_to_all_before(now, write.wall));
+                                  ? lacking <= map_.deleted()
+                                  : map_.has_deleted(lacking, known_to_all_before(now, write.wall));
         if (lacking > 0 && !has_room) {
-            return "the cluster state has reached its limit of " + std::to_string(config_.keys_max) +
-            " names; a deleted name counts until an hour after every node has seen the deletion";
+            return "the cluster state has reached its limit of " +
+                   std::to_string(config_.keys_max) +
+                   " names; a deleted name counts until an hour after every node has seen the "
+                   "deletion";
         }
         if (has_bytes_for(write)) return {};
         return "the cluster state is full: its values, including their previous versions, use " +

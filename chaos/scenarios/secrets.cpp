@@ -105,7 +105,8 @@ private:
             return std::optional<Blob>{record.value};
         };
         const auto loaded =
-            agent::load_secrets(request, machine.agent->store(), machine.agent->placement().view(), machine.agent->placement().ledger(), decrypt);
+            agent::load_secrets(request, machine.agent->store(), machine.agent->placement().view(),
+                                machine.agent->placement().ledger(), decrypt);
         if (!loaded) {
             oracles().fail("S112", to_string(request.id.slot) + " is " + loaded.error().detail);
         } else if (request.id.slot.job == kForeignSecretReader) {

@@ -23,15 +23,10 @@ Request request_for(const Context& context, const Step& step, const ReleaseOptio
                 .path = job_path(step.name) + "/restart",
                 .body = Json::object()};
     }
-    // An older node rejects fields that it does not know, so default values are left out.
-    Json job = Json::object();
-    for (const auto& member : step.job.json.items()) {
-        if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();
-    }
     Request out{.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),
                 .method = "PUT",
                 .path = job_path(step.name),
-                .body = std::move(job)};
+                .body = submitted_job(step)};
     if (!release.id.empty()) out.query.emplace_back("release", release.id);
     describe_release(context, release.message, out);
     return out;
@@ -71,16 +66,33 @@ std::string consequence(const std::vector<Step>& steps) {
     return join(parts, "; ");
 }
 
+Json submitted_job(const Step& step) {
+    // An older node rejects fields that it does not know, so default values are left out.
+    Json job = Json::object();
+    for (const auto& member : step.job.json.items()) {
+        if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();
+    }
+    return job;
+}
+
 Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
                         const ReleaseOptions& release) {
+    return collect_answers(context, steps, [&](const Step& step) {
+        return send(context, request_for(context, step, release));
+    });
+}
+
+Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
+                              const std::function<Outcome<Json>(const Step&)>& answer_of) {
     Done done;
     const auto kept = count_kept(steps);
     for (const auto& step : steps) {
         auto generation = step.generation;
         auto sentence = fmt::format("job '{}' {}", printable(step.name), past_of(step.kind));
         if (step.kind != Step::Kind::Keep) {
-            auto answer = send(context, request_for(context, step, release));
+            auto answer = answer_of(step);
             if (!answer) {
+                if (context.talkative()) context.world.err << done.text;
                 warn_of(context, done.answers);
                 return failed(with_retry_hint(answer.error()));
             }

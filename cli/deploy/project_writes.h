@@ -3,7 +3,9 @@
 
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/settling.h"
+#include "cli/jobs/rollout.h"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,7 @@ struct Done {
     std::vector<std::string> names{};
     std::string text{};
     std::vector<Awaited> awaited{};
+    std::optional<RolloutId> rollout{};  // if the cluster has taken all steps as one release
 };
 
 // All jobs that one command writes belong to one release.
@@ -29,5 +32,12 @@ struct ReleaseOptions {
 // on from there.
 Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
                         const ReleaseOptions& release = {});
+
+// Asks for the agent's answer to each step that writes something, and describes the result.
+Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
+                              const std::function<Outcome<Json>(const Step&)>& answer_of);
+
+// The job of a step as a request has it.
+[[nodiscard]] Json submitted_job(const Step& step);
 
 }  // namespace shoal::cli

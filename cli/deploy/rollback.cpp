@@ -7,6 +7,7 @@
 #include "cli/frame/write.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "cli/gateway/route_wait.h"
 
 #include <fmt/format.h>
 
@@ -23,6 +24,7 @@ struct RollbackArguments {
     std::string to{};
     bool has_to = false;
     std::string message{};
+    bool secrets = false;
     bool detach = false;
     bool dry_run = false;
     bool show_values = false;
@@ -39,13 +41,20 @@ std::string rollback_consequence(const api::RollbackPlan& plan) {
     for (const auto& job : plan.jobs) {
         if (job.action != "keep") parts.push_back(fmt::format("{} {}", job.action, job.name));
     }
+    for (const auto& name : plan.secrets) {
+        parts.push_back("restore secret " + name);
+    }
     return join(parts, "; ");
 }
 
 std::string rollback_plan_text(const std::string& subject, const api::RollbackPlan& plan) {
     auto out = printable(fmt::format("{}, from release {} to release {}", subject_name(subject),
                                      plan.from, plan.to));
-    return out.append("\n").append(job_change_lines(plan.jobs));
+    out.append("\n").append(job_change_lines(plan.jobs));
+    for (const auto& name : plan.secrets) {
+        out.append("  restore secret ").append(printable(name)).append("\n");
+    }
+    return out;
 }
 
 void warn_of_removed_jobs(Context& context, const api::RollbackPlan& plan) {
@@ -56,11 +65,13 @@ void warn_of_removed_jobs(Context& context, const api::RollbackPlan& plan) {
 
 // Returns one answer for each job that was written.
 Outcome<Json> send_rollback(Context& context, const std::string& subject,
-                            const api::RollbackPlan& plan, const std::string& message) {
+                            const api::RollbackPlan& plan, const RollbackArguments& arguments, const std::string& id) {
     auto request = rollback_request(subject);
     request.method = "POST";
     request.body = Json{{"to", plan.to}};
-    describe_release(context, message, request);
+    if (arguments.secrets) (*request.body)["secrets"] = true;
+    request.query.emplace_back("submission", id);
+    describe_release(context, arguments.message, request);
     auto answers = send(context, std::move(request));
     if (answers) warn_of(context, std::vector<Json>(answers->begin(), answers->end()));
     return answers;
@@ -92,9 +103,16 @@ View rollback_result(const Json& answers) {
     return out;
 }
 
+// Nothing if the agent has written the rollback job by job.
+std::optional<RolloutId> rollout_of(Context& context, const std::string& subject, const std::string& id) {
+    const RolloutId out{subject_name(subject), id};
+    return subject.ends_with('/') && fetch_rollout(context, out) ? std::optional{out} : std::nullopt;
+}
+
 Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
                              const api::RollbackPlan& plan, const RollbackArguments& arguments) {
-    const auto answers = send_rollback(context, subject, plan, arguments.message);
+    const auto id = context.world.draw_id();
+    const auto answers = send_rollback(context, subject, plan, arguments, id);
     if (!answers) return failed(answers.error());
     const View result = rollback_result(*answers);
     const auto awaited = restored_jobs(plan, *answers);
@@ -105,7 +123,8 @@ Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
     if (context.talkative()) context.world.err << result.text << std::flush;
     const bool is_in_project = subject.find('/') != std::string::npos;
     auto settled =
-        wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List);
+        wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List, rollout_of(context, subject, id));
+    if (settled && *settled == Exit::Ok) await_gateways(context, column(awaited, &Awaited::name));
     if (settled && *settled == Exit::Ok && context.talkative()) {
         context.world.out << printable(fmt::format("{} is rolled back to release {}",
                                                    subject_name(subject), plan.to))
@@ -122,6 +141,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     if (!subject) return failed(subject.error());
     auto request = rollback_request(*subject);
     if (arguments.has_to) request.query.emplace_back("to", arguments.to);
+    if (arguments.secrets) request.query.emplace_back("secrets", "true");
     if (arguments.show_values) request.query.emplace_back("show_values", "true");
     const auto plan = received<Received<api::RollbackPlan>>(ask_history(context, request));
     if (!plan) return failed(plan.error());
@@ -160,17 +180,54 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
     }
     if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
     if (rollback_consequence(*plan).empty()) return std::string{"there is nothing to roll back"};
-    const auto answers = send_rollback(context, subject, *plan, {});
+    const auto id = context.world.draw_id();
+    const auto answers = send_rollback(context, subject, *plan, {}, id);
     if (!answers) return failed(answers.error());
     const auto awaited = restored_jobs(*plan, *answers);
     auto settled = Outcome<Exit>{Exit::Ok};
-    if (!awaited.empty()) settled = wait_until_settled(context, awaited, Ending::Recovery);
+    if (!awaited.empty()) settled = wait_until_settled(context, awaited, Ending::Recovery, rollout_of(context, subject, id));
     if (!settled) return failed(settled.error());
     return fmt::format("project {} {} back to release {}", subject_name(subject),
                        *settled == Exit::Ok ? "was rolled" : "is still rolling", plan->to);
 }
 
+// The cluster has restored the earlier versions. A rollback to them clears the failure of the jobs,
+// and appears in the history. Returns the target, or an empty string if it is not known.
+std::string confirm_rollback(Context& context, const RolloutId& rollout) {
+    const auto subject = rollout.project + "/";
+    const auto plan = received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
+    if (!plan || plan->from_id != rollout.id) return {};
+    if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
+    const auto sent = send_rollback(context, subject, *plan, {}, context.world.draw_id());
+    if (!sent) warn(context, "the rollback is not in the history: " + sent.error().happened);
+    return " to release " + plan->to;
+}
+
 }  // namespace
+
+Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back, Failure failure) {
+    const auto ended = rolls_back ? end_rollout(context, rollout) : fetch_rollout(context, rollout);
+    if (!ended) {
+        if (rolls_back) failure.happened += "\nthe outcome of the release is unknown: " + ended.error().happened;
+        return failure;
+    }
+    // The cluster does not judge the gateway, nor the services that the release has left alone.
+    if (rolls_back && ended->state != "rolled-back") {
+        return roll_back_project(context, rollout.project, rollout.id, std::move(failure));
+    }
+    const auto recovered = wait_for_recovery(context, *ended);
+    if (!rolls_back) return failure;
+    failure.hint = fmt::format("shoal history {0}; shoal logs {0}", rollout.project);
+    if (!recovered) {
+        failure.happened += "\nthe rollback failed: " + recovered.error().happened;
+        return failure;
+    }
+    const auto target = confirm_rollback(context, rollout);
+    await_gateways(context, column(ended->jobs, &api::RolloutJob::name));
+    failure.happened += fmt::format("\nproject {} {} back{}", rollout.project,
+                                    *recovered == Exit::Ok ? "was rolled" : "is still rolling", target);
+    return failure;
+}
 
 Failure roll_back_project(Context& context, const std::string& project,
                           const std::string& release_id, Failure failure) {
@@ -195,6 +252,7 @@ void add_rollback_command(Program& program) {
         .when_given([raw = arguments.get()] { raw->has_to = true; });
     command.add_option("-m,--message", arguments->message, "describe the rollback in the history")
         .type_name("TEXT");
+    command.add_flag("--secrets", arguments->secrets, "also restore the secrets that the previous release had");
     command.add_flag("-d,--detach", arguments->detach, "do not wait until the jobs are healthy");
     command.add_flag("--dry-run", arguments->dry_run, "print the plan, and write nothing");
     command.add_flag(

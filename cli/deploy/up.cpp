@@ -6,7 +6,6 @@
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
 #include "cli/deploy/canary_flags.h"
-#include "cli/deploy/data_plan.h"
 #include "cli/deploy/docker_guard.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
@@ -16,8 +15,6 @@
 #include "cli/deploy/project_ttl.h"
 #include "cli/deploy/project_warnings.h"
 #include "cli/deploy/project_writes.h"
-#include "cli/deploy/protection_notes.h"
-#include "cli/deploy/rollback.h"
 #include "cli/deploy/schedules.h"
 #include "cli/deploy/up_plan.h"
 #include "cli/deploy/up_summary.h"
@@ -28,10 +25,11 @@
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
-#include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
-#include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "cli/deploy/up_release.h"
+#include "cli/deploy/project_release.h"
+#include "cli/text/duration.h"
 
 #include <algorithm>
 #include <memory>
@@ -39,22 +37,6 @@
 
 namespace shoal::cli {
 namespace {
-
-struct UpArguments {
-    ComposeWords words{};
-    bool detach = false;
-    bool pull = false;                 // ask the registries of images that are known, too
-    bool build = false;                // also what some node has
-    std::vector<std::string> scale{};  // SERVICE=N
-    bool dry_run = false;
-    bool show_values = false;
-    std::string ttl{};
-    bool has_ttl = false;
-    std::string message{};
-    bool rollback = false;
-    bool ignore_docker = false;
-    CanaryFlags canary{};
-};
 
 // Nothing of the file is new to the cluster. True if there is nothing to wait for either.
 bool is_done(Context& context, const std::vector<Step>& steps) {
@@ -71,8 +53,13 @@ bool ends_something(const std::vector<Step>& steps) {
     });
 }
 
-std::string bringing_up(const ComposeFile& file) {
-    return "bring up project '" + file.project.name + "'";
+Outcome<void> apply_deadline_flag(compose::Project& project, const std::string& flag) {
+    const auto deadline = parse_duration(flag);
+    if (!deadline || *deadline < std::chrono::seconds{1} || deadline->count() > job::kReleaseSpanMax) {
+        return failed({Exit::Usage, {}, "--deadline: '" + flag + "' is not a duration from 1s to 24h", "--deadline 10m"});
+    }
+    project.deadline_ms = static_cast<std::uint32_t>(deadline->count());
+    return {};
 }
 
 // The project as this command wants it, unless something in it is refused.
@@ -87,6 +74,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     }
     auto done = scale_services(*file, arguments.scale);
     if (done) done = check_canary_flags(arguments.canary);
+    if (done && arguments.has_deadline) done = apply_deadline_flag(file->project, arguments.deadline);
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
@@ -120,77 +108,6 @@ void show_plan(Context& context, const ComposeFile& file, const UpPlan& planned,
     }
 }
 
-// Reports what was written, and waits for it unless `-d` was given.
-Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
-                          const Done& done) {
-    if (arguments.detach) {
-        print(View{Json(done.answers), done.names, done.text, {}}, context.flags.shape,
-              context.world.out);
-        return Exit::Ok;
-    }
-    if (context.talkative()) context.world.err << done.text << std::flush;
-    auto settled = wait_until_settled(context, done.awaited, Ending::Project);
-    if (settled && *settled == Exit::Ok)
-        settled = wait_for_routes(context, routed_jobs(file.project, done.names));
-    if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {
-        tell_where_it_is(context, file, arguments.words, done.names);
-    }
-    return settled;
-}
-
-void warn_of_unrecorded_message(Context& context, const UpArguments& arguments,
-                                const std::vector<Json>& answers) {
-    const bool is_recorded = std::any_of(answers.begin(), answers.end(), [](const Json& answer) {
-        return answer.contains("release");
-    });
-    if (arguments.message.empty() || is_recorded) return;
-    warn(context, "the message is not recorded, because the agent has made no new release");
-}
-
-Outcome<Exit> release_project(Context& context, const ComposeFile& file,
-                              const UpArguments& arguments, const std::vector<Step>& steps,
-                              const std::string& release_id) {
-    auto ordered = steps;
-    std::stable_partition(ordered.begin(), ordered.end(),
-                          [&](const Step& step) { return hands_over_volume(step, steps); });
-    const auto done = carry_out(context, ordered, {release_id, arguments.message});
-    if (!done) return failed(done.error());
-    remove_unused_route_secrets(context, file.project.name, steps);
-    warn_of_unrecorded_message(context, arguments, done->answers);
-    report_protection(context, file.project, steps, done->answers);
-    return conclude_up(context, file, arguments, *done);
-}
-
-// A rollback cannot restore a removed job, so jobs are removed only after the release has passed.
-Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
-                                   const UpArguments& arguments, const std::vector<Step>& steps) {
-    std::vector<Step> writes;
-    std::vector<Step> removals;
-    for (const auto& step : steps) {
-        if (!step.there.json.is_null() && release_state(step.there).empty()) {
-            return failed({Exit::Conflict, bringing_up(file),
-                           "--rollback: the agent runs an older shoal, which keeps no history",
-                           "upgrade it, or leave out --rollback"});
-        }
-        (step.kind == Step::Kind::Remove ? removals : writes).push_back(step);
-    }
-    const auto stopped = stop_former_writers(context, steps);
-    if (!stopped) return failed(stopped.error());
-    const auto id = context.world.draw_id();
-    auto released = release_project(context, file, arguments, writes, id);
-    // A conflict includes a release that a user has paused.
-    if (!released && released.error().exit != Exit::Conflict) {
-        auto failure = roll_back_project(context, file.project.name, id, released.error());
-        const auto started = resume_former_writers(context, steps);
-        return failed(started ? failure : started.error());
-    }
-    if (!released || *released != Exit::Ok) return released;
-    const auto removed = carry_out(context, removals);
-    if (!removed) return failed(removed.error());
-    if (context.talkative()) context.world.err << removed->text << std::flush;
-    return Exit::Ok;
-}
-
 Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                          const std::vector<std::string>& privileges) {
     const auto planned = guarded_plan(context, file, arguments);
@@ -200,6 +117,8 @@ Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArgu
         warn(context, line);
     }
     warn_of_plan(context, planned->steps);
+    const auto accepted = check_release(context, {file.project, planned->steps});
+    if (!accepted) return failed(accepted.error());
     const auto tree = project_tree(file, planned->steps, planned->folders, arguments.show_values);
     return print_dry_run(context, file, planned->steps, tree,
                          {arguments.pull, arguments.build, arguments.show_values, planned->ttl.ms});
@@ -211,9 +130,8 @@ Outcome<Exit> keep_project(Context& context, const ComposeFile& file, const UpAr
     warn_of_plan(context, planned.steps);
     const auto renewed = renew_project(context, file.project.name, planned.ttl, planned.steps);
     if (!renewed) return failed(renewed.error());
-    const auto stored = store_route_secrets(context, file.project);
+    const auto stored = release_route_secrets(context, file, arguments);
     if (!stored) return failed(stored.error());
-    warn_of_unrecorded_message(context, arguments, {});
     const auto exit =
         tell_nothing_to_do(context, file, planned.steps, arguments.words, !arguments.detach);
     if (arguments.detach) return exit;
@@ -222,6 +140,18 @@ Outcome<Exit> keep_project(Context& context, const ComposeFile& file, const UpAr
         names.push_back(step.name);
     }
     return wait_for_routes(context, routed_jobs(file.project, names));
+}
+
+// Renews the project and assigns its host directories, unless its release would be refused.
+Outcome<void> prepare_release(Context& context, const ComposeFile& file, const UpPlan& planned) {
+    if (planned.ttl.ms != 0 || std::ranges::any_of(planned.folders, &HostFolder::is_new)) {
+        if (auto good = check_release(context, {file.project, planned.steps}); !good) return good;
+    }
+    const auto renewed = renew_project(context, file.project.name, planned.ttl, planned.steps);
+    if (!renewed) return failed(renewed.error());
+    const auto given = give_folders(context, planned.folders);
+    if (!given) return failed(given.error());
+    return {};
 }
 
 Outcome<Exit> up(Context& context, UpArguments arguments) {
@@ -252,14 +182,8 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
         const auto sure = confirm(context, wanted, consequence(steps));
         if (!sure) return failed(sure.error());
     }
-    const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
-    if (!renewed) return failed(renewed.error());
-    const auto given = give_folders(context, planned->folders);
-    if (!given) return failed(given.error());
-    const auto stored = store_route_secrets(context, file->project);
-    if (!stored) return failed(stored.error());
-    if (arguments.rollback) return release_or_roll_back(context, *file, arguments, steps);
-    return release_project(context, *file, arguments, steps, context.world.draw_id());
+    if (const auto good = prepare_release(context, *file, *planned); !good) return failed(good.error());
+    return release_steps(context, *file, arguments, steps);
 }
 
 }  // namespace
@@ -277,14 +201,16 @@ void add_up_command(Program& program) {
     raising.add_option("--scale", arguments->scale, "run N replicas of a service; repeatable")
         .type_name("SERVICE=N")
         .one_value();
-    const auto detach = raising.add_flag("-d,--detach", arguments->detach,
+    raising.add_flag("-d,--detach", arguments->detach,
                                          "do not wait until the services are healthy");
     raising.add_option("-m,--message", arguments->message, "describe the release in the history")
         .type_name("TEXT");
     raising
         .add_flag("--rollback", arguments->rollback,
-                  "roll back all services of this release if one of them fails")
-        .not_with(detach);
+                  "roll back all services of this release if one of them fails");
+    raising.add_option("--deadline", arguments->deadline, "fail the release if it makes no progress for this long")
+        .type_name("TIME")
+        .when_given([raw = arguments.get()] { raw->has_deadline = true; });
     raising.add_flag("--dry-run", arguments->dry_run,
                      "print what would change, and write, build and pull nothing");
     raising.add_flag(

@@ -24,6 +24,7 @@ void add_stats_command(Program& program);
 void add_inspect_command(Program& program);
 void add_scale_commands(Program& program);    // scale, rm
 void add_release_commands(Program& program);  // pause, resume, promote
+void add_abort_command(Program& program);
 void add_history_commands(Program& program);  // history, diff
 void add_rollback_command(Program& program);
 void add_job_commands(Program& program);

@@ -16,7 +16,7 @@ Run and manage jobs
   run, job                         run an image; manage JSON and scheduled jobs
   up, down, build, config          manage the services of a Compose file
   scale, stop, start, restart, rm  change or remove existing jobs
-  pause, resume, promote           hold or continue the release of a new version
+  pause, resume, promote, abort    hold, continue or end a release
   history, diff, rollback          list, compare or undo releases
   exec, cp                         run a command in a container; copy files
   route, cert, block, unblock      manage host names, HTTPS and blocked clients

@@ -148,4 +148,19 @@ Outcome<Exit> wait_for_routes(Context& context, const std::vector<std::string>& 
     return report_routes(context, served);
 }
 
+void await_gateways(Context& context, const std::vector<std::string>& jobs) {
+    auto nodes = living_nodes(context).value_or(std::vector<std::string>{});
+    if (nodes.empty()) return;
+    std::vector<std::string> routed;
+    const auto own = routes_at(context, nodes.front(), jobs);
+    for (const auto& route : own.routes) {
+        routed.push_back(jobs_of_route(route).front());
+    }
+    nodes.resize(routed.empty() ? 0 : std::min(nodes.size(), kGatewaysAsked));
+    const auto start = context.world.now();
+    for (const auto& node : nodes) {
+        settled_routes_at(context, node, routed, start);
+    }
+}
+
 }  // namespace shoal::cli

@@ -15,4 +15,7 @@ Outcome<std::vector<std::string>> living_nodes(Context& context);
 // route is rejected, or if no node serves it.
 Outcome<Exit> wait_for_routes(Context& context, const std::vector<std::string>& jobs);
 
+// Gives the gateways time to take the routes that these jobs have, if any. It reports nothing.
+void await_gateways(Context& context, const std::vector<std::string>& jobs);
+
 }  // namespace shoal::cli

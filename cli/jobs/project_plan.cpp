@@ -108,6 +108,12 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Job& existing,
                        .before = join(existing.platforms, ", "),
                        .after = "all of the image"});
     }
+    if (or_empty(existing.release).retires && out.empty()) {
+        out.push_back({.field = "release",
+                       .visibility = api::FieldChange::Visibility::Always,
+                       .before = "to be removed",
+                       .after = "current"});
+    }
     // After a rollback, the changes to the running version say all.
     const bool is_told = release_state(existing) == "rolled-back" && !out.empty();
     if (has_failed_release(existing) && !is_told) out.push_back(release_change(existing, out));

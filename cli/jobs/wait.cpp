@@ -11,6 +11,7 @@
 #include "cli/jobs/wait_messages.h"
 #include "cli/text/text.h"
 #include "node/api/responses/progress.h"
+#include "node/job/release.h"
 
 #include <fmt/format.h>
 
@@ -34,7 +35,7 @@ constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back 
 
 class Waiting {
 public:
-    Waiting(Context& context, std::vector<Awaited> awaited, Ending ending)
+    Waiting(Context& context, std::vector<Awaited> awaited, Ending ending, std::optional<RolloutId> rollout)
         : context_(context),
           awaited_(std::move(awaited)),
           ending_(ending),
@@ -42,14 +43,17 @@ public:
           progress_(context),
           reasons_(context),
           jobs_(awaited_.size()),
-          ahead_(awaited_.size()) {}
+          ahead_(awaited_.size()), rollout_(std::move(rollout)) {}
 
     Outcome<Exit> run() {
         const auto started = now();
         auto deadline = started;
         for (;;) {
-            if (auto polled = poll(); !polled) return failed(polled.error());
-            const auto limit = context_.flags.timeout.value_or(kWait + configured_wait(jobs_));
+            const Exit if_late = exit_if_late();  // A rollback hides what the release waited for.
+            const auto polled = poll();
+            if (auto ended = follow_rollout(if_late)) return failed(std::move(*ended));
+            if (!polled) return failed(polled.error());
+            const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) + configured_wait(jobs_));
             deadline = extended_for_batches(std::max(deadline, started + limit));
             if (auto outcome = outcome_by(deadline)) return std::move(*outcome);
             if (!context_.world.pause(kPollEvery)) return interrupted();
@@ -78,14 +82,28 @@ private:
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
             const Job& job = ahead_[i];
             const bool has_stopped = has_failed_release(job) || release_state(job) == "paused";
-            if (has_stopped && job.generation >= awaited_[i].generation) {
+            if (has_stopped && !awaited_[i].is_restored && job.generation >= awaited_[i].generation) {
                 return &jobs_[i];
             }
         }
         return nullptr;
     }
 
-    [[nodiscard]] bool is_monitored() const { return std::ranges::any_of(ahead_, awaits_verdict); }
+    [[nodiscard]] bool is_monitored() const { return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict); }
+
+    // Returns the failure if the cluster has ended the release.
+    std::optional<Failure> follow_rollout(Exit if_late) {
+        if (!rollout_) return std::nullopt;
+        const auto found = fetch_rollout(context_, *rollout_);
+        awaits_outcome_ = !found || (found->decisive && found->state != "held");
+        // The cluster has the last word if its deadline is the longer one.
+        if (found && milliseconds{found->deadline_ms} > kWait) patience_ = milliseconds{found->deadline_ms} + kWait;
+        if (!found || !has_broken_off(*found)) return std::nullopt;
+        // A job's own failure action is waited for, and has a report of its own.
+        const bool is_up_to_job = found->state == "failed" && stopped_release() != nullptr;
+        if (is_up_to_job) return std::nullopt;
+        return rollout_failure(context_, rollout_->project, *found, if_late);
+    }
 
     // The cluster's verdict is waited for, because a rollback may follow it.
     [[nodiscard]] bool leaves_crashes_to_verdict() const {
@@ -189,17 +207,21 @@ private:
     }
 
     // Was it never placed, does it not get well, or is it only slow?
-    Failure too_late() {
-        reasons_.ask(ahead_);
-        if (settling_.pending_since()) return messages().not_settled(Exit::NotPlaced);
+    [[nodiscard]] Exit exit_if_late() const {
+        if (settling_.pending_since()) return Exit::NotPlaced;
         for (const auto& job : ahead_) {
             for (const auto& slot : job.slots) {
                 if (slot.state == "unhealthy" || slot.state == "failed") {
-                    return messages().not_settled(Exit::Unhealthy);
+                    return Exit::Unhealthy;
                 }
             }
         }
-        return messages().not_settled(Exit::TimedOut);
+        return Exit::TimedOut;
+    }
+
+    Failure too_late() {
+        reasons_.ask(ahead_);
+        return messages().not_settled(exit_if_late());
     }
 
     Exit interrupted() {
@@ -216,6 +238,9 @@ private:
     std::vector<Job> jobs_;   // as a node told them
     std::vector<Job> ahead_;  // and as they are to become: what is waited for
     std::optional<milliseconds> silent_since_{};
+    std::optional<RolloutId> rollout_;
+    bool awaits_outcome_ = false;
+    milliseconds patience_{};
 };
 
 // True if all replicas have run to their end.
@@ -252,9 +277,9 @@ void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
 }  // namespace
 
 Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& jobs,
-                                 Ending ending) {
+Ending ending, const std::optional<RolloutId>& rollout) {
     if (context.world.heed_interrupt) context.world.heed_interrupt();
-    Waiting waiting{context, jobs, ending};
+    Waiting waiting{context, jobs, ending, rollout};
     auto verdict = waiting.run();
     show_jobs(context, waiting, ending);
     if (verdict && *verdict == Exit::Ok) print_canary_hints(context, waiting.jobs());
@@ -272,6 +297,11 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
             "next: shoal ps {0} · shoal logs {0} · shoal explain {0} · shoal rm {0}\n", name);
     }
     return verdict;
+}
+
+std::uint32_t default_deadline_ms(const Context& context) {
+    const auto limit = std::min(context.flags.timeout.value_or(kWait), milliseconds{job::kReleaseSpanMax});
+    return static_cast<std::uint32_t>(limit.count());
 }
 
 }  // namespace shoal::cli

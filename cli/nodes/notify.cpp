@@ -157,11 +157,12 @@ void add_notify_commands(Program& program) {
                    "file that contains the URL, or - for standard input")
         .type_name("FILE")
         .required();
-    add.add_option("--on", arguments->kinds,
-                   "kinds to send, separated by commas: job.down, job.up, release.failed, "
-                   "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
-                   "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
-                   "backup.ok, certificate.expiring, certificate.ok, heartbeat (default: all)")
+    add.add_option(
+           "--on", arguments->kinds,
+           "kinds to send, separated by commas: job.down, job.up, release.failed, "
+           "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
+           "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
+           "backup.ok, certificate.expiring, certificate.ok, heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

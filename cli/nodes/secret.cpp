@@ -9,6 +9,7 @@
 #include "node/base/ascii.h"
 #include "node/job/secrets.h"
 #include "node/job/spec.h"
+#include "cli/jobs/wait.h"
 
 #include <fmt/format.h>
 
@@ -27,6 +28,8 @@ struct SecretArguments {
     std::vector<std::string> constraints{};
     bool all_nodes = false;
     bool has_project = false;
+    std::string release{};  // the project whose services are restarted
+    bool has_release = false;
 };
 
 // An empty --project, as from an unset variable, must not store a secret for all projects.
@@ -81,6 +84,33 @@ Outcome<std::string> read_secret_input(Context& context, const std::string& want
     return std::move(*value);
 }
 
+// Stores the secret, and restarts its users in one project as a release that rolls back.
+Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments, Json secret) {
+    const RolloutId id{arguments.release, context.world.draw_id()};
+    Request request{.wanted = "release secret '" + arguments.name + "'",
+                    .method = "POST",
+                    .path = "/v1/releases/" + url_escaped(id.project + "/"),
+                    .query = {{"submission", id.id}, {"message", "secret " + arguments.name}}};
+    secret["name"] = arguments.name;
+    secret["project"] = arguments.project;
+    request.body.emplace(Json{{"secrets", Json::array({secret})}, {"restart_users", true}, {"rollback", true},
+                              {"deadline_ms", default_deadline_ms(context)}});
+    const auto answer = write(context, std::move(request));
+    if (!answer) return failed(answer.error());
+    std::vector<Awaited> awaited;
+    for (auto& name : texts_of(items_at(*answer, "jobs"), "name")) {
+        awaited.push_back({std::move(name)});
+    }
+    auto settled = wait_until_settled(context, awaited, Ending::Project, id);
+    if (settled || settled.error().exit == Exit::Conflict) return settled;
+    const auto ended = end_rollout(context, id);
+    if (!ended || ended->state != "rolled-back") return settled;
+    const auto recovered = wait_for_recovery(context, *ended);
+    settled.error().happened += recovered ? "\nthe secret and its services were rolled back"
+                                          : "\nthe rollback failed: " + recovered.error().happened;
+    return settled;
+}
+
 Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments) {
     auto request = secret_request(arguments, "store secret '" + arguments.name + "'", "PUT");
     if (auto why = job::secret_name_error(arguments.name); !why.empty()) {
@@ -92,6 +122,7 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
     if (!value) return failed(value.error());
     Json body = Json::object();
     body["value_base64"] = api::to_base64(*value);
+    if (arguments.has_release) return release_secret(context, arguments, std::move(body));
     if (arguments.all_nodes || !arguments.constraints.empty()) {
         body["constraints"] = arguments.constraints;
     }
@@ -104,7 +135,7 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
         printable(fmt::format("secret '{}' saved{}{}", arguments.name,
                               nodes.empty() ? "" : ", readable only by ", join(nodes, ", "))));
     if (!is_set(*answer, "replaced")) return Exit::Ok;
-    const auto users = without_triggered_jobs(context, texts_at(*answer, "used_by"));
+    const auto users = without_triggered_jobs(context, texts_at(*answer, answer->contains("mounted_by") ? "mounted_by" : "used_by"));
     if (!users.empty()) {
         // One command for all of them would also run a migration among them again.
         warn(context,
@@ -166,8 +197,11 @@ void add_secret_commands(Program& program) {
                        "encrypt the secret for the nodes that match now, such as "
                        "'node.labels.vault'; repeatable (default: its previous constraints)");
     constraint.type_name("TEXT").one_value().keep_all();
+    auto release = put.add_option("--release", arguments->release,
+                   "restart this project's services that mount the secret, and restore the previous value if one fails");
+    release.type_name("PROJECT").not_with(constraint).when_given([arguments] { arguments->has_release = true; });
     put.add_flag("--all-nodes", arguments->all_nodes, "remove the constraints of the secret")
-        .not_with(constraint);
+        .not_with(constraint).not_with(release);
 
     program
         .command(group, "ls", "list the secrets, without their values",

@@ -2,6 +2,7 @@
 
 #include "node/agent/epitaph.h"
 #include "node/agent/facts.h"
+#include "node/agent/job_writes.h"
 #include "node/agent/node_settings.h"
 #include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
@@ -12,7 +13,6 @@
 #include "node/base/overloaded.h"
 #include "node/job/pod.h"
 #include "placement/model/copy_records.h"
-#include "node/agent/job_writes.h"
 
 #include <algorithm>
 #include <optional>
@@ -154,9 +154,9 @@ void Agent::run_errands(Instant now, Effects& out) {
                 },
                 [&](const store::Input& in) {
                     carry_all(store_.step(now, in));
-for (const auto& entry : releases_.take_complete()) {
-tell_placement(entry);
-}
+                    for (const auto& entry : releases_.take_complete()) {
+                        tell_placement(entry);
+                    }
                     if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
                         leaving_.next_by = std::min(leaving_.next_by, now);
                     }
@@ -386,8 +386,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
         queue_writes(errands_, releases_.collect(now, wall_.time));
     }
     for (const auto& entry : releases_.substitutes()) {
-tell_placement(entry);
-}
+        tell_placement(entry);
+    }
     queue_writes(errands_, files_.collect(now, wall_.time));
 }
 

@@ -13,6 +13,7 @@
 #include "node/agent/facts.h"
 #include "node/agent/file_keeper.h"
 #include "node/agent/grave.h"
+#include "node/agent/release_keeper.h"
 #include "node/agent/types.h"
 #include "node/base/random.h"
 #include "node/base/signer.h"
@@ -20,7 +21,6 @@
 #include "placement/placement.h"
 #include "store/store.h"
 #include "trust/trust.h"
-#include "node/agent/release_keeper.h"
 
 #include <cstdint>
 #include <deque>

@@ -50,7 +50,8 @@ store::Write FileKeeper::submit(const ClientJob& job) {
 
 // A piece that is there already is written again: that counts its copies, repairs a damaged one,
 // and wins over a deletion that is under way, whose generation is the next one.
-store::Write write_of_piece(const store::Store& store, const ClientJob& job, const job::FilePiece& piece) {
+store::Write write_of_piece(const store::Store& store, const ClientJob& job,
+                            const job::FilePiece& piece) {
     const store::Version* known = store.find(piece.key);
     auto out = piece_write(piece.key, piece.bytes, known == nullptr ? 1 : known->gen + 1, job.wall);
     out.request = job.request;

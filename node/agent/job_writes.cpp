@@ -79,7 +79,8 @@ public:
 
     Result<store::WriteBatch> build() {
         if (context_.store.map().made_by(request_.info.id, name_) == nullptr) {
-            const auto added = make_draft().and_then([&](const auto& draft) { return add_members(draft); });
+            const auto added =
+                make_draft().and_then([&](const auto& draft) { return add_members(draft); });
             if (!added) return fail(added.error());
             for (const auto& [name, secret] : request_.secrets) {
                 add_secret(name, secret);
@@ -113,18 +114,20 @@ private:
     }
 
     Result<placement::ReleaseDraft> make_draft() {
-        placement::ReleaseDraft out{request_.project, record_.info, record_.rollback, {},
+        placement::ReleaseDraft out{request_.project,  record_.info,   record_.rollback, {},
                                     request_.removals, request_.stops, request_.kept};
         const auto is_gone = [&](const std::string& name) { return view_.spec(name) == nullptr; };
         std::erase_if(out.removals, is_gone);
         std::erase_if(out.stops, is_gone);
         std::erase_if(out.awaited, [&](const std::string& name) {
             const job::Spec* marked = view_.marked(name);
-            return marked == nullptr || view_.outcome_for(*marked).result == placement::ReleaseResult::Succeeded;
+            return marked == nullptr ||
+                   view_.outcome_for(*marked).result == placement::ReleaseResult::Succeeded;
         });
         for (const ClientJob& member : request_.jobs) {
             auto spec = accept_member(member);
-            if (!spec) return fail(spec.error().code, member.spec.name + ": " + spec.error().detail);
+            if (!spec)
+                return fail(spec.error().code, member.spec.name + ": " + spec.error().detail);
             out.jobs.push_back(std::move(*spec));
         }
         return out;
@@ -132,15 +135,19 @@ private:
 
     Result<void> add_members(const placement::ReleaseDraft& draft) {
         auto& listed = record_.members;
-        for (const job::Spec& spec : mark_members(view_, context_.placement.ledger().gateway(), draft)) {
+        for (const job::Spec& spec :
+             mark_members(view_, context_.placement.ledger().gateway(), draft)) {
             auto body = stored_body(view_, spec);
             if (!body) return fail(body.error().code, spec.name + ": " + body.error().detail);
             add(job::key_of(spec.name), std::move(*body));
-            listed.push_back({spec.name, next_generation(context_.store, spec.name, request_.wall)});
-            if (auto record = record_removal(context_.store, view_, spec)) history_.push_back(std::move(*record));
+            listed.push_back(
+                {spec.name, next_generation(context_.store, spec.name, request_.wall)});
+            if (auto record = record_removal(context_.store, view_, spec))
+                history_.push_back(std::move(*record));
         }
         for (const auto& name : draft.awaited) {
-            if (std::ranges::count(listed, name, &placement::ReleaseMember::job) == 0) listed.push_back({name});
+            if (std::ranges::count(listed, name, &placement::ReleaseMember::job) == 0)
+                listed.push_back({name});
         }
         return {};
     }
@@ -187,9 +194,10 @@ Result<JobWrites> writes_of(const WriteContext& context, const ClientJob& reques
     }
     auto body = stored_body(view, spec);
     if (!body) return fail(body.error());
-    return JobWrites{std::move(accepted->record),
-                     {request.request, job::key_of(spec.name), std::move(*body), request.submission,
-                      request.wall, request.acks, request.only_if_absent && !view.is_retired(spec.name)}};
+    return JobWrites{
+        std::move(accepted->record),
+        {request.request, job::key_of(spec.name), std::move(*body), request.submission,
+         request.wall, request.acks, request.only_if_absent && !view.is_retired(spec.name)}};
 }
 
 Result<store::WriteBatch> writes_of(const WriteContext& context, const ClientRelease& request) {

@@ -18,7 +18,8 @@ constexpr std::uint64_t kReleaseCollected = 0x72657469726564;
 constexpr std::int64_t kRecordKeptMs = 3'600'000;
 constexpr std::int64_t kRetiredDataKeptMs = std::int64_t{7} * 24 * 3'600'000;
 
-std::optional<placement::ProjectRelease> stored_release(const store::Store& store, const std::string& name) {
+std::optional<placement::ProjectRelease> stored_release(const store::Store& store,
+                                                        const std::string& name) {
     const store::Version* version = store.find(name);
     if (version == nullptr || version->tombstone) return std::nullopt;
     auto record = placement::decode_project_release(version->body.view());
@@ -27,14 +28,15 @@ std::optional<placement::ProjectRelease> stored_release(const store::Store& stor
 }
 
 // Whether the store has that write, or so many later ones that it would not keep it.
-bool has_write(const store::Store& store, const std::string& key, const placement::ProjectRelease& record,
-               std::uint64_t gen) {
+bool has_write(const store::Store& store, const std::string& key,
+               const placement::ProjectRelease& record, std::uint64_t gen) {
     const store::Version* winner = store.find(key);
     return store.map().made_by(record.info.id, key) != nullptr ||
            (winner != nullptr && winner->gen >= gen + store::kVersionsKeptMax);
 }
 
-bool is_named_anywhere(const store::Store& store, const placement::View& view, const std::string& name) {
+bool is_named_anywhere(const store::Store& store, const placement::View& view,
+                       const std::string& name) {
     const placement::ProjectRelease& record = *view.project_release(name);
     const auto job_names_it = [&](const placement::ReleaseMember& member) {
         const job::Spec* marked = view.marked(member.job);
@@ -62,14 +64,20 @@ bool is_restorable(const store::Store& store, const placement::View& view, const
 }
 
 store::Write deletion_of(const std::string& key, std::uint64_t gen, WallTime wall) {
-    return {.key = key, .submission = {siphash({gen, kReleaseCollected}, to_bytes(key)), gen}, .wall = wall};
+    return {.key = key,
+            .submission = {siphash({gen, kReleaseCollected}, to_bytes(key)), gen},
+            .wall = wall};
 }
 
 }  // namespace
 
-tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now, const ClientRelease& request) {
+tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now,
+                                                                 const ClientRelease& request) {
     const auto name = placement::release_name(request.project, request.info.id);
-    WriteDone refusal{.request = request.request, .outcome = store::WriteOutcome::Exists, .key = name, .why = "meets another one that is being written"};
+    WriteDone refusal{.request = request.request,
+                      .outcome = store::WriteOutcome::Exists,
+                      .key = name,
+                      .why = "meets another one that is being written"};
     // The view shows a release only once it is on disk, so another one would ignore it until then.
     for (const auto& [id, other] : submissions_) {
         if (other.release != name && store_.find(other.release) == nullptr &&
@@ -105,7 +113,8 @@ bool ReleaseKeeper::withholds(const std::string& release, const std::string& key
     return true;
 }
 
-std::optional<placement::ReleaseSeen> ReleaseKeeper::see_record(const store::EntryChanged& changed) {
+std::optional<placement::ReleaseSeen> ReleaseKeeper::see_record(
+    const store::EntryChanged& changed) {
     if (!changed.key.starts_with(placement::kReleasePrefix)) return std::nullopt;
     if (changed.winner.tombstone) {
         complete_.erase(changed.key);
@@ -116,7 +125,8 @@ std::optional<placement::ReleaseSeen> ReleaseKeeper::see_record(const store::Ent
     return placement::ReleaseSeen{changed.key, std::move(record)};
 }
 
-bool ReleaseKeeper::is_complete(const std::string& name, const placement::ProjectRelease& record) const {
+bool ReleaseKeeper::is_complete(const std::string& name,
+                                const placement::ProjectRelease& record) const {
     // Long after the end of a release, the store may have forgotten one of its jobs.
     const auto result = placement_.view().notes.joined(name).outcome.result;
     if (result != placement::ReleaseResult::None || SHOAL_MUTANT(StartOnRecordAlone)) return true;
@@ -128,7 +138,8 @@ bool ReleaseKeeper::is_complete(const std::string& name, const placement::Projec
         return store_.map().made_by(record.info.id, secret_key(secret)) != nullptr ||
                (winner != nullptr && winner->wall > record.info.at);
     };
-    return std::ranges::all_of(record.members, has_job) && std::ranges::all_of(record.secrets, has_secret);
+    return std::ranges::all_of(record.members, has_job) &&
+           std::ranges::all_of(record.secrets, has_secret);
 }
 
 std::vector<store::EntryChanged> ReleaseKeeper::take_complete() {
@@ -172,7 +183,8 @@ std::vector<store::Write> ReleaseKeeper::collect(Instant now, WallTime wall) con
     for (const auto& [name, record] : view.releases) {
         // A client may still ask for the outcome of a recent one.
         if (!record || record->info.at.ms > wall.ms - kRecordKeptMs) continue;
-        if (!is_named_anywhere(store_, view, name)) out.push_back(deletion_of(name, store_.find(name)->gen, wall));
+        if (!is_named_anywhere(store_, view, name))
+            out.push_back(deletion_of(name, store_.find(name)->gen, wall));
     }
     for (const auto& [name, known] : view.jobs) {
         if (!view.is_retired(name) || is_restorable(store_, view, *known.marked, wall)) continue;

@@ -18,7 +18,8 @@ public:
         : store_(store), placement_(placement) {}
 
     // Returns the writes of the release, or the answer that refuses it.
-    [[nodiscard]] tl::expected<store::WriteBatch, WriteDone> submit(Instant now, const ClientRelease& request);
+    [[nodiscard]] tl::expected<store::WriteBatch, WriteDone> submit(Instant now,
+                                                                    const ClientRelease& request);
 
     // Returns nothing while other writes of the same release are unanswered.
     [[nodiscard]] std::optional<WriteDone> written(const WriteDone& done);
@@ -27,7 +28,8 @@ public:
     [[nodiscard]] bool withholds(const std::string& release, const std::string& key);
 
     // The input for placement if the entry is the record of a release and is not withheld.
-    [[nodiscard]] std::optional<placement::ReleaseSeen> see_record(const store::EntryChanged& changed);
+    [[nodiscard]] std::optional<placement::ReleaseSeen> see_record(
+        const store::EntryChanged& changed);
 
     // The withheld entries whose release the store now has completely.
     [[nodiscard]] std::vector<store::EntryChanged> take_complete();
@@ -45,7 +47,8 @@ private:
         std::optional<WriteDone> weakest{};
     };
 
-    [[nodiscard]] bool is_complete(const std::string& name, const placement::ProjectRelease& record) const;
+    [[nodiscard]] bool is_complete(const std::string& name,
+                                   const placement::ProjectRelease& record) const;
 
     const store::Store& store_;
     const placement::Placement& placement_;

@@ -91,7 +91,8 @@ std::uint64_t highest_recorded(store::StoreView store, const std::string& name) 
 }
 
 // The highest number that a release has used for the job, which must be stored.
-std::uint64_t last_number_of(store::StoreView store, const placement::View& view, const std::string& name) {
+std::uint64_t last_number_of(store::StoreView store, const placement::View& view,
+                             const std::string& name) {
     const job::Spec& stored = *view.stored(name);
     const bool is_removed = stored.marks && stored.marks->role == job::MemberRole::Removed;
     return std::max({release_of(store, stored).number, highest_recorded(store, name),
@@ -149,7 +150,8 @@ store::Write record_deletion(const StoredRecord& record, WallTime wall) {
 }
 
 // Records that a job which returns was absent from the releases since its removal.
-store::Write record_return(store::StoreView store, const placement::View& view, const job::Spec& accepted) {
+store::Write record_return(store::StoreView store, const placement::View& view,
+                           const job::Spec& accepted) {
     auto record = placement::newest_record(view, accepted.name);
     record.until = accepted.release.number;
     return record_write(record, store.find(job::key_of(accepted.name))->gen, accepted.release.at);
@@ -190,7 +192,8 @@ std::vector<std::string> released_jobs(const placement::View& view, const std::s
     return out;
 }
 
-std::uint64_t next_release_number(store::StoreView store, const placement::View& view, const std::string& project) {
+std::uint64_t next_release_number(store::StoreView store, const placement::View& view,
+                                  const std::string& project) {
     std::uint64_t highest = 0;
     for (const auto& name : released_jobs(view, project)) {
         highest = std::max(highest, last_number_of(store, view, name));
@@ -242,20 +245,24 @@ std::optional<store::Write> assign_release(store::StoreView store, const placeme
         record = placement::record_release(view, *stored);
     }
     // A rollback and a change of stored secrets are releases even if the job stays the same.
-    const bool may_continue = request.release && request.release->restores == 0 && !request.release->changes_secrets;
+    const bool may_continue =
+        request.release && request.release->restores == 0 && !request.release->changes_secrets;
     if (may_continue && record && !makes_release(*stored, record->outcome, accepted)) {
         accepted.release = stored->release;
     } else if (request.release) {
         job::ReleaseInfo& release = accepted.release;
         release = *request.release;
-        if (release.number == 0) release.number = number_for_release(store, view, accepted.name, release.id);
+        if (release.number == 0)
+            release.number = number_for_release(store, view, accepted.name, release.id);
         release.at = request.wall;
         release.node = view.self;
         release.first = stored == nullptr ? release.number : stored->release.first;
         release.template_gen = accepted.template_gen;
-        if (stored != nullptr && placement::differ_in_secrets(*stored, accepted)) release.changes_secrets = true;
+        if (stored != nullptr && placement::differ_in_secrets(*stored, accepted))
+            release.changes_secrets = true;
     }
-    if (request.release && view.is_retired(accepted.name)) return record_return(store, view, accepted);
+    if (request.release && view.is_retired(accepted.name))
+        return record_return(store, view, accepted);
     if (!record || request.only_if_absent || accepted.release == stored->release) {
         return std::nullopt;
     }
@@ -270,7 +277,8 @@ std::optional<store::Write> record_removal(store::StoreView store, const placeme
     auto record = placement::record_release(view, member);
     record.spec.release = release_of(store, member);
     record.until = member.marks->release.number;
-    return record_write(record, store.find(job::key_of(member.name))->gen, member.marks->release.at);
+    return record_write(record, store.find(job::key_of(member.name))->gen,
+                        member.marks->release.at);
 }
 
 Blob job_body(const placement::View& view, job::Spec stored) {

@@ -21,11 +21,13 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
 // The release of a stored job. One that an older node has written follows the job's records.
 [[nodiscard]] job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish);
 
-// The names of the project's jobs, also the retired ones, but not those that are removed after they have run.
+// The names of the project's jobs, also the retired ones, but not those that are removed after they
+// have run.
 [[nodiscard]] std::vector<std::string> released_jobs(const placement::View& view,
                                                      const std::string& project);
 
-[[nodiscard]] std::uint64_t next_release_number(store::StoreView store, const placement::View& view, const std::string& project);
+[[nodiscard]] std::uint64_t next_release_number(store::StoreView store, const placement::View& view,
+                                                const std::string& project);
 
 // The job must be in the view, where it may be retired.
 [[nodiscard]] placement::JobHistory read_history(store::StoreView store,
@@ -48,8 +50,9 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
                                                              WallTime wall);
 
 // Returns the write of the record if the marks of this job remove it.
-[[nodiscard]] std::optional<store::Write> record_removal(store::StoreView store, const placement::View& view,
-                                           const job::Spec& member);
+[[nodiscard]] std::optional<store::Write> record_removal(store::StoreView store,
+                                                         const placement::View& view,
+                                                         const job::Spec& member);
 
 // Encodes the stored form of a job. Its release is left out if older nodes would reject the size.
 [[nodiscard]] Blob job_body(const placement::View& view, job::Spec stored);

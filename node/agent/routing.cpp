@@ -246,8 +246,8 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    // A job with stored files takes several writes; the driver hears of the last.
                    [&](const store::WriteDone& e) {
                        const auto done = releases_.written(e);
-if (!done) return;
-auto next = files_.written(*done);
+                       if (!done) return;
+                       auto next = files_.written(*done);
                        if (const auto* job = std::get_if<ClientJob>(&next)) {
                            Effects refusal;
                            on(now, *job, refusal);
@@ -422,7 +422,8 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());
     }
-    if (auto seen = releases_.see_record(changed)) errands_.push_back(placement::Input{std::move(*seen)});
+    if (auto seen = releases_.see_record(changed))
+        errands_.push_back(placement::Input{std::move(*seen)});
     if (job::is_key(changed.key)) tell_of_job(changed);
 }
 

@@ -1,4 +1,5 @@
 #include "node/agent/secret_content.h"
+
 #include "placement/rules/released_secret.h"
 
 #include <utility>
@@ -38,7 +39,8 @@ std::optional<placement::SecretRecord> find_secret(store::StoreView store,
 }
 
 Result<void> load_secrets(placement::StartContainer& request, store::StoreView store,
-                          const placement::View& view, const placement::Ledger& ledger, const DecryptSecret& decrypt) {
+                          const placement::View& view, const placement::Ledger& ledger,
+                          const DecryptSecret& decrypt) {
     const placement::Promise* promise = ledger.find(placement::replica_id(request.id));
     const job::Spec* version = promise == nullptr ? nullptr : &promise->spec;
     for (const job::SecretMount& mount : request.container.secrets) {

@@ -5,10 +5,10 @@
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "placement/model/container.h"
-#include "placement/model/secret_record.h"
-#include "store/store_view.h"
 #include "placement/model/ledger.h"
+#include "placement/model/secret_record.h"
 #include "placement/model/view.h"
+#include "store/store_view.h"
 
 #include <functional>
 #include <optional>
@@ -30,6 +30,8 @@ using DecryptSecret =
 // overwrites those by their index, leaves them alone. An error names the first secret that the
 // container has to wait for.
 [[nodiscard]] Result<void> load_secrets(placement::StartContainer& request, store::StoreView store,
-                                        const placement::View& view, const placement::Ledger& ledger, const DecryptSecret& decrypt);
+                                        const placement::View& view,
+                                        const placement::Ledger& ledger,
+                                        const DecryptSecret& decrypt);
 
 }  // namespace shoal::agent

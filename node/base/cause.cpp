@@ -36,7 +36,10 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "rate-limited",
     "preparing",
     "not-listening",
-    "probation", "deadline-exceeded", "aborted", "older-node",
+    "probation",
+    "deadline-exceeded",
+    "aborted",
+    "older-node",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

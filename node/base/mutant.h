@@ -179,12 +179,12 @@ enum class Mutant : std::uint8_t {
     StaySealed,            // a group stays sealed when the target of its move is lost
     ShareStartsFirst,      // a replica with a writable share overlaps with its replacement
     // releases of projects
-    WriteUntilRefused,       // the writes before a refused one of the same release stay
-    StartOnRecordAlone,      // a node acts on a release of which it lacks a job
-    OnlyAcceptorJudges,      // no other node continues the release of a lost one
-    AdvanceOnOwnVerdict,     // a job that is proven in an unfinished release counts as good
-    OutcomeByNumber,         // an outcome applies to a concurrent release with the same number
-    StartBesideRemoved,      // a successor does not wait for the service that it replaces
+    WriteUntilRefused,    // the writes before a refused one of the same release stay
+    StartOnRecordAlone,   // a node acts on a release of which it lacks a job
+    OnlyAcceptorJudges,   // no other node continues the release of a lost one
+    AdvanceOnOwnVerdict,  // a job that is proven in an unfinished release counts as good
+    OutcomeByNumber,      // an outcome applies to a concurrent release with the same number
+    StartBesideRemoved,   // a successor does not wait for the service that it replaces
     // pods and probes
     StartPodAtOnce,          // a container starts before the one before it has had its turn
     RepeatInit,              // an agent that restarts runs the init containers again

@@ -111,7 +111,8 @@ std::string canary_obstacle(const Spec& spec) {
 
 void request_restart(Spec& spec, const Spec& current) {
     spec.template_gen = current.template_gen + 1;
-    if (spec.on_change.reloads()) spec.on_change.min_generation = current.on_change.min_generation + 1;
+    if (spec.on_change.reloads())
+        spec.on_change.min_generation = current.on_change.min_generation + 1;
     spec.hold.paused = false;
 }
 

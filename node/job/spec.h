@@ -274,7 +274,7 @@ struct Spec {
     BackupOptions backup{};
     std::vector<Route> routes{};
     RouteState route_state{};
-    bool ordered_start = false;  // a slot is first placed when all lower slots are healthy
+    bool ordered_start = false;           // a slot is first placed when all lower slots are healthy
     std::optional<ReleaseMarks> marks{};  // like `before`, outside the seal and the size limit
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;

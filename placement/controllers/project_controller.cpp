@@ -40,16 +40,19 @@ void ProjectController::follow(const std::string& name) {
 
 void ProjectController::job_changed(const std::string& name) {
     const auto prefix = release_prefix(job::project_of(name));
-    for (auto at = open_.lower_bound(prefix); at != open_.end() && at->first.starts_with(prefix); ++at) {
+    for (auto at = open_.lower_bound(prefix); at != open_.end() && at->first.starts_with(prefix);
+         ++at) {
         Release& release = at->second;
         if (release.judge && release.judge->review(name)) release.due = {};
     }
 }
 
-void ProjectController::judge(Instant now, const std::string& name, Release& release, Effects& out) {
+void ProjectController::judge(Instant now, const std::string& name, Release& release,
+                              Effects& out) {
     const ProjectRelease& record = *view_.project_release(name);
-    const bool coordinates = SHOAL_MUTANT(OnlyAcceptorJudges) ? record.info.node == view_.self
-                                                              : notes_.is_author(name, release.rank);
+    const bool coordinates = SHOAL_MUTANT(OnlyAcceptorJudges)
+                                 ? record.info.node == view_.self
+                                 : notes_.is_author(name, release.rank);
     release.due = coordinates ? notes_.synced_at() : kNever;
     if (!coordinates) release.judge.reset();
     if (release.due > now) return;

@@ -28,7 +28,8 @@ ProjectJudge::Judgment ProjectJudge::step(Instant now, const ProjectRelease& rec
     ReleaseOutcome outcome = outcome_of_members(now, out.again);
     if (noted.result == ReleaseResult::Failed) {
         // `resume` can complete the release, unless the failure has reversed a handover.
-        if (outcome.result != ReleaseResult::Succeeded || has_undone_member(noted.result)) return out;
+        if (outcome.result != ReleaseResult::Succeeded || has_undone_member(noted.result))
+            return out;
     } else if (outcome.result == ReleaseResult::None) {
         outcome = outcome_of_time(now, record, out);
     }
@@ -83,19 +84,25 @@ ReleaseOutcome ProjectJudge::outcome_of_members(Instant now, Instant& again) con
         const job::Spec* winner = view_.marked(name);
         if (winner == nullptr || view_.jobs.at(name).gen != member.listed.gen) continue;
         const auto why = own_words("a concurrent release has replaced " + name);
-        return {.result = ReleaseResult::Superseded, .job = name, .failure = failed_verdict(view_, *winner, why)};
+        return {.result = ReleaseResult::Superseded,
+                .job = name,
+                .failure = failed_verdict(view_, *winner, why)};
     }
     if (const Member* failed = first_in(MemberState::Failed)) {
-        return {.result = ReleaseResult::Failed, .job = failed->listed.job, .failure = failed->progress.failure};
+        return {.result = ReleaseResult::Failed,
+                .job = failed->listed.job,
+                .failure = failed->progress.failure};
     }
-    if (proven_at <= now) return {.result = is_whole ? ReleaseResult::Succeeded : ReleaseResult::Dissolved};
+    if (proven_at <= now)
+        return {.result = is_whole ? ReleaseResult::Succeeded : ReleaseResult::Dissolved};
     again = proven_at;
     return {};
 }
 
 ReleaseOutcome ProjectJudge::outcome_of_time(Instant now, const ProjectRelease& record,
                                              Judgment& out) const {
-    if (record.aborted) return fail_unproven(now, own_words("the release was aborted", Cause::Aborted), out);
+    if (record.aborted)
+        return fail_unproven(now, own_words("the release was aborted", Cause::Aborted), out);
     if (idle_since_ == kNever) return {};
     Instant fails_at = kNever;
     for (const auto& [name, member] : members_) {
@@ -118,17 +125,22 @@ ReleaseOutcome ProjectJudge::outcome_of_time(Instant now, const ProjectRelease& 
         return {};
     }
     const auto seconds = std::to_string((record.deadline_ms + 999) / 1000);
-    return fail_unproven(now, own_words("the release made no progress for " + seconds + " s", Cause::DeadlineExceeded), out);
+    return fail_unproven(
+        now,
+        own_words("the release made no progress for " + seconds + " s", Cause::DeadlineExceeded),
+        out);
 }
 
 // Each unproven job gets a verdict of its own too, so that its failure action applies.
-ReleaseOutcome ProjectJudge::fail_unproven(Instant now, const StatusText& why, Judgment& out) const {
+ReleaseOutcome ProjectJudge::fail_unproven(Instant now, const StatusText& why,
+                                           Judgment& out) const {
     ReleaseOutcome outcome{.result = ReleaseResult::Failed};
     for (const auto& [name, member] : members_) {
         const job::Spec* spec = view_.spec(name);
         const bool is_replaced = member.progress.state == MemberState::Replaced;
         if (member.proven_at <= now || is_replaced || spec == nullptr) continue;
-        const auto verdict = failed_verdict(view_, *spec, own_words(name + " is not ready, and ") + why);
+        const auto verdict =
+            failed_verdict(view_, *spec, own_words(name + " is not ready, and ") + why);
         if (outcome.job.empty() || !waits_for(view_, *spec)) {
             outcome.job = name;
             outcome.failure = verdict;
@@ -151,7 +163,8 @@ std::vector<std::string> ProjectJudge::independent_schedules(Instant now) const 
     for (const auto& [name, member] : members_) {
         const job::Spec* marked = view_.marked(name);
         if (marked == nullptr || !marked->marks->deferred || marked->marks->ends_job()) continue;
-        if (std::ranges::none_of(all_dependencies(view_, *marked), is_unproven)) out.push_back(name);
+        if (std::ranges::none_of(all_dependencies(view_, *marked), is_unproven))
+            out.push_back(name);
     }
     return out;
 }

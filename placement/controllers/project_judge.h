@@ -22,7 +22,8 @@ public:
     bool review(const std::string& job);
     void review_all();
 
-    [[nodiscard]] Judgment step(Instant now, const ProjectRelease& record, const ReleaseOutcome& noted);
+    [[nodiscard]] Judgment step(Instant now, const ProjectRelease& record,
+                                const ReleaseOutcome& noted);
 
 private:
     struct Member {
@@ -39,7 +40,8 @@ private:
     [[nodiscard]] ReleaseOutcome outcome_of_members(Instant now, Instant& again) const;
     [[nodiscard]] ReleaseOutcome outcome_of_time(Instant now, const ProjectRelease& record,
                                                  Judgment& out) const;
-    [[nodiscard]] ReleaseOutcome fail_unproven(Instant now, const StatusText& why, Judgment& out) const;
+    [[nodiscard]] ReleaseOutcome fail_unproven(Instant now, const StatusText& why,
+                                               Judgment& out) const;
     [[nodiscard]] std::vector<std::string> independent_schedules(Instant now) const;
 
     const View& view_;

@@ -1,10 +1,10 @@
 #include "placement/controllers/release_controller.h"
 
 #include "placement/rules/hook_jobs.h"
+#include "placement/rules/member_progress.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/slots.h"
-#include "placement/rules/member_progress.h"
 
 #include <algorithm>
 #include <utility>

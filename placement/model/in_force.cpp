@@ -29,7 +29,8 @@ const ReleaseVerdict* verdict_on(const job::Spec& spec, const Note& note) {
 }
 
 InForce in_force(const job::Spec& wish, const Note& note) {
-    if (auto previous = wish.marks && wish.marks->undone ? job::previous_version(wish) : std::nullopt) {
+    if (auto previous =
+            wish.marks && wish.marks->undone ? job::previous_version(wish) : std::nullopt) {
         if (previous->hooks.revision != wish.hooks.revision) job::detach_hooks(*previous);
         previous->hold = {};
         previous->run = run_in_force(*previous, note.runs);

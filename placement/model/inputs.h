@@ -19,10 +19,10 @@
 #include "placement/model/node_facts.h"
 #include "placement/model/note.h"
 #include "placement/model/permit.h"
+#include "placement/model/project_release.h"
 #include "placement/model/secret_record.h"
 #include "placement/model/volume.h"
 #include "placement/model/webhook.h"
-#include "placement/model/project_release.h"
 
 #include <cstdint>
 #include <limits>
@@ -297,12 +297,13 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input = Choice<
-    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
-                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
-                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
-                 WebhookChanged, DrainChanged, AlertSent, SelfExcluded, SecretChanged, CopyFactSeen,
-                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined, GatewayPorts, ReleaseSeen>>;
+using Input =
+    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
+                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
+                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
+                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
+                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
+                        VolumeExamined, GatewayPorts, ReleaseSeen>>;
 
 }  // namespace shoal::placement

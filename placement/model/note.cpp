@@ -41,7 +41,8 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
 
 ReleaseOutcome join_outcomes(const ReleaseOutcome& a, const ReleaseOutcome& b) {
     const auto rank = [](const ReleaseOutcome& one) {
-        return std::tuple_cat(std::tie(one.sees, one.result, one.job, one.applied), fields(one.failure));
+        return std::tuple_cat(std::tie(one.sees, one.result, one.job, one.applied),
+                              fields(one.failure));
     };
     const auto is_valid = [](const ReleaseOutcome& one) {
         return one.result != ReleaseResult::None && one.failure.why.size() <= kVerdictReasonMax &&

@@ -54,7 +54,7 @@ auto fields(Is<ReleaseVerdict> auto& v) {
 // Of two results of nodes that saw equally many members, the later one in this list counts.
 enum class ReleaseResult : std::uint8_t {
     None = 0,
-    Dissolved = 1,   // A later write has replaced one of its jobs, and the others go on alone.
+    Dissolved = 1,  // A later write has replaced one of its jobs, and the others go on alone.
     Failed = 2,
     Superseded = 3,  // A concurrent release has won one of its jobs.
     Succeeded = 4,
@@ -80,12 +80,12 @@ auto fields(Is<ReleaseOutcome> auto& v) {
 
 struct Note {
     static constexpr std::size_t kReleasedFields = 5;  // see fields_in_use()
-    std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
+    std::vector<ReleaseVerdict> verdicts{};            // one for each template, the newest first
     std::uint64_t requested = 0;    // the generation of the last request for a run that was served
     std::vector<RunRecord> runs{};  // the newest first
     std::vector<Alert> alerts{};
-    WebhookStatus webhook{};  // only in the note of a webhook
-    ReleaseOutcome outcome{};  // only in the note of a project's release
+    WebhookStatus webhook{};    // only in the note of a webhook
+    ReleaseOutcome outcome{};   // only in the note of a project's release
     std::uint64_t stalled = 0;  // the last template whose release made no progress for long
     friend bool operator==(const Note&, const Note&) = default;
 };

@@ -27,12 +27,12 @@ ResolvedMember undone_member(job::Spec stored, const std::optional<job::Spec>& p
         return keeps_data ? stopped_member(std::move(stored)) : ResolvedMember{};
     }
     if (!previous) return {without_marks(std::move(stored))};
-    stored.before = job::Before{
-        .container = previous->container,
-        .template_gen = previous->template_gen,
-        .template_hash = previous->template_hash,
-        .release = previous->release,
-        .routing = job::EarlierRoutes{previous->routes, previous->route_state.since}};
+    stored.before =
+        job::Before{.container = previous->container,
+                    .template_gen = previous->template_gen,
+                    .template_hash = previous->template_hash,
+                    .release = previous->release,
+                    .routing = job::EarlierRoutes{previous->routes, previous->route_state.since}};
     stored.marks->undone = true;
     return {std::move(stored)};
 }

@@ -73,9 +73,9 @@ auto fields(Is<ReleaseSeen> auto& v) {
 [[nodiscard]] bool is_undone(const job::Spec& stored, ReleaseResult result);
 
 struct ResolvedMember {
-    std::optional<job::Spec> wish{};  // nothing: the job is retired
+    std::optional<job::Spec> wish{};         // nothing: the job is retired
     std::optional<job::Spec> alternative{};  // what the outcome may still put in its place
-    bool retires = false;  // it gives way to the other jobs of its project
+    bool retires = false;                    // it gives way to the other jobs of its project
 };
 
 // `stored` must have marks. The wish keeps them only if in_force() has to undo it.

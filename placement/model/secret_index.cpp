@@ -46,7 +46,8 @@ void SecretIndex::see_member(const job::Spec& stored, const ResolvedMember& memb
     job::Spec needs = member.wish.value_or(job::Spec{});
     auto& mounts = needs.container.secrets;
     if (const auto& other = member.alternative) {
-        mounts.insert(mounts.end(), other->container.secrets.begin(), other->container.secrets.end());
+        mounts.insert(mounts.end(), other->container.secrets.begin(),
+                      other->container.secrets.end());
         needs.routes.insert(needs.routes.end(), other->routes.begin(), other->routes.end());
     }
     // `up` deletes unused secrets of routes, but a rollback needs those of a retired job.

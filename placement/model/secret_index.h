@@ -3,8 +3,8 @@
 
 #include "node/base/id.h"
 #include "node/job/spec.h"
-#include "placement/model/secret_record.h"
 #include "placement/model/project_release.h"
+#include "placement/model/secret_record.h"
 
 #include <map>
 #include <optional>

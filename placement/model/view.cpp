@@ -96,7 +96,8 @@ void View::see(const JobChanged& job) {
 }
 
 std::vector<const job::Spec*> View::versions(const std::string& job) const {
-    std::vector<const job::Spec*> out{spec(job), release(job).fallback.get(), release(job).alternative.get()};
+    std::vector<const job::Spec*> out{spec(job), release(job).fallback.get(),
+                                      release(job).alternative.get()};
     std::erase(out, nullptr);
     return out;
 }
@@ -104,7 +105,8 @@ std::vector<const job::Spec*> View::versions(const std::string& job) const {
 std::vector<std::string> View::jobs_of(std::string_view project) const {
     const auto prefix = std::string{project} + "/";
     std::vector<std::string> out;
-    for (auto at = jobs.lower_bound(prefix); at != jobs.end() && at->first.starts_with(prefix); ++at) {
+    for (auto at = jobs.lower_bound(prefix); at != jobs.end() && at->first.starts_with(prefix);
+         ++at) {
         if (at->second.spec || at->second.marked) out.push_back(at->first);
     }
     return out;

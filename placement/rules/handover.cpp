@@ -15,8 +15,9 @@ namespace {
 
 bool writes_to_source(const job::Spec* spec, const Mount& wanted) {
     return spec != nullptr && std::ranges::any_of(spec->container.mounts, [&](const Mount& mount) {
-        return mount.kind == wanted.kind && mount.source == wanted.source && !mount.read_only;
-    });
+               return mount.kind == wanted.kind && mount.source == wanted.source &&
+                      !mount.read_only;
+           });
 }
 
 bool takes_data(const View& view, const job::Spec& next, const job::Spec& old) {
@@ -31,7 +32,9 @@ bool takes_data(const View& view, const job::Spec& next, const job::Spec& old) {
 bool takes_host_port(const job::Spec& next, const job::Spec& old, const GatewayPorts& gateway) {
     if (next.container.process.host_network && old.container.process.host_network) return true;
     return std::ranges::any_of(next.container.ports, [&](const PortWish& wish) {
-        const auto collides = [&](const PortWish& held) { return job::want_same_host_port(wish, held); };
+        const auto collides = [&](const PortWish& held) {
+            return job::want_same_host_port(wish, held);
+        };
         return std::ranges::any_of(old.container.ports, collides) ||
                (!old.routes.empty() && std::ranges::count(gateway.ports, wish.host_port) != 0);
     });
@@ -109,11 +112,12 @@ bool has_ending_replica(const View& view, const std::string& name) {
 
 }  // namespace
 
-void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members) {
-    if (std::ranges::none_of(members, [](const auto& one) { return one.marks->ends_job(); })) return;
-    const bool moves_data = hand_over_where(members, [&](const auto& next, const auto& old) {
-        return takes_data(view, next, old);
-    });
+void plan_handovers(const View& view, const GatewayPorts& gateway,
+                    std::vector<job::Spec>& members) {
+    if (std::ranges::none_of(members, [](const auto& one) { return one.marks->ends_job(); }))
+        return;
+    const bool moves_data = hand_over_where(
+        members, [&](const auto& next, const auto& old) { return takes_data(view, next, old); });
     hand_over_where(members, [&](const auto& next, const auto& old) {
         return takes_host_port(next, old, gateway) ||
                (update_pace(old).stop_first && next.marks->role == job::MemberRole::Added);

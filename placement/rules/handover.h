@@ -12,6 +12,7 @@ namespace shoal::placement {
 void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members);
 
 // Says which of its rivals still has a replica that must end before the job is placed.
-[[nodiscard]] std::optional<std::string> waits_for_handover(const View& view, const job::Spec& spec);
+[[nodiscard]] std::optional<std::string> waits_for_handover(const View& view,
+                                                            const job::Spec& spec);
 
 }  // namespace shoal::placement

@@ -1,9 +1,9 @@
 #include "placement/rules/member_marks.h"
 
 #include "node/base/mutant.h"
+#include "node/job/protection_rules.h"
 #include "placement/rules/handover.h"
 #include "placement/rules/rollback.h"
-#include "node/job/protection_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -52,7 +52,8 @@ bool is_in_draft(const ReleaseDraft& draft, const std::string& name) {
 bool is_task(const View& view, const ReleaseDraft& draft, const job::Spec& spec) {
     if (job::has_trigger(spec)) return false;
     const job::Spec* wish = view.wish(spec.name);
-    if (job::is_batch(spec) || (wish != nullptr && is_one_off_task(view, record_release(view, *wish)))) {
+    if (job::is_batch(spec) ||
+        (wish != nullptr && is_one_off_task(view, record_release(view, *wish)))) {
         return true;
     }
     const auto awaits_it = [&](const After& after) {
@@ -69,7 +70,8 @@ job::Spec written_member(const View& view, const ReleaseDraft& draft, job::Spec 
         return spec;
     }
     auto previous = version_to_restore(view, draft, spec.name);
-    spec.marks = new_marks(view, draft, spec.name, previous ? MemberRole::Changed : MemberRole::Added);
+    spec.marks =
+        new_marks(view, draft, spec.name, previous ? MemberRole::Changed : MemberRole::Added);
     if (!previous) return spec;
     const auto is_released = [&](const std::string& name) {
         const job::Spec* other = view.spec(name);
@@ -164,9 +166,9 @@ job::Spec keep_marks(const View& view, job::Spec accepted) {
     out.marks.reset();
     if (out != *wish) {
         // The stored version is not in force. Any real change replaces it with the one that is.
-        const bool is_transient =
-            wish->marks ? is_from_undone
-                        : accepted.template_gen == wish->template_gen && accepted.replicas == wish->replicas;
+        const bool is_transient = wish->marks ? is_from_undone
+                                              : accepted.template_gen == wish->template_gen &&
+                                                    accepted.replicas == wish->replicas;
         if (!is_transient) return accepted;
         copy_transient_state(out, accepted);
     } else {

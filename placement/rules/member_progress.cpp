@@ -91,7 +91,8 @@ MemberProgress member_progress(const View& view, const std::string& release,
     const job::Spec* spec = view.spec(member.job);
     if (spec == nullptr || job::has_trigger(*spec)) return {MemberState::Ready};
     if (is_ours && marked->marks->ends_job()) {
-        const bool migrates = spec->hooks.kind == job::HookKind::PreStart && is_at_work(view, *spec);
+        const bool migrates =
+            spec->hooks.kind == job::HookKind::PreStart && is_at_work(view, *spec);
         return {migrates ? MemberState::Running : MemberState::Ready};
     }
     const bool is_added = is_ours && marked->marks->role == job::MemberRole::Added;
@@ -128,8 +129,8 @@ ReleaseVerdict failed_verdict(const View& view, const job::Spec& spec, const Hel
     const bool is_of_hook = slot.job != spec.name || job::is_hook(spec);
     std::string subject = spec.global ? spec.name : to_string(slot);
     if (is_of_hook) subject = "hook " + slot.job;
-    auto out = failed_verdict(view, spec,
-                              own_words(subject + " on " + view.name_of(replica.node) + ": ") + why);
+    auto out = failed_verdict(
+        view, spec, own_words(subject + " on " + view.name_of(replica.node) + ": ") + why);
     out.index = slot.index;
     out.epoch = replica.claim.epoch;
     out.node = replica.node;

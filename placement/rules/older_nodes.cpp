@@ -13,7 +13,8 @@ namespace {
 // The lowest level that knows every field that the job uses.
 std::uint32_t level_of(const job::Spec& spec) {
     const auto& marks = spec.marks;
-    if (marks && (marks->reverts || marks->deferred || marks->ends_job() || !marks->rivals.empty())) {
+    if (marks &&
+        (marks->reverts || marks->deferred || marks->ends_job() || !marks->rivals.empty())) {
         return kProjectReleaseLevel;
     }
     // The accepting node marks shared ports, so no member of the job names them.

@@ -12,9 +12,11 @@ namespace {
 
 RecordedOutcome recorded_outcome(const View& view, const job::Spec& wish) {
     const job::Spec* marked = view.marked(wish.name);
-    if (marked != nullptr && !marked->marks->ends_job() && is_undone(*marked, view.outcome_for(*marked).result) &&
+    if (marked != nullptr && !marked->marks->ends_job() &&
+        is_undone(*marked, view.outcome_for(*marked).result) &&
         (!wish.before || wish.before->release != wish.release)) {
-        return view.outcome_for(*marked).job == wish.name ? RecordedOutcome::Failed : RecordedOutcome::RolledBack;
+        return view.outcome_for(*marked).job == wish.name ? RecordedOutcome::Failed
+                                                          : RecordedOutcome::RolledBack;
     }
     // `stop` and `restart` give a good release a new template, which may never get a verdict.
     if (!wish.before || wish.before->release == wish.release) return RecordedOutcome::Good;

@@ -31,7 +31,7 @@ struct ReleaseRecord {
     std::uint64_t until = kNotReplaced;  // the number of the release that replaced it
     RecordedOutcome outcome = RecordedOutcome::Good;
     bool completed = false;  // a replica of it had exited with status 0
-    bool removed = false;  // the job did not exist in this release
+    bool removed = false;    // the job did not exist in this release
     friend bool operator==(const ReleaseRecord&, const ReleaseRecord&) = default;
 };
 

@@ -1,10 +1,10 @@
 #include "placement/rules/release_report.h"
 
+#include "node/base/ascii.h"
+#include "node/job/route_guards.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/slots.h"
-#include "node/job/route_guards.h"
-#include "node/base/ascii.h"
 
 #include <algorithm>
 
@@ -91,7 +91,9 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
 
 StatusText release_summary(const ReleaseReport& report, const job::Spec& spec) {
     if (report.state != ReleaseState::RolledBack) return report.reason;
-    const auto guards = report.removed_guards.empty() ? "" : ", without the " + shoal::join(report.removed_guards, ", ");
+    const auto guards = report.removed_guards.empty()
+                            ? ""
+                            : ", without the " + shoal::join(report.removed_guards, ", ");
     return report.reason +
            own_words("; rolled back to release " +
                      std::to_string(release_number(spec.release, spec.template_gen)) + guards);

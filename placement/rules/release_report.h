@@ -29,7 +29,7 @@ struct ReleaseReport {
     std::optional<ReleaseVerdict> failure{};
     // "release 8 failed: web.0 on n2: its health check failed 2 times"
     StatusText reason{};
-    std::optional<CanaryReport> canary{};  // until the promotion, also during a pause
+    std::optional<CanaryReport> canary{};       // until the promotion, also during a pause
     std::vector<std::string> removed_guards{};  // of its routes, by a rollback
 };
 

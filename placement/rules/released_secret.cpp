@@ -28,7 +28,8 @@ std::optional<SecretRecord> earlier_secret(const SecretRecord& record) {
 }
 
 SecretRecord secret_for(const View& view, SecretRecord record, const job::Spec* version) {
-    if (gets_earlier_secret(view, record, version)) record = earlier_secret(record).value_or(record);
+    if (gets_earlier_secret(view, record, version))
+        record = earlier_secret(record).value_or(record);
     record.release.clear();
     record.earlier = {};
     return record;

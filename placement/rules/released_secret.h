@@ -11,7 +11,8 @@ namespace shoal::placement {
 
 // The secret for that version of a job, without the earlier value. Without a version, it is the
 // secret for jobs outside the release.
-[[nodiscard]] SecretRecord secret_for(const View& view, SecretRecord record, const job::Spec* version);
+[[nodiscard]] SecretRecord secret_for(const View& view, SecretRecord record,
+                                      const job::Spec* version);
 
 // The version that answers the job's requests: the last good one while a replica of it is healthy.
 [[nodiscard]] const job::Spec* serving_version(const View& view, const std::string& name);

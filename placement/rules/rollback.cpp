@@ -1,11 +1,11 @@
 #include "placement/rules/rollback.h"
 
 #include "node/base/mutant.h"
-#include "node/job/protection_rules.h"
-#include "placement/rules/slots.h"
-#include "placement/rules/rollback_secrets.h"
 #include "node/job/port_range.h"
+#include "node/job/protection_rules.h"
 #include "node/job/route_guards.h"
+#include "placement/rules/rollback_secrets.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <utility>
@@ -19,7 +19,8 @@ const job::Spec& latest_version(const View& view, const std::string& name) {
 }
 
 bool has_failed_in(const ReleaseRecord& version) {
-    return version.outcome == RecordedOutcome::Failed || version.outcome == RecordedOutcome::RolledBack;
+    return version.outcome == RecordedOutcome::Failed ||
+           version.outcome == RecordedOutcome::RolledBack;
 }
 
 // The newest release of the job. After an automatic rollback and a `scale`, it is not the first.
@@ -81,7 +82,8 @@ RollbackStep step_for_newer_job(const job::Spec& spec, const RollbackOptions& op
     const bool is_reached =
         !spec.routes.empty() || std::ranges::any_of(spec.container.ports, job::names_host_port);
     if (options.lacks_removed_jobs && is_reached) {
-        return step(RollbackAction::Keep, "warning: it may have replaced a job that cannot be restored");
+        return step(RollbackAction::Keep,
+                    "warning: it may have replaced a job that cannot be restored");
     }
     if (job::volumes_of(spec.container.mounts, 0).empty()) {
         return step(RollbackAction::Remove, "it was created later");
@@ -118,7 +120,8 @@ std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets
 bool needs_write(const View& view, const JobHistory& history, const job::ReleaseInfo& to) {
     const std::string& name = history.front().spec.name;
     if (view.is_retired(name)) return true;
-    if (view.wish(name)->marks || view.release(name).retires) return to.number < view.marked(name)->marks->release.number;
+    if (view.wish(name)->marks || view.release(name).retires)
+        return to.number < view.marked(name)->marks->release.number;
     const ReleaseRecord& last = last_attempt(history);
     return &last != &history.front() && to.number < last.spec.release.number;
 }
@@ -136,7 +139,8 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
         return options.stored_secrets.contains(mount.source);
     });
     const bool restores_secrets = restarts || differ_in_secrets(restored, *view.stored(out.job));
-    if (!restores_secrets && !is_forced && !options.secrets && current.spec.release.changes_secrets) {
+    if (!restores_secrets && !is_forced && !options.secrets &&
+        current.spec.release.changes_secrets) {
         out.reason.append(out.reason.empty() ? "" : "; ")
             .append("secrets are not rolled back; add --secrets to restore them");
     }
@@ -146,7 +150,8 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
     }
     out.reason = remark_on_restore(wanted, restores_secrets, out.reason);
     for (const auto& guard : job::removed_guards(current.spec.routes, restored.routes)) {
-        out.reason.append(out.reason.empty() ? "" : "; ").append("warning: this removes the " + guard);
+        out.reason.append(out.reason.empty() ? "" : "; ")
+            .append("warning: this removes the " + guard);
     }
     out.action = RollbackAction::Restore;
     out.spec = std::move(restored);
@@ -171,7 +176,8 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
     const ReleaseRecord& current = history.front();
     const ReleaseRecord* wanted = target_version(view, history, to);
     RollbackStep out{.job = current.spec.name};
-    const bool was_absent = wanted == nullptr ? current.spec.release.first > to.number : wanted->removed;
+    const bool was_absent =
+        wanted == nullptr ? current.spec.release.first > to.number : wanted->removed;
     const bool is_forced = needs_write(view, history, to);
     if ((wanted == &current && !is_forced) || (was_absent && current.removed)) return out;
     if (is_one_off_task(view, wanted == nullptr ? current : *wanted)) {
@@ -211,7 +217,8 @@ void add_hook_steps(const View& view, const RollbackStep& service, std::vector<R
 }
 
 Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHistory>& jobs,
-                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to, const RollbackOptions& options) {
+                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to,
+                                      const RollbackOptions& options) {
     RollbackPlan out{.from = from, .to = to};
     for (const JobHistory& history : jobs) {
         auto step = rollback_step(view, history, to, options);
@@ -279,7 +286,8 @@ Error missing_version(const std::string& job, const job::ReleaseInfo& release) {
 }
 
 Result<RollbackPlan> plan_rollback(const View& view, const std::vector<JobHistory>& jobs,
-                                   const std::optional<job::ReleaseInfo>& to, const RollbackOptions& options) {
+                                   const std::optional<job::ReleaseInfo>& to,
+                                   const RollbackOptions& options) {
     job::ReleaseInfo from;
     for (const JobHistory& history : jobs) {
         const job::ReleaseInfo& release = last_attempt(history).spec.release;
@@ -290,7 +298,8 @@ Result<RollbackPlan> plan_rollback(const View& view, const std::vector<JobHistor
         if (release.number >= from.number || !is_default_target(view, jobs, release)) continue;
         auto plan = rollback_plan_to(view, jobs, from, release, options);
         // Only a repeated rollback passes over a release that changes nothing.
-        const bool is_empty = plan && (plan->steps.empty() || plan->steps.front().action == RollbackAction::Keep);
+        const bool is_empty =
+            plan && (plan->steps.empty() || plan->steps.front().action == RollbackAction::Keep);
         if (!is_empty || from.restores == 0) return plan;
     }
     return fail(Errc::Conflict, "the history has no earlier good release");

@@ -41,7 +41,8 @@ struct RollbackOptions {
 // the one before that. Conflict: there is none, or a version or a secret is no longer kept.
 [[nodiscard]] Result<RollbackPlan> plan_rollback(const View& view,
                                                  const std::vector<JobHistory>& jobs,
-                                                 const std::optional<job::ReleaseInfo>& to, const RollbackOptions& options = {});
+                                                 const std::optional<job::ReleaseInfo>& to,
+                                                 const RollbackOptions& options = {});
 
 // The error for a job whose version of that release is no longer kept.
 [[nodiscard]] Error missing_version(const std::string& job, const job::ReleaseInfo& release);

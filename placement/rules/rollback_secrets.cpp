@@ -10,7 +10,8 @@ namespace {
 std::vector<job::Spec> versions_with_secrets(const View& view, const std::string& name) {
     const job::Spec& stored = *view.stored(name);
     std::vector<job::Spec> out;
-    if (view.release(name).phase == ReleasePhase::Failed) out.push_back(*view.release(name).fallback);
+    if (view.release(name).phase == ReleasePhase::Failed)
+        out.push_back(*view.release(name).fallback);
     if (const job::Spec* current = view.spec(name)) out.push_back(*current);
     out.push_back(stored);
     if (stored.before) out.push_back(job::with_template(stored, *stored.before));
@@ -26,10 +27,12 @@ bool have_other_secrets(const JobHistory& history, std::uint64_t a, std::uint64_
     });
 }
 
-const job::File* find_secret_file(const std::vector<job::Spec>& versions, const job::File& recorded) {
+const job::File* find_secret_file(const std::vector<job::Spec>& versions,
+                                  const job::File& recorded) {
     for (const job::Spec& version : versions) {
         for (const job::File& file : version.container.files) {
-            if (file.secret && file.target == recorded.target && file.container == recorded.container)
+            if (file.secret && file.target == recorded.target &&
+                file.container == recorded.container)
                 return &file;
         }
     }
@@ -49,8 +52,8 @@ Result<void> fill_secrets(const View& view, const JobHistory& history, const Rel
         if (!file.secret) continue;
         const job::File* secret = find_secret_file(versions, file);
         if (secret == nullptr) {
-            return fail(Errc::Conflict, "release " + std::to_string(number) + " of " + restored.name +
-                                            " needs the secret " + file.target +
+            return fail(Errc::Conflict, "release " + std::to_string(number) + " of " +
+                                            restored.name + " needs the secret " + file.target +
                                             ", and the history keeps no secrets");
         }
         file.content = secret->content;

@@ -1,9 +1,9 @@
 #include "placement/rules/waiting.h"
 
+#include "placement/rules/handover.h"
 #include "placement/rules/hook_jobs.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
-#include "placement/rules/handover.h"
 
 #include <algorithm>
 #include <map>

@@ -89,7 +89,8 @@ static Table table_of(Canaries& v) {
 
 static Table table_of(Release& v) {
     return table("Release", base<ReleaseLine>(v), base<ReleaseStatus>(v), ROW(number),
-                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary), ROW(retires).if_set(), ROW(removed_guards).if_set());
+                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary),
+                 ROW(retires).if_set(), ROW(removed_guards).if_set());
 }
 
 static Table table_of(RolloutJob& v) {
@@ -131,7 +132,8 @@ static Table table_of(RollbackStep& v) {
 }
 
 static Table table_of(RollbackPlan& v) {
-    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed), ROW(secrets).if_set());
+    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed),
+                 ROW(secrets).if_set());
 }
 
 static Table table_of(JobRun& v) {
@@ -200,8 +202,8 @@ static Table table_of(MountedFile& v) {
 
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
-                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms),
-                 ROW(probes), ROW(files));
+                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms), ROW(probes),
+                 ROW(files));
 }
 
 static Table table_of(Resources& v) {
@@ -358,8 +360,8 @@ static Shapes shapes_of() {
 
 const Shapes& response_shapes() {
     static const Shapes kShapes =
-        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout, JobLine,
-                  JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
+        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
+                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
     return kShapes;
 }
 

@@ -69,6 +69,7 @@ struct AccessObject {
 [[nodiscard]] std::string volume_owner_key(const std::string& volume);
 
 // `view` takes the place of the cluster's own.
-[[nodiscard]] access::Inventory inventory_of(const ClusterView& cluster, const placement::View* view = nullptr);
+[[nodiscard]] access::Inventory inventory_of(const ClusterView& cluster,
+                                             const placement::View* view = nullptr);
 
 }  // namespace shoal::host

@@ -143,8 +143,8 @@ void Containers::start_with_volumes(const agent::StartContainer& what) {
     whole.container.environment.merge(catalog::variables_for(cluster_->view(), what.id.slot.job));
     auto loaded = agent::load_files(whole.container.files, cluster_->store(), *world_.signer);
     if (loaded) {
-        loaded =
-            agent::load_secrets(whole, cluster_->store(), cluster_->view(), cluster_->ledger(), world_.decrypt_secret);
+        loaded = agent::load_secrets(whole, cluster_->store(), cluster_->view(), cluster_->ledger(),
+                                     world_.decrypt_secret);
     }
     if (!loaded) {
         awaiting_files_.insert_or_assign(what.id, what);

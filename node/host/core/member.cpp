@@ -23,6 +23,23 @@
 #include <utility>
 
 namespace shoal::host {
+namespace {
+
+// The arrival or the outcome of a project's release changes its jobs and secrets without a write.
+void announce_release(const std::string& name, const ClusterView& cluster, Containers& containers,
+                      const Member::Events& events) {
+    const auto* release = cluster.view().project_release(name);
+    if (release == nullptr) return;
+    containers.services_changed();
+    for (const auto& member : release->members) {
+        events.changed(job::key_of(member.job));
+    }
+    for (const auto& secret : release->secrets) {
+        events.changed(std::string{placement::kSecretPrefix} + secret);
+    }
+}
+
+}  // namespace
 
 Member::Member(const Dependencies& dependencies, Birth birth, Events events)
     : dependencies_(dependencies),
@@ -302,7 +319,8 @@ void Member::carry(const agent::FactChanged& effect) {
         containers_->services_changed(effect.key);
     }
     if (effect.key.starts_with(placement::kNotePrefix)) {
-        announce_release(effect.key.substr(placement::kNotePrefix.size()), cluster(), *containers_, events_);
+        announce_release(effect.key.substr(placement::kNotePrefix.size()), cluster(), *containers_,
+                         events_);
     }
     copies_->fact_changed(effect.key);
     volumes_.monitor->fact_changed(effect.key);

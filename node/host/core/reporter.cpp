@@ -50,7 +50,8 @@ std::string changed_job_event(const ClusterView& cluster, const agent::EntryChan
     const auto name = effect.key.substr(agent::kJobPrefix.size());
     const job::Spec* marked = cluster.view().marked(name);
     if (marked != nullptr && marked->marks->role == job::MemberRole::Removed) {
-        return "job " + name + " is removed by release " + std::to_string(marked->marks->release.number);
+        return "job " + name + " is removed by release " +
+               std::to_string(marked->marks->release.number);
     }
     auto out = "job " + name + " was changed through " + display_name(cluster, version.author);
     const job::Spec* wish = cluster.view().wish(name);

@@ -119,8 +119,9 @@ private:
     }
 
     std::unique_ptr<http::HttpServer> make_server() {
-        const http::HttpLimits limits{
-            .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax, .large_post_prefix = "/v1/releases/"}};
+        const http::HttpLimits limits{.message = {.large_prefix = "/v1/jobs/",
+                                                  .large_body_max = api::kJobBodyMax,
+                                                  .large_post_prefix = "/v1/releases/"}};
         auto server = std::make_unique<http::HttpServer>(
             loop_, limits, [this](const http::Request& request, const Respond& respond) {
                 handle(request, respond);

@@ -12,7 +12,8 @@ std::size_t body_limit(const MessageLimits& limits, const Head& head) {
     const auto is_below = [&](std::string_view method, std::string_view prefix) {
         return head.method == method && !prefix.empty() && head.target.starts_with(prefix);
     };
-    const bool is_large = is_below("PUT", limits.large_prefix) || is_below("POST", limits.large_post_prefix);
+    const bool is_large =
+        is_below("PUT", limits.large_prefix) || is_below("POST", limits.large_post_prefix);
     return is_large ? limits.large_body_max : limits.body_max;
 }
 

@@ -104,11 +104,11 @@ Response bad_method(const Request& request) {
 
 json receipt_json(const WriteReceipt& written, const std::string& label, const std::string& name) {
     return {{label, name},
-             {"generation", written.generation},
-             {"acked", written.acked},
-             {"wanted", written.wanted},
-             {"missing", written.missing},
-             {"submission", to_hex(written.submission)}};
+            {"generation", written.generation},
+            {"acked", written.acked},
+            {"wanted", written.wanted},
+            {"missing", written.missing},
+            {"submission", to_hex(written.submission)}};
 }
 
 Response answer_write(const OperationResult<WriteReceipt>& written, const std::string& label,

@@ -40,7 +40,8 @@ namespace shoal::host {
                                           const nlohmann::json& more = nlohmann::json::object());
 
 // The body of that answer.
-[[nodiscard]] nlohmann::json receipt_json(const WriteReceipt& written, const std::string& label, const std::string& name);
+[[nodiscard]] nlohmann::json receipt_json(const WriteReceipt& written, const std::string& label,
+                                          const std::string& name);
 
 // Returns a callback that answers the call with answer_write().
 [[nodiscard]] WriteCallback answering(const Call& call, const std::string& label,

@@ -68,12 +68,14 @@ void read_alert_kinds(FieldReader& body, Webhook& webhook) {
         const auto kind = placement::parse_alert_kind(text);
         if (!kind) {
             return body.refuse(
-                "on", fmt::format("'{}' is not a kind of alert; expected job.down, job.up, "
-                                  "release.failed, release.rolled-back, release.stalled, run.failed, run.missed, "
-                                  "node.down, node.up, standby.late, standby.ready, copy.kept, "
-                                  "copy.cleared, backup.failed, backup.ok, certificate.expiring, "
-                                  "certificate.ok or heartbeat",
-                                  text.substr(0, 64)));
+                "on",
+                fmt::format(
+                    "'{}' is not a kind of alert; expected job.down, job.up, "
+                    "release.failed, release.rolled-back, release.stalled, run.failed, run.missed, "
+                    "node.down, node.up, standby.late, standby.ready, copy.kept, "
+                    "copy.cleared, backup.failed, backup.ok, certificate.expiring, "
+                    "certificate.ok or heartbeat",
+                    text.substr(0, 64)));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);
     }

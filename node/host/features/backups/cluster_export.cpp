@@ -14,8 +14,8 @@
 #include "node/job/pod.h"
 #include "node/job/stored_files.h"
 #include "placement/model/copy_index.h"
-#include "placement/rules/slots.h"
 #include "placement/rules/released_secret.h"
+#include "placement/rules/slots.h"
 
 #include <fmt/format.h>
 
@@ -110,7 +110,8 @@ Result<ClusterExport> collect(const Member& member) {
     collect_isolation(isolation::Policy{cluster}, out);
     for (const auto& [key, held] : cluster.store().map().all()) {
         const auto* version = is_exported_key(key) ? cluster.store().find(key) : nullptr;
-        if (version != nullptr && !version->tombstone) out.entries[key] = portable_entry(cluster, key, version->body);
+        if (version != nullptr && !version->tombstone)
+            out.entries[key] = portable_entry(cluster, key, version->body);
     }
     for (const auto& [name, scope] : cluster.view().secrets.all()) {
         if (scope.nodes.empty()) continue;
@@ -153,7 +154,8 @@ Blob portable_entry(const ClusterView& cluster, const std::string& key, const Bl
     if (!key.starts_with(placement::kSecretPrefix)) return body;
     const auto stored = placement::decode_secret(body.view());
     if (!stored || stored->release.empty()) return body;
-    auto secret = placement::secret_in_use(cluster.view(), key.substr(placement::kSecretPrefix.size()), *stored);
+    auto secret = placement::secret_in_use(cluster.view(),
+                                           key.substr(placement::kSecretPrefix.size()), *stored);
     secret.number = 0;
     return Blob{placement::encode_secret(secret)};
 }

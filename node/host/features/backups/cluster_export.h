@@ -44,6 +44,7 @@ struct ClusterExport {
                                         const std::vector<Snapshot>& known);
 
 // An entry of the cluster state as a backup has it. A secret has only the value that is in use.
-[[nodiscard]] Blob portable_entry(const ClusterView& cluster, const std::string& key, const Blob& body);
+[[nodiscard]] Blob portable_entry(const ClusterView& cluster, const std::string& key,
+                                  const Blob& body);
 
 }  // namespace shoal::host::backup

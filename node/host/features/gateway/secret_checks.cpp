@@ -12,8 +12,9 @@
 namespace shoal::host::gateway {
 namespace {
 
-std::string fault_of_secret(const ClusterView& cluster, const NewSecrets& secrets, const std::string& name,
-                            const std::string& user, const job::Route& route) {
+std::string fault_of_secret(const ClusterView& cluster, const NewSecrets& secrets,
+                            const std::string& name, const std::string& user,
+                            const job::Route& route) {
     const auto value_of = [&](const std::string& secret) {
         const auto found = secrets.find(secret);
         return found != secrets.end() ? to_text(found->second.value.view())
@@ -40,7 +41,9 @@ Result<void> check_route_secrets(const ClusterView& cluster, const placement::Vi
             for (const job::Route& route : spec->routes) {
                 const auto fault = fault_of_secret(cluster, secrets, name, user, route);
                 if (fault.empty()) continue;
-                return fail(Errc::Malformed, fmt::format("route {} of {}: the secret '{}': {}", job::route_label(route), user, name, fault));
+                return fail(Errc::Malformed,
+                            fmt::format("route {} of {}: the secret '{}': {}",
+                                        job::route_label(route), user, name, fault));
             }
         }
     }

@@ -94,7 +94,8 @@ Result<std::string> read_route_secret(const ClusterView& cluster, const std::str
                                       const std::string& name) {
     const auto& view = cluster.view();
     auto record = agent::find_secret(cluster.store(), name);
-    if (record) record = placement::secret_for(view, *record, placement::serving_version(view, job));
+    if (record)
+        record = placement::secret_for(view, *record, placement::serving_version(view, job));
     const auto subject = "the secret '" + name + "' ";
     if (!record) return fail(Errc::NotFound, subject + "is missing; shoal secret put " + name);
     if (!placement::scope_of(*record).allows_job(job)) {

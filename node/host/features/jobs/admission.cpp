@@ -2,11 +2,11 @@
 
 #include "node/access/shared_names.h"
 #include "node/gateway/admission.h"
-#include "node/host/features/gateway/stored.h"
-#include "placement/rules/waiting.h"
-#include "placement/rules/member_marks.h"
 #include "node/host/features/gateway/secret_checks.h"
+#include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
+#include "placement/rules/member_marks.h"
+#include "placement/rules/waiting.h"
 
 #include <fmt/format.h>
 
@@ -15,8 +15,9 @@
 namespace shoal::host::jobs {
 namespace {
 
-OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view, const access::Grant& grant,
-                                  const job::Spec& written, WriteKind kind) {
+OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view,
+                                  const access::Grant& grant, const job::Spec& written,
+                                  WriteKind kind) {
     const auto spec = kind == WriteKind::Renewal
                           ? placement::in_force(written, view.notes.joined(written.name)).spec
                           : written;
@@ -35,8 +36,10 @@ OperationResult<void> admit_adoptions(const placement::View& view, const access:
                                       const agent::ClientRelease& release) {
     for (const auto& name : view.jobs_of(release.project)) {
         const job::Spec& stored = *view.stored(name);
-        if (!release.rollback || !placement::may_roll_back(view, placement::release_name(stored))) continue;
-        if (const auto good = access::check_host_access(grant, view, stored); !good) return reject(good.error());
+        if (!release.rollback || !placement::may_roll_back(view, placement::release_name(stored)))
+            continue;
+        if (const auto good = access::check_host_access(grant, view, stored); !good)
+            return reject(good.error());
     }
     return {};
 }
@@ -67,7 +70,8 @@ OperationResult<void> Admission::check(const ClusterView& cluster, const access:
         view.see(placement::JobChanged{name});
     }
     for (const agent::ClientJob& member : release.jobs) {
-        if (const auto good = placement::check_order(view, member.spec); !good) return reject(good.error());
+        if (const auto good = placement::check_order(view, member.spec); !good)
+            return reject(good.error());
     }
     if (const auto good = gateway::check_route_secrets(cluster, view, release.secrets); !good) {
         return reject(good.error());
@@ -78,11 +82,13 @@ OperationResult<void> Admission::check(const ClusterView& cluster, const access:
 void Admission::write(Member& member, const Caller& caller, agent::ClientRelease release,
                       const WriteCallback& done) {
     const auto& cluster = member.cluster();
-    if (!was_written(cluster, placement::release_name(release.project, release.info.id), release.info.id)) {
+    if (!was_written(cluster, placement::release_name(release.project, release.info.id),
+                     release.info.id)) {
         const auto admitted = check(cluster, caller.grant, release);
         if (!admitted) return done(reject(admitted.error()));
         for (const auto& name : release.removals) {
-            if (const auto* spec = cluster.view().spec(name)) record_volume_owners(member, caller, *spec);
+            if (const auto* spec = cluster.view().spec(name))
+                record_volume_owners(member, caller, *spec);
         }
         for (const agent::ClientJob& one : release.jobs) {
             record_volume_owners(member, caller, one.spec);

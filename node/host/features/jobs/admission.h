@@ -26,7 +26,8 @@ public:
                       WriteKind kind, const WriteCallback& done);
 
     // Applies the same rules to the project as the release leaves it.
-    [[nodiscard]] static OperationResult<void> check(const ClusterView& cluster, const access::Grant& grant,
+    [[nodiscard]] static OperationResult<void> check(const ClusterView& cluster,
+                                                     const access::Grant& grant,
                                                      const agent::ClientRelease& release);
     static void write(Member& member, const Caller& caller, agent::ClientRelease release,
                       const WriteCallback& done);

@@ -6,12 +6,12 @@
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/release_routes.h"
+#include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "placement/model/level.h"
-#include "node/host/features/jobs/release_routes.h"
-#include "node/host/features/jobs/release_view.h"
 
 #include <array>
 #include <utility>

@@ -116,7 +116,8 @@ void roll_back(const Call& call) {
     // The target is required, so that a repeated request does not go further back.
     const auto label = call.body.find("to");
     const json secrets = call.body.value("secrets", json(false));
-    if (call.body.size() != 1 + call.body.count("secrets") || !secrets.is_boolean() || label == call.body.end() || !label->is_string()) {
+    if (call.body.size() != 1 + call.body.count("secrets") || !secrets.is_boolean() ||
+        label == call.body.end() || !label->is_string()) {
         return call.respond(error(Errc::Malformed, R"(expected a release, as in {"to": "7"})"));
     }
     const auto target = label->get<std::string>();

@@ -69,12 +69,16 @@ std::string state_of_version(const placement::View& view, const placement::Relea
     const job::Spec* in_force = view.spec(version.spec.name);
     if (version.until == placement::kNotReplaced) {
         const job::Spec* marked = view.marked(version.spec.name);
-        const bool is_undone = marked != nullptr && !marked->marks->ends_job() && marked->release.id == marked->marks->release.id &&
+        const bool is_undone = marked != nullptr && !marked->marks->ends_job() &&
+                               marked->release.id == marked->marks->release.id &&
                                placement::is_undone(*marked, view.outcome_for(*marked).result);
         if (is_undone) return "rolled-back";
-        return std::string{in_force == nullptr ? "current" : to_string(placement::report_release(view, *in_force).state)};
+        return std::string{in_force == nullptr
+                               ? "current"
+                               : to_string(placement::report_release(view, *in_force).state)};
     }
-    if (in_force != nullptr && placement::is_same_release(version.spec.release, in_force->release)) return "current";
+    if (in_force != nullptr && placement::is_same_release(version.spec.release, in_force->release))
+        return "current";
     if (runs_as_last_good(view, version.spec)) return "current";
     if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
     return version.outcome == placement::RecordedOutcome::RolledBack ? "rolled-back" : "replaced";
@@ -264,7 +268,8 @@ api::RollbackPlan view_rollback(const ClusterView& cluster, const ReleaseHistory
     for (const placement::RollbackStep& step : plan.steps) {
         std::vector<api::ChangedField> changes;
         if (step.action == placement::RollbackAction::Restore) {
-            changes = view_release_changes(*cluster.view().stored(step.job), step.spec, show_values);
+            changes =
+                view_release_changes(*cluster.view().stored(step.job), step.spec, show_values);
         }
         jobs.push_back(
             {{step.job, std::string{to_string(step.action)}, std::move(changes)}, step.reason});

@@ -38,6 +38,8 @@ struct ReleaseHistory {
 
 // The jobs that were deleted with their history. Hook jobs are left out, because no rollback
 // restores one.
-[[nodiscard]] std::vector<std::string> jobs_removed_since(const ClusterView& cluster, const std::string& project, const job::ReleaseInfo& since);
+[[nodiscard]] std::vector<std::string> jobs_removed_since(const ClusterView& cluster,
+                                                          const std::string& project,
+                                                          const job::ReleaseInfo& since);
 
 }  // namespace shoal::host

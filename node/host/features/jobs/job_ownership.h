@@ -21,6 +21,7 @@ void limit_docker_sockets(const Caller& caller, job::Spec& spec);
 void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec);
 
 // The part of allow_job() that refuses an image which another project has loaded.
-[[nodiscard]] OperationResult<void> check_image_owners(const ClusterView& cluster, const job::Spec& spec);
+[[nodiscard]] OperationResult<void> check_image_owners(const ClusterView& cluster,
+                                                       const job::Spec& spec);
 
 }  // namespace shoal::host::jobs

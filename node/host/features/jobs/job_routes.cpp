@@ -96,7 +96,8 @@ void show_job(const Call& call) {
     call.respond(found ? answer(*found) : no_job(call));
 }
 
-json submission_json(const ClusterView& cluster, const std::string& name, const SubmissionId& release, const std::vector<std::string>& unkept) {
+json submission_json(const ClusterView& cluster, const std::string& name,
+                     const SubmissionId& release, const std::vector<std::string>& unkept) {
     json out{{"unkept", unkept}};
     const job::Spec* stored = cluster.view().stored(name);
     if (stored != nullptr && stored->release.id == release) out["release"] = stored->release.number;

@@ -24,6 +24,8 @@ void weigh_job(const Call& call);
 void delete_job(const Call& call);
 
 // What the answer to a submitted job has besides its receipt.
-[[nodiscard]] nlohmann::json submission_json(const ClusterView& cluster, const std::string& name, const SubmissionId& release, const std::vector<std::string>& unkept);
+[[nodiscard]] nlohmann::json submission_json(const ClusterView& cluster, const std::string& name,
+                                             const SubmissionId& release,
+                                             const std::vector<std::string>& unkept);
 
 }  // namespace shoal::host

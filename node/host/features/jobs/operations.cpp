@@ -10,12 +10,12 @@
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/preparation.h"
 #include "node/job/route_rules.h"
 #include "placement/rules/hook_jobs.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/waiting.h"
-#include "node/host/features/jobs/preparation.h"
 
 #include <algorithm>
 #include <utility>
@@ -192,7 +192,8 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
         }
         job::Spec again = *view.wish(name);
         if (again.marks) {
-            return reject(Errc::Conflict, "job '" + name + "' was rolled back with its project", "to try again: shoal up");
+            return reject(Errc::Conflict, "job '" + name + "' was rolled back with its project",
+                          "to try again: shoal up");
         }
         if (const auto hook = placement::failed_hook(view, again)) {
             return reject(
@@ -217,9 +218,12 @@ void remove_retired_jobs(Member& member, const std::string& last, const WriteOpt
     const auto& view = member.cluster().view();
     auto others = view.jobs_of(job::project_of(last));
     std::erase(others, last);
-    if (!std::ranges::all_of(others, [&](const auto& name) { return view.is_retired(name); })) return;
+    if (!std::ranges::all_of(others, [&](const auto& name) { return view.is_retired(name); }))
+        return;
     for (const auto& name : others) {
-        member.write({.key = job::key_of(name), .submission = options.submission, .wall = member.clock().wall()},
+        member.write({.key = job::key_of(name),
+                      .submission = options.submission,
+                      .wall = member.clock().wall()},
                      [](const store::WriteDone& /*written*/) {});
     }
 }

@@ -51,7 +51,8 @@ std::optional<OperationError> refuse_canary(const placement::View& view, const j
 }
 
 // What the node has permitted stays so for a version that the project's release may restore.
-void keep_permit_for_rollback(const placement::View& view, const std::string& name, placement::Permit& wanted) {
+void keep_permit_for_rollback(const placement::View& view, const std::string& name,
+                              placement::Permit& wanted) {
     const auto* granted = view.permits.find(name, view.self);
     if (granted == nullptr || !view.release(name).alternative) return;
     const auto previous = job::previous_version(*view.marked(name));
@@ -61,7 +62,8 @@ void keep_permit_for_rollback(const placement::View& view, const std::string& na
     placement::pin_templates(view, *previous, needed);
     const auto keep = [](const auto& items, const auto& had, auto& kept) {
         for (const auto& item : items) {
-            if (std::ranges::count(had, item) > std::ranges::count(kept, item)) kept.push_back(item);
+            if (std::ranges::count(had, item) > std::ranges::count(kept, item))
+                kept.push_back(item);
         }
     };
     keep(needed.reach, granted->reach, wanted.reach);
@@ -85,7 +87,8 @@ agent::ClientJob client_job(const Member& member, job::Spec spec, const WriteOpt
 }
 
 OperationResult<agent::ClientJob> prepare_submission(const Member& member, job::Spec spec,
-    const WriteOptions& options, const job::ReleaseInfo& release) {
+                                                     const WriteOptions& options,
+                                                     const job::ReleaseInfo& release) {
     const auto& view = member.cluster().view();
     // Older nodes do not know this value, and publish ports in no other way.
     const auto common = placement::common_level(view, member.sight().now);
@@ -108,7 +111,8 @@ OperationResult<agent::ClientJob> prepare_submission(const Member& member, job::
 
 // While the image is known: the node that runs a replica chooses ports of its host for it before it
 // has the image, and who submits the job can still be told what it would lose.
-OperationResult<std::vector<std::string>> apply_images(const Member& member, agent::ClientJob& job) {
+OperationResult<std::vector<std::string>> apply_images(const Member& member,
+                                                       agent::ClientJob& job) {
     auto& spec = job.spec;
     // From here on the job is compared with the stored one, so it must have the same form.
     job.pieces = job::store_files(spec, member.sight().signer);
@@ -118,8 +122,7 @@ OperationResult<std::vector<std::string>> apply_images(const Member& member, age
     if (before != nullptr && before->ttl_ms == 0 && spec.ttl_ms != 0) {
         return reject(no_ttl_error(spec.name));
     }
-    if (auto refused = store_platforms(member.sight(), spec))
-        return reject(std::move(*refused));
+    if (auto refused = store_platforms(member.sight(), spec)) return reject(std::move(*refused));
     job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     spec.route_state = {};
     if (before != nullptr) job::keep_port_notation(spec, *before);

@@ -25,11 +25,9 @@ struct ReleaseRun {
 };
 
 OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseRequest& request) {
-    Caller caller = request.caller;
-    if (request.dry_run) caller.audit.reset();
     OperationResult<void> out;
     const auto ask = [&](const char* verb, const std::string& name) {
-        if (out) out = allow(caller, verb, {.path = "/v1/jobs/" + name, .cluster = &cluster});
+        if (out) out = allow(request.caller, verb, {.path = "/v1/jobs/" + name, .cluster = &cluster});
     };
     for (const agent::ClientJob& member : request.release.jobs) {
         ask("PUT", member.spec.name);
@@ -45,13 +43,16 @@ OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseReq
 }
 
 // A plan that leaves some jobs alone is wrong if another release has changed them since.
-OperationResult<void> check_plan_is_current(const ClusterView& cluster, const ReleaseRequest& request) {
+OperationResult<void> check_plan_is_current(const ClusterView& cluster,
+                                            const ReleaseRequest& request) {
     if (!request.based_on) return {};
     for (const auto& name : request.release.kept) {
         const job::Spec* wish = cluster.view().wish(name);
         if (wish != nullptr && !cluster.view().release(name).retires &&
-            agent::release_of(cluster.store(), *wish).number <= *request.based_on) continue;
-        return reject(Errc::Conflict, "another release has changed " + name + " since the plan was made",
+            agent::release_of(cluster.store(), *wish).number <= *request.based_on)
+            continue;
+        return reject(Errc::Conflict,
+                      "another release has changed " + name + " since the plan was made",
                       "run the same command again");
     }
     return {};
@@ -61,9 +62,11 @@ OperationResult<void> check_plan_is_current(const ClusterView& cluster, const Re
 void assume_image(const ClusterView& cluster, job::Spec& spec) {
     const auto image = api::parse_image_name(spec.container.image);
     const auto record = image ? images::named(cluster, image->name) : std::nullopt;
-    if (record && image->digest.empty()) spec.container.image = api::pinned(image->name, record->digest);
+    if (record && image->digest.empty())
+        spec.container.image = api::pinned(image->name, record->digest);
     for (job::Route& route : spec.routes) {
-        if (!record && route.is_proxied() && route.port == 0 && spec.container.ports.empty()) route.port = 1;
+        if (!record && route.is_proxied() && route.port == 0 && spec.container.ports.empty())
+            route.port = 1;
     }
 }
 
@@ -77,7 +80,8 @@ OperationResult<ReleaseReceipt> complete_members(const Member& member, ReleaseRe
             if (!unkept) return reject(about_job(name, unkept.error()));
             out.unkept[name] = std::move(*unkept);
         }
-        if (const auto good = prepare_storage(member, one); !good) return reject(about_job(name, good.error()));
+        if (const auto good = prepare_storage(member, one); !good)
+            return reject(about_job(name, good.error()));
     }
     return out;
 }
@@ -97,8 +101,10 @@ OperationResult<void> check_only(const Member& member, const ReleaseRequest& req
     if (!good || request.dry_run || can_release_projects(member)) return good;
     const auto older = placement::common_level(member.cluster().view(), member.sight().now).held_by;
     const auto name = display_name(member.cluster(), older.value_or(NodeId{}));
-    return reject({Errc::Conflict, "node " + name + " runs an older shoal, which cannot release a project as a whole",
-                   "upgrade " + name + " first", Cause::OlderNode});
+    return reject(
+        {Errc::Conflict,
+         "node " + name + " runs an older shoal, which cannot release a project as a whole",
+         "upgrade " + name + " first", Cause::OlderNode});
 }
 
 void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
@@ -107,17 +113,21 @@ void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
     if (!current) return run->done(reject(current.error()));
     auto receipt = complete_members(member, request);
     if (!receipt) return run->done(receipt);
-    if (request.dry_run || !can_release_projects(member) || changes_nothing(member.cluster(), request.release)) {
+    if (request.dry_run || !can_release_projects(member) ||
+        changes_nothing(member.cluster(), request.release)) {
         return run->done(check_only(member, request).and_then([&] { return receipt; }));
     }
-    const auto finish = [&member, run, unkept = receipt->unkept](const OperationResult<WriteReceipt>& written) {
+    const auto finish = [&member, run,
+                         unkept = receipt->unkept](const OperationResult<WriteReceipt>& written) {
         // A write that too few other nodes have confirmed in time is still in effect.
         const bool stands = written || written.error().code == Errc::TimedOut;
         for (const agent::ClientJob& one : run->request.release.jobs) {
             const bool is_restart = one.spec.template_hash != 0;
             if (stands && !is_restart && run->request.caller.is_trusted()) permit(member, one.spec);
         }
-        run->done(written.map([&](const WriteReceipt& all) { return ReleaseReceipt{all, unkept}; }));
+        run->done(written.map([&](const WriteReceipt& all) {
+            return ReleaseReceipt{all, unkept};
+        }));
     };
     request.release.wall = member.clock().wall();
     Admission::write(member, request.caller, request.release, finish);
@@ -139,11 +149,13 @@ WriteReceipt ReleaseReceipt::of_job(const ClusterView& cluster, const std::strin
 }
 
 bool can_release_projects(const Member& member) {
-    return placement::common_level(member.cluster().view(), member.sight().now).level >= kProjectReleaseLevel;
+    return placement::common_level(member.cluster().view(), member.sight().now).level >=
+           kProjectReleaseLevel;
 }
 
 void release_project(Member& member, ReleaseRequest request, const ReleaseCallback& done) {
-    if (const auto good = allow_members(member.cluster(), request); !good) return done(reject(good.error()));
+    if (const auto good = allow_members(member.cluster(), request); !good)
+        return done(reject(good.error()));
     const auto run = std::make_shared<ReleaseRun>(ReleaseRun{std::move(request), done});
     for (agent::ClientJob& one : run->request.release.jobs) {
         if (run->request.dry_run || !run->request.submitted.contains(one.spec.name)) continue;

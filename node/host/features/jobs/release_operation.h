@@ -11,7 +11,8 @@ struct ReleaseRequest {
     // Its jobs come from prepare_submission(), or are stored ones that return or restart.
     agent::ClientRelease release{};
     std::set<std::string> submitted{};  // the former, whose images are not pinned yet
-    // The highest release of these jobs that the client has seen, if it has made its plan from them.
+    // The highest release of these jobs that the client has seen, if it has made its plan from
+    // them.
     std::optional<std::uint64_t> based_on{};
     bool dry_run = false;
 };

@@ -35,6 +35,7 @@ public:
         release.rollback = body.flag("rollback");
         release.deadline_ms = body.number("deadline_ms", job::kReleaseSpanMax);
         out_.dry_run = body.flag("dry_run");
+        if (out_.dry_run) out_.caller.audit.reset();  // It changes no job and no secret.
         if (!body.value("based_on").is_null()) out_.based_on = body.number("based_on", job::kUnset);
         const auto restarts = body.texts("restart");
         const bool restarts_users = body.flag("restart_users");
@@ -70,9 +71,11 @@ private:
     OperationResult<void> add_name(const std::string& name) {
         const auto& project = out_.release.project;
         if (!job::is_name(name) || job::project_of(name) != project) {
-            return reject(Errc::Malformed, "'" + name.substr(0, 128) + "' is not the name of a job in project " + project);
+            return reject(Errc::Malformed, "'" + name.substr(0, 128) +
+                                               "' is not the name of a job in project " + project);
         }
-        if (!names_.insert(name).second) return reject(Errc::Malformed, "job '" + name + "' is listed twice");
+        if (!names_.insert(name).second)
+            return reject(Errc::Malformed, "job '" + name + "' is listed twice");
         if (names_.size() <= job::kReleaseMembersMax) return {};
         return reject(Errc::TooLarge, "a release can have at most 500 jobs");
     }
@@ -80,12 +83,14 @@ private:
     OperationResult<void> add_job(const json& body) {
         auto spec = api::parse_job(body);
         if (!spec) {
-            return reject(spec.error().code, "jobs[" + std::to_string(out_.submitted.size()) + "]: " + spec.error().detail);
+            return reject(spec.error().code, "jobs[" + std::to_string(out_.submitted.size()) +
+                                                 "]: " + spec.error().detail);
         }
         if (auto good = add_name(spec->name); !good) return good;
         out_.submitted.insert(spec->name);
         jobs::limit_docker_sockets(call_.caller, *spec);
-        auto prepared = jobs::prepare_submission(call_.member(), *spec, options_, out_.release.info);
+        auto prepared =
+            jobs::prepare_submission(call_.member(), *spec, options_, out_.release.info);
         if (!prepared) return reject(jobs::about_job(spec->name, prepared.error()));
         out_.release.jobs.push_back(std::move(*prepared));
         return {};
@@ -109,14 +114,16 @@ private:
         Call single = call_;
         single.name = reader.text("name");
         const auto project = reader.text("project");
-        if (const auto why = job::secret_name_error(single.name); !why.empty()) reader.refuse("name", why);
-        if (!project.empty() && project != out_.release.project) reader.refuse("project", "expected the project of the release");
+        if (const auto why = job::secret_name_error(single.name); !why.empty())
+            reader.refuse("name", why);
+        if (!project.empty() && project != out_.release.project)
+            reader.refuse("project", "expected the project of the release");
         single.body = json{{"value_base64", reader.text("value_base64")}};
         reader.refuse_unread();
         if (!wrong.empty()) return reject(Errc::Malformed, wrong);
-        if (out_.dry_run) single.caller.audit.reset();
-        auto record = allow(single.caller, "PUT", {.path = "/v1/secrets/" + single.name, .project = project})
-                          .and_then([&] { return requested_secret(single, project); });
+        auto record =
+            allow(out_.caller, "PUT", {.path = "/v1/secrets/" + single.name, .project = project})
+                .and_then([&] { return requested_secret(single, project); });
         if (!record) return reject(record.error());
         out_.release.secrets[single.name] = std::move(*record);
         return {};
@@ -126,16 +133,22 @@ private:
     OperationResult<void> restart_users() {
         const auto& view = call_.member().cluster().view();
         auto& release = out_.release;
-        const auto is_written = [&](const job::SecretMount& mount) { return release.secrets.contains(mount.source); };
+        const auto is_written = [&](const job::SecretMount& mount) {
+            return release.secrets.contains(mount.source);
+        };
         for (const auto& name : view.jobs_of(release.project)) {
             const job::Spec* spec = view.spec(name);
-            if (spec == nullptr || job::is_batch(*spec) || std::ranges::none_of(spec->container.secrets, is_written) ||
-                placement::is_one_off_task(view, placement::record_release(view, *spec))) continue;
+            if (spec == nullptr || job::is_batch(*spec) ||
+                std::ranges::none_of(spec->container.secrets, is_written) ||
+                placement::is_one_off_task(view, placement::record_release(view, *spec)))
+                continue;
             if (auto good = add_restart(name); !good) return good;
             release.jobs.back().release.emplace(release.info).changes_secrets = true;
         }
         if (!release.jobs.empty()) return {};
-        return reject(Errc::Conflict, "no service of project " + release.project + " mounts the secret", "store it without a release");
+        return reject(Errc::Conflict,
+                      "no service of project " + release.project + " mounts the secret",
+                      "store it without a release");
     }
 
     const Call& call_;
@@ -152,13 +165,17 @@ OperationResult<jobs::ReleaseRequest> release_of_call(const Call& call) {
     const auto info = requested_release(call, *options);
     if (!info) return reject(info.error());
     if (options->if_absent || info->id != options->submission) {
-        return reject(Errc::Malformed, "a release takes neither if_absent nor release; its ID is the submission");
+        return reject(Errc::Malformed,
+                      "a release takes neither if_absent nor release; its ID is the submission");
     }
-    return ReleaseReader{call, *options, {.project = *project, .info = *info, .acks = options->acks}}.read();
+    return ReleaseReader{
+        call, *options, {.project = *project, .info = *info, .acks = options->acks}}
+        .read();
 }
 
 // Each job is answered as if it had been written alone.
-json release_json(const ClusterView& cluster, const std::string& project, const jobs::ReleaseReceipt& receipt) {
+json release_json(const ClusterView& cluster, const std::string& project,
+                  const jobs::ReleaseReceipt& receipt) {
     const SubmissionId& id = receipt.written.submission;
     json out{{"jobs", json::array()}, {"secrets", json::array()}};
     const auto* record = cluster.view().project_release(placement::release_name(project, id));
@@ -168,7 +185,8 @@ json release_json(const ClusterView& cluster, const std::string& project, const 
         if (member.gen == 0) continue;
         json one = receipt_json(receipt.of_job(cluster, member.job), "name", member.job);
         const auto unkept = receipt.unkept.find(member.job);
-        if (unkept != receipt.unkept.end()) one.update(submission_json(cluster, member.job, id, unkept->second));
+        if (unkept != receipt.unkept.end())
+            one.update(submission_json(cluster, member.job, id, unkept->second));
         out["jobs"].push_back(std::move(one));
     }
     return out;
@@ -181,7 +199,8 @@ OperationResult<std::string> deployable_project(const Call& call) {
     if (!job::is_name(project) || project.find('/') != std::string::npos) {
         return reject(Errc::Malformed, "name: expected the name of a project, such as shop");
     }
-    const auto allowed = access::check_job_name(call.caller.grant, call.member().cluster().view(), project + "/");
+    const auto allowed =
+        access::check_job_name(call.caller.grant, call.member().cluster().view(), project + "/");
     if (!allowed) return reject(allowed.error());
     return project;
 }
@@ -189,11 +208,13 @@ OperationResult<std::string> deployable_project(const Call& call) {
 void post_release(const Call& call) {
     auto request = release_of_call(call);
     if (!request) return call.respond(error(request.error()));
-    const auto done = [respond = call.respond, cluster = call.member().cluster(),
-                       project = request->release.project](const OperationResult<jobs::ReleaseReceipt>& receipt) {
-        if (!receipt) return respond(error(receipt.error()));
-        respond(answer_write(receipt->written, "name", project, release_json(cluster, project, *receipt)));
-    };
+    const auto done =
+        [respond = call.respond, cluster = call.member().cluster(),
+         project = request->release.project](const OperationResult<jobs::ReleaseReceipt>& receipt) {
+            if (!receipt) return respond(error(receipt.error()));
+            respond(answer_write(receipt->written, "name", project,
+                                 release_json(cluster, project, *receipt)));
+        };
     jobs::release_project(call.member(), std::move(*request), done);
 }
 

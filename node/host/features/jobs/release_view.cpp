@@ -27,11 +27,14 @@ std::string postponement_report(const placement::View& view, const job::Spec& st
     using enum placement::ReleaseResult;
     const auto& outcome = view.outcome_for(stored);
     if (!stored.marks->deferred || outcome.result == None || outcome.result == Succeeded ||
-        placement::is_undone(stored, outcome.result) || std::ranges::count(outcome.applied, stored.name) != 0) {
+        placement::is_undone(stored, outcome.result) ||
+        std::ranges::count(outcome.applied, stored.name) != 0) {
         return {};
     }
-    return stored.name + (stored.marks->ends_job() ? " was not removed" : " keeps its earlier version") +
-           ", because release " + std::to_string(stored.marks->release.number) + " has not succeeded: shoal up";
+    return stored.name +
+           (stored.marks->ends_job() ? " was not removed" : " keeps its earlier version") +
+           ", because release " + std::to_string(stored.marks->release.number) +
+           " has not succeeded: shoal up";
 }
 
 }  // namespace
@@ -70,8 +73,11 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, Wall
     if (report.failure) release.failure = view_failure(cluster, *report.failure, report.reason);
 }
 
-api::ReleaseFailure view_failure(const ClusterView& cluster, const placement::ReleaseVerdict& verdict, const StatusText& reason) {
-    return {reason, verdict.index, display_name(cluster, verdict.node), verdict.epoch, verdict.hook};
+api::ReleaseFailure view_failure(const ClusterView& cluster,
+                                 const placement::ReleaseVerdict& verdict,
+                                 const StatusText& reason) {
+    return {reason, verdict.index, display_name(cluster, verdict.node), verdict.epoch,
+            verdict.hook};
 }
 
 api::Warnings release_warnings(const placement::View& view) {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/api/responses/jobs.h"
-#include "node/host/view/cluster_view.h"
 #include "node/api/warning.h"
+#include "node/host/view/cluster_view.h"
 
 namespace shoal::host {
 
@@ -22,7 +22,9 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
 // Lists the releases that are not current.
 [[nodiscard]] std::vector<api::JobRelease> view_releases(const placement::View& view);
 
-[[nodiscard]] api::ReleaseFailure view_failure(const ClusterView& cluster, const placement::ReleaseVerdict& verdict, const StatusText& reason);
+[[nodiscard]] api::ReleaseFailure view_failure(const ClusterView& cluster,
+                                               const placement::ReleaseVerdict& verdict,
+                                               const StatusText& reason);
 
 // The releases that make no progress, and the changes that a failure has left undone.
 [[nodiscard]] api::Warnings release_warnings(const placement::View& view);

@@ -1,18 +1,18 @@
 #include "node/host/features/jobs/rollback.h"
 
 #include "node/agent/file_content.h"
+#include "node/agent/secret_content.h"
 #include "node/api/image_name.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/operations.h"
+#include "node/host/features/jobs/preparation.h"
+#include "node/host/features/jobs/release_operation.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/records.h"
 #include "node/job/pod.h"
-#include "placement/rules/waiting.h"
-#include "node/host/features/jobs/release_operation.h"
-#include "node/host/features/jobs/preparation.h"
-#include "node/agent/secret_content.h"
 #include "placement/rules/released_secret.h"
+#include "placement/rules/waiting.h"
 
 #include <cstddef>
 #include <memory>
@@ -108,7 +108,10 @@ void write_next_step(Member& member, const std::shared_ptr<RollbackRun>& run) {
 }
 
 void write_as_release(Member& member, const std::shared_ptr<RollbackRun>& run) {
-    agent::ClientRelease release{.project = run->project, .info = run->release, .acks = run->options.acks, .secrets = run->secrets};
+    agent::ClientRelease release{.project = run->project,
+                                 .info = run->release,
+                                 .acks = run->options.acks,
+                                 .secrets = run->secrets};
     for (const placement::RollbackStep& step : run->steps) {
         if (step.action == RollbackAction::Remove) release.removals.push_back(step.job);
         if (step.action == RollbackAction::Stop) release.stops.push_back(step.job);
@@ -116,7 +119,8 @@ void write_as_release(Member& member, const std::shared_ptr<RollbackRun>& run) {
         auto& restored = release.jobs.emplace_back(client_job(member, step.spec, run->options));
         restored.release.emplace(run->release).restores = step.spec.release.restores;
     }
-    const auto done = [run, cluster = member.cluster()](const OperationResult<ReleaseReceipt>& receipt) {
+    const auto done = [run,
+                       cluster = member.cluster()](const OperationResult<ReleaseReceipt>& receipt) {
         if (!receipt) return run->done(reject(receipt.error()));
         for (const placement::RollbackStep& step : run->steps) {
             run->written.push_back({step.job, step.action, receipt->of_job(cluster, step.job)});
@@ -127,22 +131,27 @@ void write_as_release(Member& member, const std::shared_ptr<RollbackRun>& run) {
 }
 
 // Adds the earlier values of the stored secrets that releases after the target have changed.
-OperationResult<void> add_earlier_secrets(const Member& member, const ReleaseHistory& history, PreparedRollback& out) {
+OperationResult<void> add_earlier_secrets(const Member& member, const ReleaseHistory& history,
+                                          PreparedRollback& out) {
     const auto& cluster = member.cluster();
     const auto& first = history.jobs.front().front().spec.name;
     const auto prefix = placement::release_prefix(job::project_of(first));
     for (const auto& [name, scope] : cluster.view().secrets.all()) {
         const auto record = agent::find_secret(cluster.store(), name);
-        if (!record || !record->release.starts_with(prefix) || record->number <= out.plan.to.number) continue;
+        if (!record || !record->release.starts_with(prefix) || record->number <= out.plan.to.number)
+            continue;
         if (out.project.empty() && !cluster.view().secrets.users(name).contains(first)) continue;
         auto earlier = placement::earlier_secret(*record);
         if (!earlier || earlier->number > out.plan.to.number) {
-            return reject(Errc::Conflict, "the value that secret '" + name + "' had in that release is no longer kept");
+            return reject(Errc::Conflict, "the value that secret '" + name +
+                                              "' had in that release is no longer kept");
         }
         out.secrets[name] = std::move(*earlier);
     }
     if (out.secrets.empty() || (!out.project.empty() && can_release_projects(member))) return {};
-    return reject(Errc::Conflict, "a stored secret is restored only with its whole project, and not beside an older node");
+    return reject(
+        Errc::Conflict,
+        "a stored secret is restored only with its whole project, and not beside an older node");
 }
 
 // The steps that restore a job come first.
@@ -163,8 +172,10 @@ void find_next_image(Member& member, const std::shared_ptr<RollbackRun>& run, st
 
 }  // namespace
 
-OperationResult<PreparedRollback> prepare_rollback(const Member& member, const ReleaseHistory& history,
-                                                   const std::optional<job::ReleaseInfo>& to, bool with_secrets) {
+OperationResult<PreparedRollback> prepare_rollback(const Member& member,
+                                                   const ReleaseHistory& history,
+                                                   const std::optional<job::ReleaseInfo>& to,
+                                                   bool with_secrets) {
     const auto& cluster = member.cluster();
     const char* hint = "'shoal history' lists the releases for --to; or deploy the earlier file";
     placement::RollbackOptions options{with_secrets};
@@ -172,7 +183,8 @@ OperationResult<PreparedRollback> prepare_rollback(const Member& member, const R
     auto plan = placement::plan_rollback(cluster.view(), history.jobs, to, options);
     if (!plan) return reject(plan.error().code, plan.error().detail, hint);
     PreparedRollback out{std::move(*plan), history.project};
-    const auto found = with_secrets ? add_earlier_secrets(member, history, out) : OperationResult<void>{};
+    const auto found =
+        with_secrets ? add_earlier_secrets(member, history, out) : OperationResult<void>{};
     if (!found) return reject(found.error());
     for (const auto& [name, record] : out.secrets) {
         options.stored_secrets.insert(name);
@@ -189,8 +201,8 @@ OperationResult<PreparedRollback> prepare_rollback(const Member& member, const R
     return out;
 }
 
-void carry_out_rollback(Member& member, const RollbackRequest& request,
-                        PreparedRollback prepared, const RollbackCallback& done) {
+void carry_out_rollback(Member& member, const RollbackRequest& request, PreparedRollback prepared,
+                        const RollbackCallback& done) {
     auto& plan = prepared.plan;
     std::erase_if(plan.steps, [](const auto& step) { return step.action == RollbackAction::Keep; });
     // A rollback that the caller may not finish does not begin.
@@ -201,11 +213,13 @@ void carry_out_rollback(Member& member, const RollbackRequest& request,
         if (!allowed) return done(reject(allowed.error()));
     }
     for (const auto& [name, secret] : prepared.secrets) {
-        const auto allowed = allow(request.caller, "PUT", {.path = "/v1/secrets/" + name, .project = secret.project});
+        const auto allowed = allow(request.caller, "PUT",
+                                   {.path = "/v1/secrets/" + name, .project = secret.project});
         if (!allowed) return done(reject(allowed.error()));
     }
     const auto run = std::make_shared<RollbackRun>(
-        RollbackRun{request.caller, std::move(plan.steps), request.options, request.release, done, prepared.project, std::move(prepared.secrets)});
+        RollbackRun{request.caller, std::move(plan.steps), request.options, request.release, done,
+                    prepared.project, std::move(prepared.secrets)});
     find_next_image(member, run, 0);
 }
 

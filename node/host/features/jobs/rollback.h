@@ -3,8 +3,8 @@
 
 #include "node/host/core/access.h"
 #include "node/host/core/member.h"
-#include "placement/rules/rollback.h"
 #include "node/host/features/jobs/history_views.h"
+#include "placement/rules/rollback.h"
 
 #include <functional>
 #include <string>
@@ -21,7 +21,8 @@ struct PreparedRollback {
 // Makes the plan, and gives the restored jobs their stored files and their time zones. Fails if a
 // file, a secret or an image is gone, or if the cluster would not accept a job.
 [[nodiscard]] OperationResult<PreparedRollback> prepare_rollback(
-    const Member& member, const ReleaseHistory& history, const std::optional<job::ReleaseInfo>& to, bool with_secrets);
+    const Member& member, const ReleaseHistory& history, const std::optional<job::ReleaseInfo>& to,
+    bool with_secrets);
 
 struct RolledBackJob {
     std::string name{};
@@ -40,7 +41,7 @@ struct RollbackRequest {
 
 // Looks up all images of a prepared plan, and then writes it as a release of its project. A
 // single job, or a project beside an older node, is written job by job.
-void carry_out_rollback(Member& member, const RollbackRequest& request,
-                        PreparedRollback prepared, const RollbackCallback& done);
+void carry_out_rollback(Member& member, const RollbackRequest& request, PreparedRollback prepared,
+                        const RollbackCallback& done);
 
 }  // namespace shoal::host::jobs

@@ -16,19 +16,26 @@ using placement::ReleaseResult;
 OperationResult<std::string> release_meant(const Call& call) {
     const auto& view = call.member().cluster().view();
     const auto project = call.name.substr(0, call.name.find('/'));
-    if (!call.caller.grant.covers_project(project)) return reject(Errc::NotFound, "there is no such project");
+    if (!call.caller.grant.covers_project(project))
+        return reject(Errc::NotFound, "there is no such project");
     const auto id = call.request.query.find("id");
     const auto prefix = placement::release_prefix(project);
-    if (id != call.request.query.end() && view.project_release(prefix + id->second) != nullptr) return prefix + id->second;
+    if (id != call.request.query.end() && view.project_release(prefix + id->second) != nullptr)
+        return prefix + id->second;
     const job::Spec* newest = nullptr;
-    const auto order = [](const job::Spec* one) { return std::tie(one->marks->release.number, one->marks->release.at); };
+    const auto order = [](const job::Spec* one) {
+        return std::tie(one->marks->release.number, one->marks->release.at);
+    };
     for (const auto& name : view.jobs_of(project)) {
         const job::Spec* marked = view.marked(name);
-        if (marked == nullptr || view.project_release(placement::release_name(*marked)) == nullptr) continue;
+        if (marked == nullptr || view.project_release(placement::release_name(*marked)) == nullptr)
+            continue;
         if (newest == nullptr || order(newest) < order(marked)) newest = marked;
     }
-    if (newest != nullptr && id == call.request.query.end()) return placement::release_name(*newest);
-    return reject(Errc::NotFound, "project '" + project.substr(0, 128) + "' has no such release", "shoal history PROJECT");
+    if (newest != nullptr && id == call.request.query.end())
+        return placement::release_name(*newest);
+    return reject(Errc::NotFound, "project '" + project.substr(0, 128) + "' has no such release",
+                  "shoal history PROJECT");
 }
 
 const char* action_of(const job::ReleaseMarks& marks) {
@@ -52,12 +59,16 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
     const auto& view = cluster.view();
     const placement::ProjectRelease& record = *view.project_release(name);
     const placement::ReleaseOutcome& outcome = view.notes.joined(name).outcome;
-    api::Rollout out{.id = to_hex(record.info.id), .number = record.info.number, .rollback = record.rollback,
-                     .deadline_ms = record.deadline_ms, .decisive = !record.secrets.empty()};
+    api::Rollout out{.id = to_hex(record.info.id),
+                     .number = record.info.number,
+                     .rollback = record.rollback,
+                     .deadline_ms = record.deadline_ms,
+                     .decisive = !record.secrets.empty()};
     for (const placement::ReleaseMember& member : record.members) {
         const auto progress = placement::member_progress(view, name, member);
-        auto& shown = out.jobs.emplace_back(api::RolloutJob{member.job, "keep", std::string{to_string(progress.state)},
-                                            progress.wanted, progress.ready});
+        auto& shown = out.jobs.emplace_back(api::RolloutJob{member.job, "keep",
+                                                            std::string{to_string(progress.state)},
+                                                            progress.wanted, progress.ready});
         const job::Spec* marked = view.marked(member.job);
         if (marked == nullptr || placement::release_name(*marked) != name) continue;
         shown.action = action_of(*marked->marks);
@@ -69,8 +80,9 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
     if (outcome.job.empty()) return out;
     out.job = outcome.job;
     const auto& verdict = outcome.failure;
-    out.failure = view_failure(cluster, verdict, own_words("release " + std::to_string(out.number) + " failed: ") +
-                                                     StatusText{verdict.why, verdict.why_code});
+    out.failure = view_failure(cluster, verdict,
+                               own_words("release " + std::to_string(out.number) + " failed: ") +
+                                   StatusText{verdict.why, verdict.why_code});
     return out;
 }
 
@@ -78,26 +90,33 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
 
 void show_rollout(const Call& call) {
     const auto name = release_meant(call);
-    call.respond(name ? typed_answer(view_rollout(call.member().cluster(), *name)) : error(name.error()));
+    call.respond(name ? typed_answer(view_rollout(call.member().cluster(), *name))
+                      : error(name.error()));
 }
 
 // The user changes the record, and the coordinator of the release notes the failure.
 void abort_release(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    const auto name = deployable_project(call).and_then([&](const auto& /*project*/) { return release_meant(call); });
+    const auto name = deployable_project(call).and_then(
+        [&](const auto& /*project*/) { return release_meant(call); });
     if (!name) return call.respond(error(name.error()));
     const auto& cluster = call.member().cluster();
     placement::ProjectRelease record = *cluster.view().project_release(*name);
     const bool has_ended = cluster.view().notes.joined(*name).outcome.result != ReleaseResult::None;
     if (has_ended && !was_written(cluster, *name, options->submission)) {
-        return call.respond(error(OperationError{Errc::Conflict, "the release has already ended",
-                                   "to undo it: shoal rollback " + placement::project_of_release(*name)}));
+        return call.respond(error(
+            OperationError{Errc::Conflict, "the release has already ended",
+                           "to undo it: shoal rollback " + placement::project_of_release(*name)}));
     }
     record.aborted = true;
-    call.member().write({.key = *name, .body = Blob{placement::encode_project_release(record)},
-                         .submission = options->submission, .wall = call.clock().wall(), .acks = options->acks},
-                        completing(cluster, options->submission, "the release", answering(call, "id", to_hex(record.info.id))));
+    call.member().write({.key = *name,
+                         .body = Blob{placement::encode_project_release(record)},
+                         .submission = options->submission,
+                         .wall = call.clock().wall(),
+                         .acks = options->acks},
+                        completing(cluster, options->submission, "the release",
+                                   answering(call, "id", to_hex(record.info.id))));
 }
 
 }  // namespace shoal::host

@@ -47,11 +47,13 @@ std::vector<std::string> secret_users(const ClusterView& cluster, const std::str
 }
 
 // Only these have to be restarted for a new value, because the gateway follows it by itself.
-std::vector<std::string> mounting_jobs(const ClusterView& cluster, const std::string& name, const SecretRecord& record) {
+std::vector<std::string> mounting_jobs(const ClusterView& cluster, const std::string& name,
+                                       const SecretRecord& record) {
     auto out = secret_users(cluster, name, record);
     std::erase_if(out, [&](const std::string& user) {
         return std::ranges::none_of(cluster.view().versions(user), [&](const job::Spec* spec) {
-            return std::ranges::count(spec->container.secrets, name, &job::SecretMount::source) != 0;
+            return std::ranges::count(spec->container.secrets, name, &job::SecretMount::source) !=
+                   0;
         });
     });
     return out;

@@ -9,6 +9,7 @@ namespace shoal::host {
 [[nodiscard]] std::vector<std::string> secret_constraints(const placement::SecretRecord& record);
 
 // The record for the name and the body of the call. `project` may be empty. Nothing is written.
-[[nodiscard]] OperationResult<placement::SecretRecord> requested_secret(const Call& call, const std::string& project);
+[[nodiscard]] OperationResult<placement::SecretRecord> requested_secret(const Call& call,
+                                                                        const std::string& project);
 
 }  // namespace shoal::host

@@ -1,0 +1,173 @@
+"""The release of a project as one operation, on real agents with the fake runtime."""
+import base64
+import hashlib
+import json
+
+import releases
+from harness import ProcessTest, main, until
+
+QUICK = {"parallelism": 0, "delay": "0s", "monitor": "1s"}
+CRASHES = "fake/exit:3"
+NOWHERE = {"update_config": QUICK, "resources": {"reservations": {"cpus": "4000"}}}
+
+
+def service(version=1, image="example/web", **more):
+    return {"image": image, "restart": "always", "environment": {"V": str(version)},
+            "deploy": {"update_config": QUICK}, **more}
+
+
+class Project(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.a = None
+        self.top = {}
+
+    def run_cli(self, *words, code=0, **options):
+        ran = self.a.cli(*words, **options)
+        self.assertEqual(ran.code, code, ran)
+        return ran
+
+    def up(self, *flags, code=0, env=None, **services):
+        text = json.dumps({"name": "shop", "services": services, **self.top}).encode()
+        return self.run_cli("up", "-y", *flags, "-", stdin=text, code=code, env=env)
+
+    def rollout(self):
+        return self.a.api("GET", "/v1/rollouts/shop")[1]
+
+    def ends(self, state):
+        until(lambda: self.rollout().get("state") == state, "the release is " + state, self.a)
+
+    def deploy(self, *flags, **services):
+        self.up("-d", *flags, **services)
+        self.ends("succeeded")
+
+    def versions(self):
+        names = [one["name"][5:] for one in self.a.api("GET", "/v1/jobs")[1] if one["name"].startswith("shop/")]
+        return {name: int(self.job(self.a, "shop%2F" + name)["environment"]["V"]) for name in names}
+
+
+class Removals(Project):
+    def test_a_renamed_service_runs_until_its_successor_does_and_a_rollback_restores_it(self):
+        self.a, = self.cluster("a")
+        self.deploy(web=service(), db=service())
+        self.up("-d", api=service(2, deploy=NOWHERE), db=service())
+        self.assertEqual(self.versions(), {"web": 1, "api": 2, "db": 1})
+        self.run_cli("abort", "shop")
+        self.run_cli("abort", "shop", code=6)
+        self.shows(self.a, ["status"], "shop/web was not removed")
+        self.deploy(api=service(3), db=service())
+        self.a.kill()
+        self.a.start()
+        self.ends("succeeded")
+        self.assertEqual(self.versions(), {"api": 3, "db": 1})
+        self.assertIn("web: removed", self.run_cli("history", "shop").out)
+        self.assertIn("rolled back to release 1", self.run_cli("rollback", "-y", "shop").out)
+        self.assertEqual(self.versions(), {"web": 1, "db": 1})
+        self.run_cli("down", "-y", "-p", "shop")
+        until(lambda: self.a.api("GET", "/v1/releases/shop")[0] == 404, "the retired job is deleted too", self.a)
+
+    def test_a_failure_gives_a_port_back(self):
+        self.a, = self.cluster("a")
+        self.deploy(web=service(ports=["18080:80"]))
+        self.up("-d", api=service(2, ports=["18080:80"], deploy=NOWHERE))
+        self.assertEqual(self.versions(), {"api": 2})
+        self.run_cli("abort", "shop")
+        self.assertEqual(self.versions(), {"web": 1})
+
+    def test_a_successor_gets_the_room_that_it_needs(self):
+        self.a, = self.cluster("a")
+        cpus = self.a.api("GET", "/v1/status")[1]["capacity"]["cpus"]
+        large = {"update_config": QUICK, "resources": {"reservations": {"cpus": f"{cpus * 0.7:.2f}"}}}
+        self.deploy(web=service(deploy=large))
+        self.deploy(api=service(2, deploy=large))
+        self.assertEqual(self.versions(), {"api": 2})
+
+
+class Failures(Project):
+    def test_the_cluster_rolls_back_without_the_client_and_the_accepting_node(self):
+        a, b, _ = self.cluster("a", "b", "c")
+        self.a = a
+        self.deploy(web=service(), api=service(), old=service())
+        self.up("-d", "--rollback", "--deadline", "3s", "--acks", "3",
+                web=service(2, deploy=NOWHERE), api=service(2), new=service(2))
+        a.kill()
+        self.a = b
+        self.ends("rolled-back")
+        self.assertEqual(self.rollout()["failure"]["cause"], "deadline-exceeded")
+        self.assertEqual(self.versions(), {"web": 1, "api": 1, "old": 1})
+        self.run_cli("resume", "shop", code=6)
+
+    def test_a_schedule_waits_for_its_service_and_scale_keeps_the_target_of_a_rollback(self):
+        self.a, = self.cluster("a")
+        automatic = {"update_config": {**QUICK, "failure_action": "rollback"}}
+        for version, image, state in (1, "x", "succeeded"), (2, "x", "succeeded"), (3, CRASHES, "failed"):
+            tick = {"image": "x", "environment": {"V": str(version)}, "triggers": {"schedule": ["@yearly"]}}
+            self.top = {"jobs": {"tick": {**tick, "depends_on": ["web"]}}}
+            self.up("-d", web=service(version, image, deploy=automatic))
+            self.ends(state)
+        self.assertEqual(self.versions(), {"web": 2, "tick": 2})
+        self.run_cli("scale", "-d", "shop/web=2")
+        for version in 2, 1:
+            self.run_cli("rollback", "-y", "-d", "shop")
+            self.ends("succeeded")
+            self.assertEqual(self.versions(), {"web": version, "tick": version})
+
+    def test_a_refusal_changes_nothing(self):
+        self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))
+        self.apply(self.a, name="other", image="x", routes=[{"host": "taken.test", "port": 80}])
+        self.deploy(api=service(), web=service())
+        for flag in "--dry-run", "--rollback":
+            ran = self.up(flag, code=6, api=service(2), web=service(2, **{"x-shoal": {"routes": ["taken.test:80"]}}))
+            self.assertIn("job other has this route", ran.err)
+        job = {"name": "shop/api", "image": "x"}
+        for status, body in ((400, {"jobs": [job, job]}), (400, {"jobs": [job], "remove": ["other"]}),
+                             (400, {"jobs": job}), (400, {"jobs": [job], "secrets": [3]}),
+                             (400, {"jobs": [job], "deadline": 1}), (404, {"jobs": [job], "restart": ["shop/x"]}),
+                             (409, {"jobs": [job], "keep": ["shop/web"], "based_on": 0})):
+            self.assertEqual(self.a.api("POST", "/v1/releases/shop", body)[0], status, body)
+        self.assertEqual(self.versions(), {"api": 1, "web": 1})
+
+    def test_a_repeated_request_writes_once(self):
+        self.a, = self.cluster("a")
+        content = base64.b64encode(b"x" * 900_000).decode()
+        body = {"jobs": [{"name": "shop/web", "image": "x", "files": [{"target": "/f", "content_base64": content}]}]}
+        first, second = (self.a.api("POST", "/v1/releases/shop?submission=" + "7" * 32, body)[:2] for _ in range(2))
+        self.assertEqual((first[0], first), (200, second))
+
+    def test_beside_an_older_node_the_client_writes_job_by_job(self):
+        self.a, _ = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.3.0", self.root)))
+        self.shows(self.a, ["status"], "b runs an older shoal")
+        self.assertIn("node b runs an older shoal", self.up("--deadline", "1m", code=6, web=service()).err)
+        self.assertIn("one by one", self.up("-d", web=service(), api=service()).err)
+        self.assertEqual(self.versions(), {"web": 1, "api": 1})
+
+
+class Secrets(Project):
+    def test_a_rollback_restores_a_secret_file_on_request(self):
+        self.a, = self.cluster("a")
+        self.top = {"secrets": {"key": {"environment": "KEY"}}}
+        self.deploy(web=service(secrets=["key"]), env={"KEY": "first"})
+        first = self.job(self.a, "shop%2Fweb")["files"]
+        self.deploy(web=service(secrets=["key"]), env={"KEY": "second"})
+        self.run_cli("rollback", "-y", "shop", code=6)
+        self.run_cli("rollback", "-y", "-d", "--secrets", "shop")
+        self.assertEqual(self.job(self.a, "shop%2Fweb")["files"], first)
+
+    def test_a_stored_secret_is_released_and_restored(self):
+        self.a, = self.cluster("a")
+        self.run_cli("secret", "put", "key", stdin=b"first")
+        self.top = {"secrets": {"key": {"external": True}}}
+        self.deploy(web=service(image="fake/files", secrets=["key"]))
+        self.run_cli("secret", "put", "--release", "blog", "key", stdin=b"unused", code=6)
+        self.run_cli("secret", "put", "--release", "shop", "key", stdin=b"second")
+        self.runs_with(b"second")
+        self.assertIn("restore secret key", self.run_cli("rollback", "-y", "-d", "--secrets", "shop").err)
+        self.runs_with(b"first")
+
+    def runs_with(self, value):
+        digest = hashlib.sha256(value).hexdigest()
+        until(lambda: digest in "".join(self.a.cli("logs", "shop/web").out.splitlines()[-1:]), "it has the value", self.a)
+
+
+if __name__ == "__main__":
+    main()
