@@ -28,7 +28,7 @@ void add_commands(Program& program) {
     add_inspect_command(program);
     add_scale_commands(program);
     add_release_commands(program);
-add_abort_command(program);
+    add_abort_command(program);
     add_history_commands(program);
     add_rollback_command(program);
     add_job_commands(program);

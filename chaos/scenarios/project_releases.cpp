@@ -23,7 +23,8 @@ job::Spec shop_service(const std::string& name, const std::string& image) {
     job::Spec out{.name = "shop/" + name, .replicas = name == "web" ? 2U : 1U};
     out.container.image = image;
     if (image == "huge") out.container.need.cpu_milli = 64'000;
-    if (name.starts_with("db")) out.container.mounts.push_back({.source = "rows", .target = "/rows"});
+    if (name.starts_with("db"))
+        out.container.mounts.push_back({.source = "rows", .target = "/rows"});
     return out;
 }
 
@@ -32,16 +33,18 @@ public:
     explicit ProjectRun(const ScenarioOptions& options) : ScenarioRun{3, options} { watch(*this); }
 
     std::optional<Violation> run(std::uint64_t seed) {
-        constexpr std::array kStories{&ProjectRun::is_refused, &ProjectRun::arrives_in_part,
-            &ProjectRun::loses_its_node, &ProjectRun::follows_unfinished, &ProjectRun::meets_concurrent,
-            &ProjectRun::hands_over};
+        constexpr std::array kStories{
+            &ProjectRun::is_refused,       &ProjectRun::arrives_in_part,
+            &ProjectRun::loses_its_node,   &ProjectRun::follows_unfinished,
+            &ProjectRun::meets_concurrent, &ProjectRun::hands_over};
         start(seconds{5});
         await_outcome(send(any_host(), draft(first_shop())), placement::ReleaseResult::Succeeded);
         (this->*kStories.at(seed % kStories.size()))();
         return finish();
     }
 
-    void container_runs(Instant /*now*/, const Machine& /*machine*/, const placement::ContainerId& /*id*/) override {
+    void container_runs(Instant /*now*/, const Machine& /*machine*/,
+                        const placement::ContainerId& /*id*/) override {
         if (replicas("shop/db").empty() || replicas("shop/db2").empty()) return;
         oracles().fail("S134", "a service and its successor run with one volume");
     }
@@ -53,7 +56,8 @@ private:
         const auto before = store_of(0).map_fingerprint();
         send(any_host(), release);
         cluster().run_for(seconds{10});
-        if (store_of(0).map_fingerprint() != before) oracles().fail("S130", "a refused release was written in part");
+        if (store_of(0).map_fingerprint() != before)
+            oracles().fail("S130", "a refused release was written in part");
     }
 
     void arrives_in_part() {
@@ -62,7 +66,8 @@ private:
         cluster().kill_host(1);
         for (const auto& key : {name, job::key_of("shop/web"), agent::secret_key("token")}) {
             const store::Message entry{store::Entry{key, *store_of(2).find(key)}};
-            cluster().feed(0, agent::Receive{cluster().machine(2).id, {}, agent::Channel::Stream, entry});
+            cluster().feed(
+                0, agent::Receive{cluster().machine(2).id, {}, agent::Channel::Stream, entry});
         }
         cluster().boot(1);
         cluster().run_for(seconds{20});
@@ -90,7 +95,8 @@ private:
     void follows_unfinished() {
         send(any_host(), draft({{"db", "v2"}, {"web", "huge"}, {"new", "v2"}}, {"shop/old"}));
         cluster().run_for(seconds{30});
-        await_outcome(send(any_host(), draft({{"db", "v3"}, {"web", "crash"}})), placement::ReleaseResult::Failed);
+        await_outcome(send(any_host(), draft({{"db", "v3"}, {"web", "crash"}})),
+                      placement::ReleaseResult::Failed);
         crash_agent(any_host());
         await_shop("S132", first_shop(), 1);
     }
@@ -106,7 +112,8 @@ private:
     }
 
     void hands_over() {
-        await_outcome(send(any_host(), draft({{"db2", "v2"}, {"web", "crash"}}, {"shop/db"})), placement::ReleaseResult::Failed);
+        await_outcome(send(any_host(), draft({{"db2", "v2"}, {"web", "crash"}}, {"shop/db"})),
+                      placement::ReleaseResult::Failed);
         await_shop("S132", first_shop(), 1);
         send(any_host(), draft({{"db2", "v3"}}, {"shop/db", "shop/old"}));
         crash_agent(any_host());
@@ -116,8 +123,11 @@ private:
     // Each release rolls back, and sets the secret to its own count.
     agent::ClientRelease draft(const ShopImages& images, std::vector<std::string> removals = {}) {
         ++releases_;
-        agent::ClientRelease out{.request = (std::uint64_t{1} << 42U) + releases_, .project = "shop",
-                                 .info = {.id = {1, releases_}}, .removals = std::move(removals), .rollback = true};
+        agent::ClientRelease out{.request = (std::uint64_t{1} << 42U) + releases_,
+                                 .project = "shop",
+                                 .info = {.id = {1, releases_}},
+                                 .removals = std::move(removals),
+                                 .rollback = true};
         for (const auto& [name, image] : images) {
             out.jobs.push_back({.spec = shop_service(name, image), .release = out.info});
         }
@@ -135,7 +145,8 @@ private:
     void await_outcome(const std::string& name, placement::ReleaseResult result) {
         expect("L50", "the nodes do not have the expected outcome", [&] {
             return std::ranges::all_of(cluster().machines(), [&](const auto& machine) {
-                return !machine->runs() || view_of(machine->host).notes.joined(name).outcome.result == result;
+                return !machine->runs() ||
+                       view_of(machine->host).notes.joined(name).outcome.result == result;
             });
         });
     }
@@ -145,11 +156,13 @@ private:
         ShopImages found;
         for (const auto& name : view.jobs_of("shop")) {
             const job::Spec* spec = view.spec(name);
-            if (spec != nullptr && spec->replicas != 0) found[name.substr(5)] = spec->container.image;
+            if (spec != nullptr && spec->replicas != 0)
+                found[name.substr(5)] = spec->container.image;
         }
         const auto secret = agent::find_secret(store_of(host), "token");
         return found == images && secret &&
-               placement::secret_for(view, *secret, view.spec("shop/web")).value == to_blob(std::to_string(token));
+               placement::secret_for(view, *secret, view.spec("shop/web")).value ==
+                   to_blob(std::to_string(token));
     }
 
     void await_shop(const char* invariant, const ShopImages& images, std::uint64_t token) {
@@ -162,8 +175,8 @@ private:
             for (const auto& [host, id] : replicas()) {
                 running.insert(id.slot.job + " " + cluster().machine(host).containers.at(id).image);
             }
-            return running == wanted && is_in_force(0, images, token) && is_in_force(1, images, token) &&
-                   is_in_force(2, images, token);
+            return running == wanted && is_in_force(0, images, token) &&
+                   is_in_force(1, images, token) && is_in_force(2, images, token);
         });
     }
 

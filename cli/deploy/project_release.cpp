@@ -22,7 +22,8 @@ Json release_body(const WholeRelease& release) {
         if (step.kind == Step::Kind::Create || step.kind == Step::Kind::Change) {
             out["jobs"].push_back(submitted_job(step));
         } else {
-            out[std::string{step.kind == Step::Kind::Start ? "restart" : to_string(step.kind)}].push_back(step.name);
+            out[std::string{step.kind == Step::Kind::Start ? "restart" : to_string(step.kind)}]
+                .push_back(step.name);
         }
     }
     out["based_on"] = newest;
@@ -30,7 +31,9 @@ Json release_body(const WholeRelease& release) {
     for (const auto& service : release.project.services) {
         for (const auto& [name, content] : service.route_secrets) {
             if (!named.insert(name).second) continue;
-            out["secrets"].push_back({{"name", name}, {"project", release.project.name}, {"value_base64", api::to_base64(content)}});
+            out["secrets"].push_back({{"name", name},
+                                      {"project", release.project.name},
+                                      {"value_base64", api::to_base64(content)}});
         }
     }
     return out;
@@ -43,16 +46,21 @@ Outcome<Json> post_whole_release(Context& context, const WholeRelease& release, 
     Json& body = request.body.emplace(release_body(release));
     body["dry_run"] = dry_run;
     if (release.steps.size() > job::kReleaseMembersMax || dump(body).size() > api::kJobBodyMax) {
-        return failed({.exit = Exit::Conflict, .wanted = request.wanted,
-                       .happened = "the project has more than 500 jobs or 12 MiB", .code = kOversizedRelease});
+        return failed({.exit = Exit::Conflict,
+                       .wanted = request.wanted,
+                       .happened = "the project has more than 500 jobs or 12 MiB",
+                       .code = kOversizedRelease});
     }
     if (!dry_run) request.query.emplace_back("submission", release.options.id);
     describe_release(context, release.options.message, request);
-    const Failure older{Exit::Conflict, request.wanted, "the agent runs an older shoal", "upgrade it", Cause::OlderNode};
+    const Failure older{Exit::Conflict, request.wanted, "the agent runs an older shoal",
+                        "upgrade it", Cause::OlderNode};
     // An older agent would refuse a large body, or deny the unknown route to an access token.
     const auto nodes = fetch_nodes(context.client, request.wanted);
     if (!nodes) return failed(nodes.error());
-    const auto is_new = [](const auto& node) { return node.self && node.level >= kProjectReleaseLevel; };
+    const auto is_new = [](const auto& node) {
+        return node.self && node.level >= kProjectReleaseLevel;
+    };
     if (std::ranges::none_of(*nodes, is_new)) return failed(older);
     return send(context, std::move(request));
 }
@@ -75,8 +83,11 @@ Outcome<Done> send_release(Context& context, const WholeRelease& release) {
     for (const Json& one : items_at(*answer, "jobs")) {
         written[text_at(one, "name")] = one;
     }
-    auto done = collect_answers(context, release.steps, [&](const Step& step) { return Outcome<Json>{written[step.name]}; });
-    if (done && changes_anything(release.steps)) done->rollout = {release.project.name, release.options.id};
+    auto done = collect_answers(context, release.steps, [&](const Step& step) {
+        return Outcome<Json>{written[step.name]};
+    });
+    if (done && changes_anything(release.steps))
+        done->rollout = {release.project.name, release.options.id};
     return done;
 }
 

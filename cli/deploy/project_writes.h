@@ -2,8 +2,8 @@
 #pragma once
 
 #include "cli/jobs/project_plan.h"
-#include "cli/jobs/settling.h"
 #include "cli/jobs/rollout.h"
+#include "cli/jobs/settling.h"
 
 #include <functional>
 #include <string>

@@ -5,9 +5,9 @@
 #include "cli/deploy/history.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/gateway/route_wait.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
-#include "cli/gateway/route_wait.h"
 
 #include <fmt/format.h>
 
@@ -65,7 +65,8 @@ void warn_of_removed_jobs(Context& context, const api::RollbackPlan& plan) {
 
 // Returns one answer for each job that was written.
 Outcome<Json> send_rollback(Context& context, const std::string& subject,
-                            const api::RollbackPlan& plan, const RollbackArguments& arguments, const std::string& id) {
+                            const api::RollbackPlan& plan, const RollbackArguments& arguments,
+                            const std::string& id) {
     auto request = rollback_request(subject);
     request.method = "POST";
     request.body = Json{{"to", plan.to}};
@@ -104,9 +105,11 @@ View rollback_result(const Json& answers) {
 }
 
 // Nothing if the agent has written the rollback job by job.
-std::optional<RolloutId> rollout_of(Context& context, const std::string& subject, const std::string& id) {
+std::optional<RolloutId> rollout_of(Context& context, const std::string& subject,
+                                    const std::string& id) {
     const RolloutId out{subject_name(subject), id};
-    return subject.ends_with('/') && fetch_rollout(context, out) ? std::optional{out} : std::nullopt;
+    return subject.ends_with('/') && fetch_rollout(context, out) ? std::optional{out}
+                                                                 : std::nullopt;
 }
 
 Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
@@ -123,7 +126,8 @@ Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
     if (context.talkative()) context.world.err << result.text << std::flush;
     const bool is_in_project = subject.find('/') != std::string::npos;
     auto settled =
-        wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List, rollout_of(context, subject, id));
+        wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List,
+                           rollout_of(context, subject, id));
     if (settled && *settled == Exit::Ok) await_gateways(context, column(awaited, &Awaited::name));
     if (settled && *settled == Exit::Ok && context.talkative()) {
         context.world.out << printable(fmt::format("{} is rolled back to release {}",
@@ -185,7 +189,9 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
     if (!answers) return failed(answers.error());
     const auto awaited = restored_jobs(*plan, *answers);
     auto settled = Outcome<Exit>{Exit::Ok};
-    if (!awaited.empty()) settled = wait_until_settled(context, awaited, Ending::Recovery, rollout_of(context, subject, id));
+    if (!awaited.empty())
+        settled = wait_until_settled(context, awaited, Ending::Recovery,
+                                     rollout_of(context, subject, id));
     if (!settled) return failed(settled.error());
     return fmt::format("project {} {} back to release {}", subject_name(subject),
                        *settled == Exit::Ok ? "was rolled" : "is still rolling", plan->to);
@@ -195,7 +201,8 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
 // and appears in the history. Returns the target, or an empty string if it is not known.
 std::string confirm_rollback(Context& context, const RolloutId& rollout) {
     const auto subject = rollout.project + "/";
-    const auto plan = received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
+    const auto plan =
+        received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
     if (!plan || plan->from_id != rollout.id) return {};
     if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
     const auto sent = send_rollback(context, subject, *plan, {}, context.world.draw_id());
@@ -205,10 +212,13 @@ std::string confirm_rollback(Context& context, const RolloutId& rollout) {
 
 }  // namespace
 
-Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back, Failure failure) {
+Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back,
+                        Failure failure) {
     const auto ended = rolls_back ? end_rollout(context, rollout) : fetch_rollout(context, rollout);
     if (!ended) {
-        if (rolls_back) failure.happened += "\nthe outcome of the release is unknown: " + ended.error().happened;
+        if (rolls_back)
+            failure.happened +=
+                "\nthe outcome of the release is unknown: " + ended.error().happened;
         return failure;
     }
     // The cluster does not judge the gateway, nor the services that the release has left alone.
@@ -224,8 +234,9 @@ Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_b
     }
     const auto target = confirm_rollback(context, rollout);
     await_gateways(context, column(ended->jobs, &api::RolloutJob::name));
-    failure.happened += fmt::format("\nproject {} {} back{}", rollout.project,
-                                    *recovered == Exit::Ok ? "was rolled" : "is still rolling", target);
+    failure.happened +=
+        fmt::format("\nproject {} {} back{}", rollout.project,
+                    *recovered == Exit::Ok ? "was rolled" : "is still rolling", target);
     return failure;
 }
 
@@ -252,7 +263,8 @@ void add_rollback_command(Program& program) {
         .when_given([raw = arguments.get()] { raw->has_to = true; });
     command.add_option("-m,--message", arguments->message, "describe the rollback in the history")
         .type_name("TEXT");
-    command.add_flag("--secrets", arguments->secrets, "also restore the secrets that the previous release had");
+    command.add_flag("--secrets", arguments->secrets,
+                     "also restore the secrets that the previous release had");
     command.add_flag("-d,--detach", arguments->detach, "do not wait until the jobs are healthy");
     command.add_flag("--dry-run", arguments->dry_run, "print the plan, and write nothing");
     command.add_flag(

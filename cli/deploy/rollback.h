@@ -15,6 +15,7 @@ namespace shoal::cli {
 
 // The same for a release that the cluster carries out. Without `rolls_back`, it only waits for the
 // services that the failure has given back their ports.
-[[nodiscard]] Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back, Failure failure);
+[[nodiscard]] Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back,
+                                      Failure failure);
 
 }  // namespace shoal::cli

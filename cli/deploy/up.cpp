@@ -10,6 +10,7 @@
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
 #include "cli/deploy/older_nodes.h"
+#include "cli/deploy/project_release.h"
 #include "cli/deploy/project_selection.h"
 #include "cli/deploy/project_tree.h"
 #include "cli/deploy/project_ttl.h"
@@ -17,6 +18,7 @@
 #include "cli/deploy/project_writes.h"
 #include "cli/deploy/schedules.h"
 #include "cli/deploy/up_plan.h"
+#include "cli/deploy/up_release.h"
 #include "cli/deploy/up_summary.h"
 #include "cli/frame/commands.h"
 #include "cli/gateway/deployed_routes.h"
@@ -26,10 +28,8 @@
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/jobs/settling.h"
-#include "cli/text/text.h"
-#include "cli/deploy/up_release.h"
-#include "cli/deploy/project_release.h"
 #include "cli/text/duration.h"
+#include "cli/text/text.h"
 
 #include <algorithm>
 #include <memory>
@@ -55,8 +55,12 @@ bool ends_something(const std::vector<Step>& steps) {
 
 Outcome<void> apply_deadline_flag(compose::Project& project, const std::string& flag) {
     const auto deadline = parse_duration(flag);
-    if (!deadline || *deadline < std::chrono::seconds{1} || deadline->count() > job::kReleaseSpanMax) {
-        return failed({Exit::Usage, {}, "--deadline: '" + flag + "' is not a duration from 1s to 24h", "--deadline 10m"});
+    if (!deadline || *deadline < std::chrono::seconds{1} ||
+        deadline->count() > job::kReleaseSpanMax) {
+        return failed({Exit::Usage,
+                       {},
+                       "--deadline: '" + flag + "' is not a duration from 1s to 24h",
+                       "--deadline 10m"});
     }
     project.deadline_ms = static_cast<std::uint32_t>(deadline->count());
     return {};
@@ -74,7 +78,8 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     }
     auto done = scale_services(*file, arguments.scale);
     if (done) done = check_canary_flags(arguments.canary);
-    if (done && arguments.has_deadline) done = apply_deadline_flag(file->project, arguments.deadline);
+    if (done && arguments.has_deadline)
+        done = apply_deadline_flag(file->project, arguments.deadline);
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
@@ -182,7 +187,8 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
         const auto sure = confirm(context, wanted, consequence(steps));
         if (!sure) return failed(sure.error());
     }
-    if (const auto good = prepare_release(context, *file, *planned); !good) return failed(good.error());
+    if (const auto good = prepare_release(context, *file, *planned); !good)
+        return failed(good.error());
     return release_steps(context, *file, arguments, steps);
 }
 
@@ -202,13 +208,14 @@ void add_up_command(Program& program) {
         .type_name("SERVICE=N")
         .one_value();
     raising.add_flag("-d,--detach", arguments->detach,
-                                         "do not wait until the services are healthy");
+                     "do not wait until the services are healthy");
     raising.add_option("-m,--message", arguments->message, "describe the release in the history")
         .type_name("TEXT");
+    raising.add_flag("--rollback", arguments->rollback,
+                     "roll back all services of this release if one of them fails");
     raising
-        .add_flag("--rollback", arguments->rollback,
-                  "roll back all services of this release if one of them fails");
-    raising.add_option("--deadline", arguments->deadline, "fail the release if it makes no progress for this long")
+        .add_option("--deadline", arguments->deadline,
+                    "fail the release if it makes no progress for this long")
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_deadline = true; });
     raising.add_flag("--dry-run", arguments->dry_run,

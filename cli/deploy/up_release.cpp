@@ -44,8 +44,8 @@ void warn_of_unrecorded_message(Context& context, const UpArguments& arguments,
 }
 
 Outcome<Exit> write_job_by_job(Context& context, const ComposeFile& file,
-                              const UpArguments& arguments, const std::vector<Step>& steps,
-                              const std::string& release_id) {
+                               const UpArguments& arguments, const std::vector<Step>& steps,
+                               const std::string& release_id) {
     auto ordered = steps;
     std::stable_partition(ordered.begin(), ordered.end(),
                           [&](const Step& step) { return hands_over_volume(step, steps); });
@@ -88,15 +88,18 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
 }
 
 // Beside an older node, or for a very large project, this command does the work of the cluster.
-Outcome<Exit> release_from_here(Context& context, const ComposeFile& file, const UpArguments& arguments,
-                                const std::vector<Step>& steps, Failure reason) {
+Outcome<Exit> release_from_here(Context& context, const ComposeFile& file,
+                                const UpArguments& arguments, const std::vector<Step>& steps,
+                                Failure reason) {
     if (arguments.has_deadline || (arguments.rollback && arguments.detach)) {
         reason.happened.insert(0, arguments.has_deadline ? "--deadline: " : "--rollback with -d: ");
         return failed(reason);
     }
-    if (file.project.deadline_ms != 0) warn(context, "the deadline does not apply: " + reason.happened);
+    if (file.project.deadline_ms != 0)
+        warn(context, "the deadline does not apply: " + reason.happened);
     if (context.talkative() && steps.size() > count_kept(steps) + 1) {
-        context.world.err << "the jobs are written one by one: " << printable(reason.happened) << '\n';
+        context.world.err << "the jobs are written one by one: " << printable(reason.happened)
+                          << '\n';
     }
     const auto stored = store_route_secrets(context, file.project);
     if (!stored) return failed(stored.error());
@@ -113,8 +116,13 @@ std::string bringing_up(const ComposeFile& file) {
 Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpArguments& arguments,
                             const std::vector<Step>& steps) {
     const auto& project = file.project;
-    WholeRelease release{project, steps, {context.world.draw_id(), arguments.message}, arguments.rollback, project.deadline_ms};
-    if (arguments.rollback && release.deadline_ms == 0) release.deadline_ms = default_deadline_ms(context);
+    WholeRelease release{project,
+                         steps,
+                         {context.world.draw_id(), arguments.message},
+                         arguments.rollback,
+                         project.deadline_ms};
+    if (arguments.rollback && release.deadline_ms == 0)
+        release.deadline_ms = default_deadline_ms(context);
     const auto done = send_release(context, release);
     if (!done && !needs_single_writes(done.error())) return failed(done.error());
     if (!done) return release_from_here(context, file, arguments, steps, done.error());
@@ -127,7 +135,8 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
     return failed(recover_project(context, *done->rollout, arguments.rollback, released.error()));
 }
 
-Outcome<void> release_route_secrets(Context& context, const ComposeFile& file, const UpArguments& arguments) {
+Outcome<void> release_route_secrets(Context& context, const ComposeFile& file,
+                                    const UpArguments& arguments) {
     warn_of_unrecorded_message(context, arguments, {});
     const auto has_none = [](const auto& service) { return service.route_secrets.empty(); };
     if (std::ranges::all_of(file.project.services, has_none)) return {};

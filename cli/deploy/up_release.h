@@ -1,4 +1,5 @@
-// The part of `shoal up` that follows the plan: it writes the release, waits, and reports a failure.
+// The part of `shoal up` that follows the plan: it writes the release, waits, and reports a
+// failure.
 #pragma once
 
 #include "cli/deploy/canary_flags.h"
@@ -31,6 +32,7 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
                             const std::vector<Step>& steps);
 
 // For a plan that changes no job: stores the secrets of its routes, which may have changed.
-Outcome<void> release_route_secrets(Context& context, const ComposeFile& file, const UpArguments& arguments);
+Outcome<void> release_route_secrets(Context& context, const ComposeFile& file,
+                                    const UpArguments& arguments);
 
 }  // namespace shoal::cli

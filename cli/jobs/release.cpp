@@ -241,7 +241,8 @@ Failure release_failure(Context& context, const Job& job) {
     auto outcome = fmt::format("rolled back to release {}", good);
     if (is_paused) outcome = "the update is paused";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
-    if (!release.removed_guards.empty()) outcome += ", without the " + join(release.removed_guards, ", ");
+    if (!release.removed_guards.empty())
+        outcome += ", without the " + join(release.removed_guards, ", ");
     auto hint = fmt::format("shoal logs {}; to try again, run 'shoal resume {}'",
                             log_arguments(name, replica), name);
     if (!failure.hook.empty())

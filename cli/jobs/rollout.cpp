@@ -33,7 +33,8 @@ Outcome<Exit> abort_command(Context& context, const std::string& project) {
     if (!job::is_name(project) || project.find('/') != std::string::npos) {
         return failed({Exit::Usage, wanted, "expected the name of a project", "shoal ls"});
     }
-    const Failure too_late{Exit::Conflict, wanted, "no release is under way", "to undo the last one: shoal rollback " + project};
+    const Failure too_late{Exit::Conflict, wanted, "no release is under way",
+                           "to undo the last one: shoal rollback " + project};
     const auto found = fetch_rollout(context, {project});
     if (!found) return failed(found.error());
     if (!is_under_way(*found)) return failed(too_late);
@@ -42,9 +43,12 @@ Outcome<Exit> abort_command(Context& context, const std::string& project) {
     if (ended->state != "failed" && ended->state != "rolled-back") return failed(too_late);
     auto recovered = wait_for_recovery(context, *ended);
     if (!recovered || *recovered != Exit::Ok) return recovered;
-    const auto rest = ended->rollback ? " and rolled back" : "; to undo what it has changed: shoal rollback " + project;
-    print(View{Json(api::write_response(*ended)), {project},
-               fmt::format("release {} of {} is aborted{}\n", ended->number, project, rest), {}},
+    const auto rest = ended->rollback ? " and rolled back"
+                                      : "; to undo what it has changed: shoal rollback " + project;
+    print(View{Json(api::write_response(*ended)),
+               {project},
+               fmt::format("release {} of {} is aborted{}\n", ended->number, project, rest),
+               {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }
@@ -67,18 +71,23 @@ bool has_broken_off(const api::Rollout& rollout) {
            std::ranges::count(rollout.jobs, "rolled-back", &api::RolloutJob::state) != 0;
 }
 
-Failure rollout_failure(Context& context, const std::string& project, const api::Rollout& rollout, Exit if_late) {
+Failure rollout_failure(Context& context, const std::string& project, const api::Rollout& rollout,
+                        Exit if_late) {
     const auto& failure = or_empty(rollout.failure);
     Failure out{Exit::Unhealthy, "release project '" + project + "'", failure.reason.text,
                 fmt::format("shoal history {0}; shoal logs {0}", project)};
     if (rollout.state == "superseded") {
         out.exit = Exit::Conflict;
-        out.happened = fmt::format("release {} is superseded: another command has changed its jobs", rollout.number);
+        out.happened = fmt::format("release {} is superseded: another command has changed its jobs",
+                                   rollout.number);
     } else if (rollout.rollback && cause_of_failure(rollout) == Cause::DeadlineExceeded) {
         out.exit = if_late;
     } else if (failure.epoch != 0 && cause_of_failure(rollout) != Cause::ReloadFailed) {
-        const api::Slot replica{{.node = failure.node, .epoch = failure.epoch, .detail = failure.reason}, failure.index};
-        out.happened += last_words_of_epoch(context, failure.hook.empty() ? rollout.job : failure.hook, replica);
+        const api::Slot replica{
+            {.node = failure.node, .epoch = failure.epoch, .detail = failure.reason},
+            failure.index};
+        out.happened += last_words_of_epoch(
+            context, failure.hook.empty() ? rollout.job : failure.hook, replica);
     }
     return out;
 }
@@ -98,7 +107,8 @@ Outcome<api::Rollout> end_rollout(Context& context, const RolloutId& rollout) {
         found = fetch_rollout(context, rollout);
         if (!found || !is_under_way(*found)) return found;
     }
-    return failed({Exit::TimedOut, request.wanted, "the abort is stored, but the cluster has not confirmed it yet",
+    return failed({Exit::TimedOut, request.wanted,
+                   "the abort is stored, but the cluster has not confirmed it yet",
                    "shoal history " + rollout.project});
 }
 
@@ -114,7 +124,9 @@ Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout) {
 
 void add_abort_command(Program& program) {
     auto project = std::make_shared<std::string>();
-    program.command(program.root(), "abort", "make the release of a project fail; one with --rollback is rolled back",
+    program
+        .command(program.root(), "abort",
+                 "make the release of a project fail; one with --rollback is rolled back",
                  [project](Context& context) { return abort_command(context, *project); },
                  {.acks = true, .objects = Objects::Jobs})
         .add_option("PROJECT", *project, "name of the project")

@@ -1,8 +1,8 @@
 // Follows and aborts the release of a project, which the cluster carries out.
 #pragma once
 
-#include "cli/jobs/settling.h"
 #include "cli/frame/context.h"
+#include "cli/jobs/settling.h"
 
 namespace shoal::cli {
 

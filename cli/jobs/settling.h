@@ -21,7 +21,7 @@ struct Awaited {
     std::string name{};
     std::uint64_t generation = 0;  // what was written; an older view says nothing yet
     bool any_version = false;      // only the number of replicas was changed
-    bool is_restored = false;  // its release is known to have been rolled back
+    bool is_restored = false;      // its release is known to have been rolled back
 };
 
 class Settling {

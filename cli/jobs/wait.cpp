@@ -35,7 +35,8 @@ constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back 
 
 class Waiting {
 public:
-    Waiting(Context& context, std::vector<Awaited> awaited, Ending ending, std::optional<RolloutId> rollout)
+    Waiting(Context& context, std::vector<Awaited> awaited, Ending ending,
+            std::optional<RolloutId> rollout)
         : context_(context),
           awaited_(std::move(awaited)),
           ending_(ending),
@@ -43,7 +44,8 @@ public:
           progress_(context),
           reasons_(context),
           jobs_(awaited_.size()),
-          ahead_(awaited_.size()), rollout_(std::move(rollout)) {}
+          ahead_(awaited_.size()),
+          rollout_(std::move(rollout)) {}
 
     Outcome<Exit> run() {
         const auto started = now();
@@ -53,7 +55,8 @@ public:
             const auto polled = poll();
             if (auto ended = follow_rollout(if_late)) return failed(std::move(*ended));
             if (!polled) return failed(polled.error());
-            const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) + configured_wait(jobs_));
+            const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) +
+                                                               configured_wait(jobs_));
             deadline = extended_for_batches(std::max(deadline, started + limit));
             if (auto outcome = outcome_by(deadline)) return std::move(*outcome);
             if (!context_.world.pause(kPollEvery)) return interrupted();
@@ -82,14 +85,17 @@ private:
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
             const Job& job = ahead_[i];
             const bool has_stopped = has_failed_release(job) || release_state(job) == "paused";
-            if (has_stopped && !awaited_[i].is_restored && job.generation >= awaited_[i].generation) {
+            if (has_stopped && !awaited_[i].is_restored &&
+                job.generation >= awaited_[i].generation) {
                 return &jobs_[i];
             }
         }
         return nullptr;
     }
 
-    [[nodiscard]] bool is_monitored() const { return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict); }
+    [[nodiscard]] bool is_monitored() const {
+        return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict);
+    }
 
     // Returns the failure if the cluster has ended the release.
     std::optional<Failure> follow_rollout(Exit if_late) {
@@ -97,7 +103,8 @@ private:
         const auto found = fetch_rollout(context_, *rollout_);
         awaits_outcome_ = !found || (found->decisive && found->state != "held");
         // The cluster has the last word if its deadline is the longer one.
-        if (found && milliseconds{found->deadline_ms} > kWait) patience_ = milliseconds{found->deadline_ms} + kWait;
+        if (found && milliseconds{found->deadline_ms} > kWait)
+            patience_ = milliseconds{found->deadline_ms} + kWait;
         if (!found || !has_broken_off(*found)) return std::nullopt;
         // A job's own failure action is waited for, and has a report of its own.
         const bool is_up_to_job = found->state == "failed" && stopped_release() != nullptr;
@@ -276,8 +283,8 @@ void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
 
 }  // namespace
 
-Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& jobs,
-Ending ending, const std::optional<RolloutId>& rollout) {
+Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& jobs, Ending ending,
+                                 const std::optional<RolloutId>& rollout) {
     if (context.world.heed_interrupt) context.world.heed_interrupt();
     Waiting waiting{context, jobs, ending, rollout};
     auto verdict = waiting.run();
@@ -300,7 +307,8 @@ Ending ending, const std::optional<RolloutId>& rollout) {
 }
 
 std::uint32_t default_deadline_ms(const Context& context) {
-    const auto limit = std::min(context.flags.timeout.value_or(kWait), milliseconds{job::kReleaseSpanMax});
+    const auto limit =
+        std::min(context.flags.timeout.value_or(kWait), milliseconds{job::kReleaseSpanMax});
     return static_cast<std::uint32_t>(limit.count());
 }
 

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "cli/frame/context.h"
-#include "cli/jobs/settling.h"
 #include "cli/jobs/rollout.h"
+#include "cli/jobs/settling.h"
 
 #include <cstdint>
 #include <vector>
@@ -22,9 +22,10 @@ enum class Ending : std::uint8_t {
     Recovery,  // like Remarks, but the command has failed, so no next step is suggested
 };
 
-// Shows what happens, then what runs where, then the verdict. With `rollout`, it also waits for what
-// that release has deferred, and fails if the cluster ends the release.
-Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& jobs, Ending ending, const std::optional<RolloutId>& rollout = {});
+// Shows what happens, then what runs where, then the verdict. With `rollout`, it also waits for
+// what that release has deferred, and fails if the cluster ends the release.
+Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& jobs, Ending ending,
+                                 const std::optional<RolloutId>& rollout = {});
 
 // The time that a command waits, as the deadline of a release that rolls back.
 [[nodiscard]] std::uint32_t default_deadline_ms(const Context& context);

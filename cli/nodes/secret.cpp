@@ -1,6 +1,7 @@
 // `shoal secret put`, `ls` and `rm`: the secrets that jobs mount by name.
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/jobs/wait.h"
 #include "cli/nodes/drain.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
@@ -9,7 +10,6 @@
 #include "node/base/ascii.h"
 #include "node/job/secrets.h"
 #include "node/job/spec.h"
-#include "cli/jobs/wait.h"
 
 #include <fmt/format.h>
 
@@ -93,7 +93,9 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
                     .query = {{"submission", id.id}, {"message", "secret " + arguments.name}}};
     secret["name"] = arguments.name;
     secret["project"] = arguments.project;
-    request.body.emplace(Json{{"secrets", Json::array({secret})}, {"restart_users", true}, {"rollback", true},
+    request.body.emplace(Json{{"secrets", Json::array({secret})},
+                              {"restart_users", true},
+                              {"rollback", true},
                               {"deadline_ms", default_deadline_ms(context)}});
     const auto answer = write(context, std::move(request));
     if (!answer) return failed(answer.error());
@@ -135,7 +137,8 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
         printable(fmt::format("secret '{}' saved{}{}", arguments.name,
                               nodes.empty() ? "" : ", readable only by ", join(nodes, ", "))));
     if (!is_set(*answer, "replaced")) return Exit::Ok;
-    const auto users = without_triggered_jobs(context, texts_at(*answer, answer->contains("mounted_by") ? "mounted_by" : "used_by"));
+    const auto users = without_triggered_jobs(
+        context, texts_at(*answer, answer->contains("mounted_by") ? "mounted_by" : "used_by"));
     if (!users.empty()) {
         // One command for all of them would also run a migration among them again.
         warn(context,
@@ -198,10 +201,14 @@ void add_secret_commands(Program& program) {
                        "'node.labels.vault'; repeatable (default: its previous constraints)");
     constraint.type_name("TEXT").one_value().keep_all();
     auto release = put.add_option("--release", arguments->release,
-                   "restart this project's services that mount the secret, and restore the previous value if one fails");
-    release.type_name("PROJECT").not_with(constraint).when_given([arguments] { arguments->has_release = true; });
+                                  "restart this project's services that mount the secret, and "
+                                  "restore the previous value if one fails");
+    release.type_name("PROJECT").not_with(constraint).when_given([arguments] {
+        arguments->has_release = true;
+    });
     put.add_flag("--all-nodes", arguments->all_nodes, "remove the constraints of the secret")
-        .not_with(constraint).not_with(release);
+        .not_with(constraint)
+        .not_with(release);
 
     program
         .command(group, "ls", "list the secrets, without their values",

@@ -27,7 +27,8 @@ struct ReleaseRun {
 OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseRequest& request) {
     OperationResult<void> out;
     const auto ask = [&](const char* verb, const std::string& name) {
-        if (out) out = allow(request.caller, verb, {.path = "/v1/jobs/" + name, .cluster = &cluster});
+        if (out)
+            out = allow(request.caller, verb, {.path = "/v1/jobs/" + name, .cluster = &cluster});
     };
     for (const agent::ClientJob& member : request.release.jobs) {
         ask("PUT", member.spec.name);
