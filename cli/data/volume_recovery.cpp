@@ -116,15 +116,16 @@ std::string volume_with_size(const Volume& volume) {
     return fmt::format("{} ({}{})", text, is_partial ? "over " : "", human_size(*volume.size));
 }
 
-void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes) {
+void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes,
+                          std::string_view restore_flags) {
     for (const auto& volume : volumes) {
         if (!may_have_data(volume)) continue;
         auto text = fmt::format("removing {} deletes its anonymous volume {}", volume.job,
                                 volume_with_size(volume));
         if (volume.recoverable) {
             text += fmt::format(
-                "; for up to 7 days, an administrator can run 'shoal volume restore {}'",
-                volume.name);
+                "; for up to 7 days, an administrator can run 'shoal volume restore {}{}'",
+                volume.name, restore_flags);
         }
         warn(context, text);
     }

@@ -19,7 +19,8 @@ namespace shoal::cli {
 [[nodiscard]] std::string volume_with_size(const Volume& volume);
 
 // Names each of these anonymous volumes that has data, and the command that brings it back.
-void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes);
+void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes,
+                          std::string_view restore_flags = {});
 
 void add_volume_recovery_commands(Program& program, CLI::App& group);
 

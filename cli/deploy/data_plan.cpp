@@ -75,7 +75,7 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove) removed.push_back(step.name);
     }
-    warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
+    warn_of_deleted_data(context, anonymous_volumes_of(context, removed), " --as VOLUME");
     auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
     std::erase_if(volumes, [&](const Volume& volume) { return !is_left_behind_by(steps, volume); });
     add_sizes(context, volumes);
@@ -99,7 +99,7 @@ void warn_of_rolled_back_data(Context& context, const api::RollbackPlan& plan) {
         if (std::ranges::count(job.changes, "mounts", &api::ChangedField::field) != 0)
             remounted.push_back(job.name);
     }
-    warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
+    warn_of_deleted_data(context, anonymous_volumes_of(context, removed), " --as VOLUME");
     if (remounted.empty()) return;
     auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
     std::erase_if(volumes, [&](const Volume& volume) {
@@ -121,7 +121,8 @@ bool hands_over_volume(const Step& removal, const std::vector<Step>& steps) {
     for (const auto& volume : column(removal.job.mounts, &api::JobMount::source)) {
         const auto adds_writer = [&](const Step& step) {
             return step.kind != Step::Kind::Remove && writes_to_volume(step.job, volume) &&
-                   !writes_to_volume(step.there, volume);
+                   (!writes_to_volume(step.there, volume) ||
+                    (step.there.replicas == 0 && !is_global(step.there)));
         };
         if (writes_to_volume(removal.job, volume) && std::ranges::any_of(steps, adds_writer))
             return true;

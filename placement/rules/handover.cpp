@@ -20,12 +20,18 @@ bool writes_to_source(const job::Spec* spec, const Mount& wanted) {
            });
 }
 
+// The job as it runs before the release; null if it is new or stopped.
+const job::Spec* running_version(const View& view, const job::Spec& next) {
+    const job::Spec* current = view.spec(next.name);
+    return current != nullptr && (current->replicas != 0 || current->global) ? current : nullptr;
+}
+
 bool takes_data(const View& view, const job::Spec& next, const job::Spec& old) {
     return std::ranges::any_of(old.container.mounts, [&](const Mount& mount) {
         const bool has_data = mount.kind == MountKind::Volume || mount.kind == MountKind::Bind ||
                               job::has_writable_share({mount});
         return has_data && !mount.read_only && writes_to_source(&next, mount) &&
-               !writes_to_source(view.spec(next.name), mount);
+               !writes_to_source(running_version(view, next), mount);
     });
 }
 
@@ -120,7 +126,8 @@ void plan_handovers(const View& view, const GatewayPorts& gateway,
         members, [&](const auto& next, const auto& old) { return takes_data(view, next, old); });
     hand_over_where(members, [&](const auto& next, const auto& old) {
         return takes_host_port(next, old, gateway) ||
-               (update_pace(old).stop_first && next.marks->role == job::MemberRole::Added);
+               (update_pace(old).stop_first && !job::is_batch(next) &&
+                running_version(view, next) == nullptr);
     });
     if (replicas_that_fit(view, members, true) < replicas_that_fit(view, members, false)) {
         hand_over_where(members, [](const auto& /*next*/, const auto& /*old*/) { return true; });

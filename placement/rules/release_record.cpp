@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/wire_codecs.h"
 #include "placement/model/in_force.h"
+#include "placement/rules/member_progress.h"
 
 #include <algorithm>
 #include <utility>
@@ -10,14 +11,25 @@
 namespace shoal::placement {
 namespace {
 
-RecordedOutcome recorded_outcome(const View& view, const job::Spec& wish) {
+// What the release of its project says about a job that has no verdict, or that it has undone.
+std::optional<RecordedOutcome> outcome_in_project(const View& view, const job::Spec& wish) {
     const job::Spec* marked = view.marked(wish.name);
-    if (marked != nullptr && !marked->marks->ends_job() &&
-        is_undone(*marked, view.outcome_for(*marked).result) &&
-        (!wish.before || wish.before->release != wish.release)) {
-        return view.outcome_for(*marked).job == wish.name ? RecordedOutcome::Failed
-                                                          : RecordedOutcome::RolledBack;
+    if (marked == nullptr || marked->marks->release.id != wish.release.id) return std::nullopt;
+    const ReleaseOutcome& outcome = view.outcome_for(*marked);
+    const bool is_cause = outcome.job == wish.name;
+    if (is_undone(*marked, outcome.result)) {
+        return is_cause ? RecordedOutcome::Failed : RecordedOutcome::RolledBack;
     }
+    if (wish.before || outcome.result == ReleaseResult::Succeeded) return std::nullopt;
+    const auto progress = member_progress(view, release_name(*marked), {wish.name});
+    if (progress.state == MemberState::Ready) return std::nullopt;
+    if (is_cause) return RecordedOutcome::Failed;
+    // Nothing is better than the first release of a project.
+    return wish.release.number == 1 ? RecordedOutcome::Good : RecordedOutcome::Unproven;
+}
+
+RecordedOutcome recorded_outcome(const View& view, const job::Spec& wish) {
+    if (const auto outcome = outcome_in_project(view, wish)) return *outcome;
     // `stop` and `restart` give a good release a new template, which may never get a verdict.
     if (!wish.before || wish.before->release == wish.release) return RecordedOutcome::Good;
     const ReleasePhase phase = in_force(wish, view.notes.joined(wish.name)).release.phase;

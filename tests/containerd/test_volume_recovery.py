@@ -56,9 +56,9 @@ class VolumeRecovery(ProcessTest):
         old, = self.volumes()
         self.assertEqual(self.agent.api("GET", "/v1/volumes")[1][0]["target"], "/data")
         self.assertIn(f"deletes its anonymous volume {old} on a", self.up("db"))
-        until(lambda: self.volumes("--deleted") == [old], "it is in the trash", self.agent)
-        self.assertIn(old, self.shoal("volume", "ls").out)
-        new, = self.volumes()
+        until(lambda: not self.agent.api("GET", "/v1/slots?ending=true")[1], "it has stopped", self.agent)
+        self.assertIn(old, self.volumes(), "a rollback would need it")
+        new, = set(self.volumes()) - {old}
         self.shoal("volume", "restore", old, "--as", new, "-y")
         self.has_writers("db", "w", "db")
         self.assertIn("is in use", self.shoal("volume", "restore", new, "--as", "other", code=6).err)
@@ -116,6 +116,13 @@ class VolumeRecovery(ProcessTest):
         sick = '    healthcheck: {test: ["CMD", "false"], interval: 1s, retries: 1}\n'
         self.up("bad", NAMED + sick, "--rollback", code=4)
         self.has_writers("db", "w", "db", "bad", "db")
+
+    def test_a_rollback_brings_back_a_removed_service_with_its_anonymous_volume(self):
+        self.up("w")
+        self.shoal("exec", "shop/w", "touch", "/data/first")
+        self.up("db")
+        self.shoal("rollback", "-y", "shop")
+        self.shoal("exec", "shop/w", "cat", "/data/first")
 
 
 if __name__ == "__main__":

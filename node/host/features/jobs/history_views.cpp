@@ -73,6 +73,7 @@ std::string state_of_version(const placement::View& view, const placement::Relea
                                marked->release.id == marked->marks->release.id &&
                                placement::is_undone(*marked, view.outcome_for(*marked).result);
         if (is_undone) return "rolled-back";
+        if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
         return std::string{in_force == nullptr
                                ? "current"
                                : to_string(placement::report_release(view, *in_force).state)};
