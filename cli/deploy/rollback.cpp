@@ -120,6 +120,7 @@ Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
     const View result = rollback_result(*answers);
     const auto awaited = restored_jobs(plan, *answers);
     if (arguments.detach || awaited.empty()) {
+        if (!arguments.detach) await_gateways(context, column(plan.jobs, &api::RollbackStep::name));
         print(result, context.flags.shape, context.world.out);
         return Exit::Ok;
     }
@@ -128,7 +129,8 @@ Outcome<Exit> apply_rollback(Context& context, const std::string& subject,
     auto settled =
         wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List,
                            rollout_of(context, subject, id));
-    if (settled && *settled == Exit::Ok) await_gateways(context, column(awaited, &Awaited::name));
+    if (settled && *settled == Exit::Ok)
+        await_gateways(context, column(plan.jobs, &api::RollbackStep::name));
     if (settled && *settled == Exit::Ok && context.talkative()) {
         context.world.out << printable(fmt::format("{} is rolled back to release {}",
                                                    subject_name(subject), plan.to))

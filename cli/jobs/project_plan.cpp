@@ -108,10 +108,11 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Job& existing,
                        .before = join(existing.platforms, ", "),
                        .after = "all of the image"});
     }
-    if (or_empty(existing.release).retires && out.empty()) {
+    if (const auto& release = or_empty(existing.release);
+        (release.retires || release.deferred) && out.empty()) {
         out.push_back({.field = "release",
                        .visibility = api::FieldChange::Visibility::Always,
-                       .before = "to be removed",
+                       .before = release.retires ? "to be removed" : "to be changed",
                        .after = "current"});
     }
     // After a rollback, the changes to the running version say all.

@@ -159,10 +159,10 @@ private:
                 earlier = placement::earlier_secret(*known).value_or(earlier);
             }
             if (known->value == secret.value && earlier.value == secret.value) return;
-            // Without a changed job, there is no release that could fail or be rolled back.
-            if (!request_.jobs.empty()) {
+            // A change of secrets alone belongs to the current release. Its rollback is final.
+            if (!request_.jobs.empty() || request_.info.restores == 0) {
                 secret.release = name_;
-                secret.number = record_.info.number;
+                secret.number = record_.info.number - (request_.jobs.empty() ? 1 : 0);
                 secret.earlier = Blob{placement::encode_secret(earlier)};
             }
         }

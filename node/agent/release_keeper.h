@@ -27,6 +27,8 @@ public:
     // Whether placement must not hear of this job or record yet. take_complete() returns it later.
     [[nodiscard]] bool withholds(const std::string& release, const std::string& key);
 
+    [[nodiscard]] bool withholds_any() const { return !withheld_.empty(); }
+
     // The input for placement if the entry is the record of a release and is not withheld.
     [[nodiscard]] std::optional<placement::ReleaseSeen> see_record(
         const store::EntryChanged& changed);

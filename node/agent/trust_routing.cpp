@@ -82,7 +82,8 @@ bool Agent::refuse_untrusted(const Input& input, Effects& out) {
     if (const auto* receive = std::get_if<Receive>(&input)) {
         if (receive->from == self_ || trust_.trusts(receive->from) ||
             std::holds_alternative<trust::Message>(receive->message)) {
-            return trust_.list().exists() &&
+            // The coordinator repeats an award that overtakes the rest of its release.
+            return (trust_.list().exists() || releases_.withholds_any()) &&
                    awards_unknown_job(receive->message, placement_.view());
         }
         errands_.push_back(trust::Input{trust::Dropped{receive->from, receive->source}});

@@ -21,7 +21,8 @@ ResolvedMember stopped_member(job::Spec spec) {
     return {.wish = without_marks(std::move(spec)), .retires = true};
 }
 
-ResolvedMember undone_member(job::Spec stored, const std::optional<job::Spec>& previous) {
+ResolvedMember undone_member(job::Spec stored, std::optional<job::Spec> previous,
+                             ReleaseResult result) {
     if (stored.marks->role == job::MemberRole::Added) {
         const bool keeps_data = mounts_volumes(stored) && !stored.global;
         return keeps_data ? stopped_member(std::move(stored)) : ResolvedMember{};
@@ -33,6 +34,12 @@ ResolvedMember undone_member(job::Spec stored, const std::optional<job::Spec>& p
                     .template_hash = previous->template_hash,
                     .release = previous->release,
                     .routing = job::EarlierRoutes{previous->routes, previous->route_state.since}};
+    // A superseded job has not failed, so it looks as if a user had written it back.
+    if (result == ReleaseResult::Superseded) {
+        job::detach_hooks(*previous);
+        previous->before = std::move(stored.before);
+        return {std::move(previous)};
+    }
     stored.marks->undone = true;
     return {std::move(stored)};
 }
@@ -66,7 +73,7 @@ bool is_undone(const job::Spec& stored, ReleaseResult result) {
 ResolvedMember resolve_member(const job::Spec& stored, const ReleaseOutcome& outcome) {
     const job::ReleaseMarks& marks = *stored.marks;
     auto previous = job::previous_version(stored);
-    if (is_undone(stored, outcome.result)) return undone_member(stored, previous);
+    if (is_undone(stored, outcome.result)) return undone_member(stored, previous, outcome.result);
     const bool may_succeed = is_open(outcome.result, marks.reverts);
     const bool waits = marks.deferred && outcome.result != ReleaseResult::Succeeded &&
                        std::ranges::count(outcome.applied, stored.name) == 0;

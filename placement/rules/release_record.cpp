@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/wire_codecs.h"
 #include "placement/model/in_force.h"
+#include "placement/rules/member_marks.h"
 #include "placement/rules/member_progress.h"
 
 #include <algorithm>
@@ -14,12 +15,17 @@ namespace {
 // What the release of its project says about a job that has no verdict, or that it has undone.
 std::optional<RecordedOutcome> outcome_in_project(const View& view, const job::Spec& wish) {
     const job::Spec* marked = view.marked(wish.name);
-    if (marked == nullptr || marked->marks->release.id != wish.release.id) return std::nullopt;
+    if (marked == nullptr || marked->marks->ends_job() || marked->release.id != wish.release.id)
+        return std::nullopt;
+    // The job may have been only scaled or restarted by that release.
+    const auto previous = job::previous_version(*marked);
+    if (previous && is_same_release(previous->release, wish.release)) return std::nullopt;
     const ReleaseOutcome& outcome = view.outcome_for(*marked);
     const bool is_cause = outcome.job == wish.name;
     if (is_undone(*marked, outcome.result)) {
         return is_cause ? RecordedOutcome::Failed : RecordedOutcome::RolledBack;
     }
+    if (may_roll_back(view, release_name(*marked))) return RecordedOutcome::Unproven;
     if (wish.before || outcome.result == ReleaseResult::Succeeded) return std::nullopt;
     const auto progress = member_progress(view, release_name(*marked), {wish.name});
     if (progress.state == MemberState::Ready) return std::nullopt;

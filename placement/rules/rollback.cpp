@@ -165,10 +165,10 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
 const ReleaseRecord* target_version(const View& view, const JobHistory& history,
                                     const job::ReleaseInfo& to) {
     const job::Spec* wish = view.wish(history.front().spec.name);
-    const ReleaseRecord* out = version_at(history, to);
-    if (wish == nullptr || !wish->marks || out == nullptr || out == &history.front()) return out;
+    if (wish == nullptr || !wish->marks || to.number >= wish->marks->release.number)
+        return version_at(history, to);
     const job::ReleaseInfo& restored = view.spec(wish->name)->release;
-    return restored.number <= to.number ? version_at(history, restored) : out;
+    return version_at(history, restored.number <= to.number ? restored : to);
 }
 
 Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
@@ -235,9 +235,15 @@ Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHis
 }
 
 // False if that release would give some job a version that failed, was overwritten, or that a
-// rollback has left.
+// rollback has left, or if the cluster has undone all of it.
 bool is_default_target(const View& view, const std::vector<JobHistory>& jobs,
                        const job::ReleaseInfo& release) {
+    const auto has_version_of_it = [&](const JobHistory& history) {
+        const ReleaseRecord* wanted = target_version(view, history, release);
+        return wanted != nullptr && is_same_release(wanted->spec.release, release) &&
+               !(wanted->removed && has_failed_in(*wanted));
+    };
+    if (std::ranges::none_of(jobs, has_version_of_it)) return false;
     return std::all_of(jobs.begin(), jobs.end(), [&](const JobHistory& history) {
         const ReleaseRecord* wanted = target_version(view, history, release);
         if (wanted == nullptr || wanted == &history.front()) return true;

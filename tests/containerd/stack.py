@@ -78,5 +78,9 @@ class Stack:
         (member,) = [one for one in self.members if one.name == replica["node"]]
         member.kill_tree()
         member.agent.start()
-        until(lambda: all(one["state"] == "healthy" for one in self.replicas(service)), f"{service} is back",
-              *[one.agent for one in self.members])
+
+        def is_back():
+            # The claim from before the power cut says "healthy" too.
+            replicas = self.replicas(service)
+            return replicas[0]["since"] != replica["since"] and all(one["state"] == "healthy" for one in replicas)
+        until(is_back, f"{service} is back", *[one.agent for one in self.members])

@@ -112,6 +112,24 @@ class Failures(Project):
             self.ends("succeeded")
             self.assertEqual(self.versions(), {"web": version, "tick": version})
 
+    def test_a_release_that_continues_another_one_undoes_both(self):
+        self.a, = self.cluster("a")
+
+        def schedule(version):
+            tick = {"image": "x", "environment": {"V": str(version)}, "triggers": {"schedule": ["@yearly"]}}
+            self.top = {"jobs": {"tick": tick}}
+        schedule(1)
+        self.deploy(web=service(), api=service())
+        self.up("-d", "--rollback", web=service(2, deploy=NOWHERE), api=service(2))
+        ran = self.up("--rollback", code=4, web=service(3, CRASHES), renamed=service(3))
+        self.assertIn("was rolled back to release 1", ran.err)
+        self.assertEqual(self.versions(), {"web": 1, "api": 1, "tick": 1})
+        schedule(4)
+        self.up("-d", "--rollback", web=service(4, deploy=NOWHERE))
+        schedule(1)
+        self.deploy("--rollback", web=service(5), api=service())
+        self.assertEqual(self.versions(), {"web": 5, "api": 1, "tick": 1})
+
     def test_a_refusal_changes_nothing(self):
         self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))
         self.apply(self.a, name="other", image="x", routes=[{"host": "taken.test", "port": 80}])
@@ -164,9 +182,22 @@ class Secrets(Project):
         self.assertIn("restore secret key", self.run_cli("rollback", "-y", "-d", "--secrets", "shop").err)
         self.runs_with(b"first")
 
+    def test_the_secret_of_a_route_is_checked_and_can_be_rolled_back_alone(self):
+        self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))
+
+        def guarded(secret):
+            return service(**{"x-shoal": {"routes": [{"host": "a.test", "port": 80, "auth": {"bearer": secret}}]}})
+        self.top = {"secrets": {"key": {"environment": "KEY"}, "absent": {"external": True}}}
+        first, second = ({"KEY": letter * 32} for letter in "ab")
+        self.deploy(web=guarded("key"), env=first)
+        self.assertIn("'absent' is missing", self.up("-d", code=1, web=guarded("absent"), env=first).err)
+        self.assertIn("saved", self.up("-d", web=guarded("key"), env=second).err)
+        self.run_cli("rollback", "-y", "--secrets", "shop")
+        self.assertNotIn("saved", self.up("-d", web=guarded("key"), env=first).err)
+
     def runs_with(self, value):
         digest = hashlib.sha256(value).hexdigest()
-        until(lambda: digest in "".join(self.a.cli("logs", "shop/web").out.splitlines()[-1:]), "it has the value", self.a)
+        until(lambda: digest in "".join(self.a.cli("logs", "shop/web").out.splitlines()[-1:]), "it is read", self.a)
 
 
 if __name__ == "__main__":

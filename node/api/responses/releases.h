@@ -44,7 +44,8 @@ struct Release : ReleaseLine, ReleaseStatus {
     std::uint64_t wait_ms = 0;
     std::optional<ReleaseFailure> failure{};
     std::optional<Canaries> canary{};
-    bool retires = false;  // the release of its project removes or stops the job
+    bool retires = false;   // the release of its project removes or stops the job
+    bool deferred = false;  // that release will replace this version when it succeeds
     std::vector<std::string> removed_guards{};
 };
 

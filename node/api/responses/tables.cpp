@@ -90,7 +90,7 @@ static Table table_of(Canaries& v) {
 static Table table_of(Release& v) {
     return table("Release", base<ReleaseLine>(v), base<ReleaseStatus>(v), ROW(number),
                  ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary),
-                 ROW(retires).if_set(), ROW(removed_guards).if_set());
+                 ROW(retires).if_set(), ROW(deferred).if_set(), ROW(removed_guards).if_set());
 }
 
 static Table table_of(RolloutJob& v) {

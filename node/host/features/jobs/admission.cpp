@@ -5,6 +5,7 @@
 #include "node/host/features/gateway/secret_checks.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
+#include "node/job/route_rules.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/waiting.h"
 
@@ -29,6 +30,20 @@ OperationResult<void> admit_write(const ClusterView& cluster, const placement::V
     const auto served = shoal::gateway::admit_job({view, settings}, spec, is_change);
     if (served) return {};
     return reject(served.error().code, served.error().detail, "shoal route ls");
+}
+
+// A new job may wait for the secret of its route, but one that serves must not lose its routes.
+OperationResult<void> admit_route_secrets(const placement::View& view, const job::Spec& spec,
+                                          bool rolls_back) {
+    const job::Spec* current = view.spec(spec.name);
+    if (current == nullptr && !rolls_back) return {};
+    for (const auto& name : job::route_secrets(spec)) {
+        if (view.secrets.all().contains(name) || view.secrets.users(name).contains(spec.name))
+            continue;
+        return reject(Errc::NotFound, "the secret '" + name + "' is missing",
+                      "shoal secret put " + name);
+    }
+    return {};
 }
 
 // A release that rolls back adopts the jobs of an unfinished one, and so decides about them.
@@ -62,7 +77,8 @@ OperationResult<void> Admission::check(const ClusterView& cluster, const access:
         if (const auto valid = job::validate(spec); !valid) {
             return reject(about_job(spec.name, {valid.error().code, valid.error().detail}));
         }
-        const auto admitted = admit_write(cluster, view, grant, spec, WriteKind::Whole);
+        auto admitted = admit_write(cluster, view, grant, spec, WriteKind::Whole);
+        if (admitted) admitted = admit_route_secrets(view, spec, release.rollback);
         if (!admitted) return reject(about_job(spec.name, admitted.error()));
         view.see(placement::JobChanged{.job = spec.name, .spec = spec});
     }

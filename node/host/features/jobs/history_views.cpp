@@ -69,10 +69,9 @@ std::string state_of_version(const placement::View& view, const placement::Relea
     const job::Spec* in_force = view.spec(version.spec.name);
     if (version.until == placement::kNotReplaced) {
         const job::Spec* marked = view.marked(version.spec.name);
-        const bool is_undone = marked != nullptr && !marked->marks->ends_job() &&
-                               marked->release.id == marked->marks->release.id &&
-                               placement::is_undone(*marked, view.outcome_for(*marked).result);
-        if (is_undone) return "rolled-back";
+        const bool is_undone =
+            marked != nullptr && placement::is_undone(*marked, view.outcome_for(*marked).result);
+        if (is_undone && version.outcome != placement::RecordedOutcome::Good) return "rolled-back";
         if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
         return std::string{in_force == nullptr
                                ? "current"

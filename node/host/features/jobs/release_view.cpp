@@ -69,6 +69,8 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, Wall
             .wanted = canary->wanted, .ready = canary->ready, .weight = canary->weight};
     }
     release.retires = cluster.view().release(spec.name).retires;
+    release.deferred = cluster.view().release(spec.name).alternative &&
+                       cluster.view().marked(spec.name)->marks->deferred;
     release.removed_guards = report.removed_guards;
     if (report.failure) release.failure = view_failure(cluster, *report.failure, report.reason);
 }

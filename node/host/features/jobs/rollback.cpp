@@ -130,6 +130,32 @@ void write_as_release(Member& member, const std::shared_ptr<RollbackRun>& run) {
     release_project(member, {run->caller, std::move(release)}, done);
 }
 
+// The earlier values of the secrets that the project's last `up` has changed, if it changed no job.
+std::map<std::string, placement::SecretRecord> secrets_changed_alone(
+    const ClusterView& cluster, const ReleaseHistory& history) {
+    std::map<std::string, placement::SecretRecord> out;
+    for (const auto& [name, scope] : cluster.view().secrets.all()) {
+        const auto record = agent::find_secret(cluster.store(), name);
+        if (!record || !record->release.starts_with(placement::release_prefix(history.project)))
+            continue;
+        const auto* release = cluster.view().project_release(record->release);
+        const auto earlier = placement::earlier_secret(*record);
+        if (release != nullptr && earlier && release->info.number > history.releases.front().number)
+            out[name] = *earlier;
+    }
+    return out;
+}
+
+PreparedRollback rollback_of_secrets(const ClusterView& cluster, const ReleaseHistory& history) {
+    const auto& current = history.releases.front();
+    PreparedRollback out{
+        {current, current}, history.project, secrets_changed_alone(cluster, history)};
+    for (const auto& versions : history.jobs) {
+        if (!versions.front().removed) out.plan.steps.push_back({versions.front().spec.name});
+    }
+    return out;
+}
+
 // Adds the earlier values of the stored secrets that releases after the target have changed.
 OperationResult<void> add_earlier_secrets(const Member& member, const ReleaseHistory& history,
                                           PreparedRollback& out) {
@@ -177,6 +203,10 @@ OperationResult<PreparedRollback> prepare_rollback(const Member& member,
                                                    const std::optional<job::ReleaseInfo>& to,
                                                    bool with_secrets) {
     const auto& cluster = member.cluster();
+    if (with_secrets && (!to || *to == history.releases.front()) && can_release_projects(member)) {
+        auto out = rollback_of_secrets(cluster, history);
+        if (!out.secrets.empty()) return out;
+    }
     const char* hint = "'shoal history' lists the releases for --to; or deploy the earlier file";
     placement::RollbackOptions options{with_secrets};
     // The other options depend on the target, which the first plan finds.
@@ -217,8 +247,10 @@ void carry_out_rollback(Member& member, const RollbackRequest& request, Prepared
                                    {.path = "/v1/secrets/" + name, .project = secret.project});
         if (!allowed) return done(reject(allowed.error()));
     }
+    job::ReleaseInfo release = request.release;
+    release.restores = plan.to.number;
     const auto run = std::make_shared<RollbackRun>(
-        RollbackRun{request.caller, std::move(plan.steps), request.options, request.release, done,
+        RollbackRun{request.caller, std::move(plan.steps), request.options, release, done,
                     prepared.project, std::move(prepared.secrets)});
     find_next_image(member, run, 0);
 }
