@@ -94,7 +94,7 @@ bool may_recreate(const View& view, const job::Spec& spec, const VolumeId& id) {
 bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
                       const VolumeId& id, bool implied) {
     const auto peer = view.peers.find(node);
-    if (peer != view.peers.end() && peer->second.left_out) return false;
+    if (node != view.self && (peer == view.peers.end() || peer->second.left_out)) return false;
     const bool recreates = may_recreate(view, spec, id);
     if (!view.is_present(node)) {
         const bool is_gone =

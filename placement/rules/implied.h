@@ -33,7 +33,8 @@ void imply(job::Spec& spec, const Writing& writing);
 // Whether a slot may start on another node with an empty volume, although `node` holds one. While
 // the node is away, that needs `recreate`, or an implied volume and contact with half of the
 // members. While the node is present, it needs both `recreate` and an implied volume, and the node
-// must fail the job's constraints. It is never allowed while the member list leaves the node out.
+// must fail the job's constraints. It is never allowed while the member list leaves the node out,
+// or for a node that this one has never met: a clone knows nothing of its original's health.
 [[nodiscard]] bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
                                     const VolumeId& id, bool implied);
 

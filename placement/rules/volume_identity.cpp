@@ -98,15 +98,6 @@ bool is_rank_reliable(const VolumeRecord& own, const VolumeRecord& current) {
            current.version >= kProvisionalMin;
 }
 
-// A disk with another identity's volume may be a clone, whose original has newer data. Only a
-// member can tell.
-bool may_be_cloned(const View& view, const VolumeId& id, const VolumeRecord& record) {
-    if (record.owner.is_zero() || record.owner == view.self) return false;
-    if (view.excluded) return true;
-    return view.is_present(record.owner) &&
-           (view.unsynced.since(record.owner) || view.holder(id) == record.owner);
-}
-
 }  // namespace
 
 std::uint64_t version_at(WallTime now) {
@@ -185,8 +176,13 @@ bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier) {
 }
 
 bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record) {
-    return record.condition == VolumeCondition::Lost || view.unconfirmed_volumes.contains(id) ||
-           may_be_cloned(view, id, record);
+    return record.condition == VolumeCondition::Lost || view.unconfirmed_volumes.contains(id);
+}
+
+bool is_earlier_identity(const View& view, const NodeId& node, const VolumeId& id) {
+    const auto known = view.volumes.find(id);
+    return node != view.self && !view.peers.contains(node) && known != view.volumes.end() &&
+           known->second.contains(node) && known->second.contains(view.self);
 }
 
 bool mounts_stale_copy(const View& view, const VolumeBook& own, const job::Spec& spec,

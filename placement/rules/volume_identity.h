@@ -48,6 +48,10 @@ void forget_directory(VolumeRecord& record);
 // The host asks this before it starts a container, just after an examination.
 [[nodiscard]] bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record);
 
+// Whether this node has the volume of a node that it has never met. Its disk then had that
+// identity: it is a clone, or it has lost its key.
+[[nodiscard]] bool is_earlier_identity(const View& view, const NodeId& node, const VolumeId& id);
+
 // Whether a replica of this node has to stop because a present node has the current copy of one of
 // its volumes. It takes this node's records from `own`, because the view shows them later.
 [[nodiscard]] bool mounts_stale_copy(const View& view, const VolumeBook& own, const job::Spec& spec,

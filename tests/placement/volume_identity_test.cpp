@@ -64,6 +64,12 @@ TEST_F(VolumeIdentity, AVolumeIsRecreatedOnlyIfAllItsJobsSaySo) {
     EXPECT_EQ(examine({8, false}), VolumeCondition::Sound);
 }
 
+TEST_F(VolumeIdentity, AHolderThatWasNeverMetIsNotGivenUp) {
+    for (const auto policy : {OnVolumeLoss::Wait, OnVolumeLoss::Recreate}) {
+        EXPECT_FALSE(may_leave_behind(view, mount("web", policy), kAnn, kData, true));
+    }
+}
+
 TEST_F(VolumeIdentity, AHostDirectoryInMemoryMayBeEmptyAfterAReboot) {
     record.path = "/run/sockets";
     record.directory.is_in_memory = true;

@@ -38,17 +38,34 @@ class VolumeIdentity(VolumeTest):
         self.assertNotEqual(volume(standby)["since"], since)
         self.assertEqual(Path(volume(standby)["kept"][0]["path"], "file").read_text(), "rows")
 
-    def test_the_disk_of_a_lone_node_under_a_new_identity_waits_until_it_is_a_member(self):
-        self.cluster("a")
-        self.shoal(self.nodes[0], "cluster", "secure", "-y")
-        node = self.run_job(self.nodes[0], "db", ["data"], restart="always", on_volume_node_loss="recreate")
+    def boot_under_new_identity(self, node):
+        """Returns the name of the earlier identity."""
+        self.run_job(node, "db", ["data"], restart="always", on_volume_node_loss="recreate")
+        (self.path(node, "data") / "file").write_text("rows")
+        earlier = "a~" + volume(node)["node_id"][:4]
         self.await_stored_record(node)
         self.power_off(node)
         Path(node.data, "identity.key").unlink()
         node.start()
-        self.shows(node, ["ps"], "may be a clone")
-        self.shoal(node, "cluster", "recover", "-y")
+        return earlier
+
+    def check_waits_until_forgotten(self, node, earlier):
+        self.shows(node, ["ps"], "may be a clone", "shoal node forget " + earlier)
+        self.shoal(node, "node", "forget", "-y", earlier)
         until(lambda: self.healthy_on(node, "db"), "the replica runs", node)
+        self.assertEqual((self.path(node, "data") / "file").read_text(), "rows")
+
+    def test_the_disk_of_a_lone_node_waits_for_its_earlier_identity(self):
+        node, = self.cluster("a")
+        self.check_waits_until_forgotten(node, self.boot_under_new_identity(node))
+
+    def test_it_does_so_with_a_member_list_too(self):
+        node, = self.cluster("a")
+        self.shoal(node, "cluster", "secure", "-y")
+        earlier = self.boot_under_new_identity(node)
+        self.shows(node, ["ps"], "this node is not a member")
+        self.shoal(node, "cluster", "recover", "-y")
+        self.check_waits_until_forgotten(node, earlier)
 
     def test_a_copied_directory_runs_and_overwrites_no_standby_until_the_original_returns(self):
         holder, standby = self.with_standby("a", "b")

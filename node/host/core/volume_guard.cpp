@@ -24,9 +24,8 @@ std::string check_mounts(const ClusterView& cluster, placement::StartContainer& 
                              record->condition != placement::VolumeCondition::Reset;
             if (record == nullptr || !placement::delays_start(cluster.view(), id, *record))
                 continue;
-            const auto why = volume_decision(cluster.view(), cluster.self(), id, *record);
             return fmt::format("waits for volume {}: {}", to_string(id),
-                               why.empty() ? "this disk may be a clone; see 'shoal status'" : why);
+                               volume_decision(cluster.view(), cluster.self(), id, *record));
         }
     }
     return {};

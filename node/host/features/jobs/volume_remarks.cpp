@@ -71,6 +71,26 @@ bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
            facts->second.availability.evicting;
 }
 
+// Why this node cannot tell whether the volume's holder is lost; empty if it can, or need not.
+std::string outsider_reason(const ClusterView& cluster, const job::Spec& spec,
+                            const job::VolumeId& id) {
+    const auto& view = cluster.view();
+    const NodeId holder = *view.holder(id);
+    if (view.is_present(holder)) return {};
+    const bool is_earlier = placement::is_earlier_identity(view, holder, id);
+    if (!is_earlier && placement::may_recreate(view, spec, id)) return {};
+    const auto name = display_name(cluster, holder);
+    if (cluster.trust().is_excluded()) {
+        return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
+                           name, to_string(id));
+    }
+    if (!is_earlier) return {};
+    return fmt::format(
+        "{0} holds volume {1}, and this disk may be a clone of it; join that node, or continue "
+        "with the data here: shoal node forget {0}",
+        name, to_string(id));
+}
+
 // Adds a sentence for each stale copy of the volume that is on a present node. A machine that
 // has joined under a new ID reports its directory again, so a "stale" copy can be the only one.
 void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id, api::Warnings& out) {
@@ -157,11 +177,8 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
                 "uncordon {0}",
                 name, to_string(id));
         }
+        if (auto reason = outsider_reason(agent, *spec, id); !reason.empty()) return reason;
         if (view.is_present(*holder) || placement::may_recreate(view, *spec, id)) continue;
-        if (agent.trust().is_excluded()) {
-            return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
-                               name, to_string(id));
-        }
         if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
             return std::string{"waiting for "}.append(reason);
         }
