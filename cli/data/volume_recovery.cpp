@@ -122,9 +122,8 @@ void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes) 
         auto text = fmt::format("removing {} deletes its anonymous volume {}", volume.job,
                                 volume_with_size(volume));
         if (volume.recoverable) {
-            text += fmt::format(
-                "; for up to 7 days, an administrator can run 'shoal volume restore {}'",
-                volume.name);
+            text += fmt::format("; for up to 7 days, you can run 'shoal volume restore {}'",
+                                volume.name);
         }
         warn(context, text);
     }

@@ -116,16 +116,16 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/volumes/{name}/move", Permission::Administer},
     {"POST", "/v1/volumes/{name}/cancel-move", Permission::Administer},
     {"POST", "/v1/volumes/{name}/sync", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/use", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/use", Permission::Deploy},
     {"POST", "/v1/volumes/{name}/accept", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/restore", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/restore", Permission::Deploy},
     {"POST", "/v1/volumes/{name}/patch", Permission::Administer},
     {"GET", "/v1/originals/{name}", Permission::Administer},
     {"POST", "/v1/originals/{name}/export", Permission::MountHostPath},
     {"POST", "/v1/originals/{name}/dismiss", Permission::Administer},
     {"GET", "/v1/deleted-volumes", Permission::ViewState},
     {"GET", "/v1/rounds/{id}", Permission::Administer},
-    {"DELETE", "/v1/copies/{id}", Permission::Administer},
+    {"DELETE", "/v1/copies/{id}", Permission::Deploy},
 
     {"POST", "/v1/docker/check", Permission::Administer},
 
@@ -149,9 +149,9 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/backup/now", Permission::Administer},
     {"POST", "/v1/backup/list", Permission::Administer},
     {"POST", "/v1/backup/try", Permission::Administer},
-    {"POST", "/v1/backup/restore", Permission::Administer},
+    {"POST", "/v1/backup/restore", Permission::Deploy},
     {"POST", "/v1/backup/restore-all", Permission::Administer},
-    {"GET", "/v1/backup/tasks/{id}", Permission::Administer},
+    {"GET", "/v1/backup/tasks/{id}", Permission::Deploy},
     {"GET", "/v1/isolation", Permission::Administer},
     {"POST", "/v1/isolation/enforce", Permission::Administer},
     {"PUT", "/v1/isolation/projects/{name}", Permission::Administer},
@@ -262,8 +262,9 @@ std::span<const PolicyRow> policy_of(std::string_view api) {
     return {};
 }
 
-tl::unexpected<Error> deny_request(const Grant& grant, const Request& request) {
-    return deny(grant, std::string{request.method}.append(" ").append(request.path));
+tl::unexpected<Error> deny_request(const Grant& grant, const Request& request,
+                                   std::string_view advice = {}) {
+    return deny(grant, std::string{request.method}.append(" ").append(request.path).append(advice));
 }
 
 // A name without a slash means the job of that name if there is one, and otherwise a project.
@@ -327,6 +328,9 @@ bool has_permission(const Grant& grant, Permission permission, const Request& re
 tl::unexpected<Error> deny_permission(const Grant& grant, Permission permission,
                                       const Request& request, const std::string& name) {
     if (permission == Permission::MountHostPath) return deny(grant, "mount a host directory");
+    if (permission == Permission::Administer && request.route != kUnknownRoute) {
+        return deny_request(grant, request, "; an administrator is needed");
+    }
     if (permission == Permission::ViewProject) {
         return deny(grant,
                     "see '" + name.substr(0, name.find('/')) + "', which is outside its projects");

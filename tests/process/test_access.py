@@ -20,7 +20,7 @@ STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|li
                     r"|stats|services|backup|.*volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway"
                     r"|apis.*|ui/.*|offers)|\w+ /v1/sessions.*")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*")
+                    r"|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*|POST /v1/volumes/.*/restore")
 # These routes admit and revoke nodes, or inspect the host, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*)")
 # An administrator's request would end the test's cluster.

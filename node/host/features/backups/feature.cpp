@@ -1,6 +1,7 @@
 #include "node/host/features/backups/feature.h"
 
 #include "node/host/features/backups/tasks.h"
+#include "node/host/features/backups/team_restore.h"
 #include "node/host/router/answers.h"
 #include "placement/model/copy_index.h"
 
@@ -108,6 +109,15 @@ api::Warnings BackupsFeature::warnings(const Member& member) const {
 void BackupsFeature::start_task(const Call& call) {
     constexpr std::size_t kTasksMax = 64;
     const auto action = call.request.path.substr(call.request.path.rfind('/') + 1);
+    const auto& grant = call.caller.grant;
+    const auto may = backup::check_team_restore(call.member().cluster(), grant, call.body);
+    if (!may) return call.respond(error(may.error()));
+    const auto is_own_running = [&](const auto& one) {
+        return one->grant == grant && !one->result;
+    };
+    if (!grant.is_admin() && std::ranges::any_of(tasks_, is_own_running)) {
+        return call.respond(error(Errc::Conflict, "another restore of this token is in progress"));
+    }
     auto task = backup::parse_task(call.member(), call.caller, action, call.body);
     if (!task) return call.respond(error(task.error()));
     if (tasks_.size() >= kTasksMax) {
@@ -118,7 +128,8 @@ void BackupsFeature::start_task(const Call& call) {
         }
         tasks_.erase(ended);
     }
-    const auto started = std::make_shared<Started>(Started{placement::show_copy_id(random_u64())});
+    const auto started =
+        std::make_shared<Started>(Started{placement::show_copy_id(random_u64()), grant});
     tasks_.push_back(started);
     task->worker = worker_;
     backup::run_task(
@@ -128,12 +139,18 @@ void BackupsFeature::start_task(const Call& call) {
 }
 
 void BackupsFeature::show_task(const Call& call) const {
+    const auto& grant = call.caller.grant;
     for (const auto& task : tasks_) {
-        if (task->id != call.name) continue;
+        if (task->id != call.name || !(grant.is_admin() || task->grant == grant)) continue;
         if (!task->result) return call.respond(answer({{"id", task->id}}));
         const auto& result = *task->result;
         return call.respond(result ? answer({{"id", task->id}, {"result", *result}})
                                    : error(result.error()));
+    }
+    if (!grant.is_admin()) {
+        const auto denied =
+            access::deny(grant, "see this task, or a restart of the agent has ended it");
+        return call.respond(error(denied.value()));
     }
     call.respond(
         error(Errc::NotFound, "the node has no such task; a restart of its agent ends them"));

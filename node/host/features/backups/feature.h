@@ -29,6 +29,7 @@ public:
 private:
     struct Started {
         std::string id{};
+        access::Grant grant{};
         std::optional<Result<nlohmann::json>> result{};
     };
 

@@ -2,6 +2,7 @@
 #include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/actions.h"
+#include "node/host/features/backups/team_restore.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "placement/rules/copy_queries.h"
@@ -195,7 +196,10 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
         report.notes.push_back(
             fmt::format("volume {} is excluded from backups, and starts empty", name));
     }
-    const auto installed = install(*task.worker, scratch.path, std::move(restored));
+    const auto installed =
+        record_restored_owner(*task.worker, run[0].volume, restored.front()).and_then([&] {
+            return install(*task.worker, scratch.path, restored);
+        });
     if (!installed) return fail(installed.error());
     return report.to_json();
 }
@@ -219,11 +223,13 @@ Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::
 Result<json> restore_group(const Task& task) {
     const auto volume = named_volume(task);
     if (!volume) return fail(volume.error());
-    if (!task.here) return run_at_holder(task, *volume, "restore");
+    const auto chosen = choose_team_backup(task, *volume);
+    if (!chosen) return fail(chosen.error());
+    if (!chosen->here) return run_at_holder(*chosen, *volume, "restore");
     Report report;
-    const auto run = find_run(task, *volume, report);
+    const auto run = find_run(*chosen, *volume, report);
     if (!run) return fail(run.error());
-    return restore_here(task, *run, report);
+    return restore_here(*chosen, *run, report);
 }
 
 }  // namespace shoal::host::backup

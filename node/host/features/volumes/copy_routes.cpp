@@ -1,4 +1,5 @@
 // The routes that pass a request to the machine in placement/copies, which validates it.
+#include "node/access/volume_data.h"
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/volume_routes.h"
@@ -39,6 +40,10 @@ http::Response answer_copy_request(const std::string& name, const placement::Cop
     }
     if (result.node != NodeId{}) out["to_id"] = to_hex(result.node);
     return answer(out);
+}
+
+Result<void> check_copy_access(const Call& call, placement::CopyId copy) {
+    return access::check_copy(call.caller.grant, inventory_of(call.member().cluster()), copy);
 }
 
 void submit_copy_request(const Call& call, CopyRequest request) {
@@ -93,11 +98,15 @@ void use_volume_copy(const Call& call) {
     if (copy == 0 && !text.empty()) body.refuse("copy", kCopyIdExpected);
     body.refuse_unread();
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    if (const auto may = check_copy_access(call, copy); !may)
+        return call.respond(error(may.error()));
     submit_for_volume(call, {.action = CopyAction::Use, .copy = copy, .force = force});
 }
 
 void delete_volume_copy(const Call& call) {
     const auto copy = placement::parse_copy_id(call.name);
+    const auto may = check_copy_access(call, copy.value_or(0));
+    if (!may) return call.respond(error(may.error()));
     if (!copy) return call.respond(error(Errc::Malformed, kCopyIdExpected));
     submit_copy_request(call, {.action = CopyAction::Remove, .copy = *copy});
 }

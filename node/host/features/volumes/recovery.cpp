@@ -1,5 +1,6 @@
 #include "node/host/features/volumes/recovery.h"
 
+#include "node/access/volume_data.h"
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/volume_guard.h"
@@ -144,9 +145,21 @@ void restore_volume(const Call& call) {
     if (!source || !target)
         return call.respond(error(Errc::Malformed, "expected a volume name such as shop_data.0"));
     Member& member = call.member();
+    const auto inventory = inventory_of(member.cluster());
+    const auto may =
+        access::check_restore(call.caller.grant, inventory, source->name, target->name);
+    if (!may) return call.respond(error(may.error()));
     auto conflict = restore_source_conflict(member.cluster(), *source, *target);
     if (conflict.empty()) conflict = restore_target_conflict(member, *target);
     if (!conflict.empty()) return call.respond(error(Errc::Conflict, conflict));
+    const auto owner = access::owner_of_restored(inventory, source->name, target->name);
+    if (!owner.empty()) {
+        member.write({.key = volume_owner_key(target->name),
+                      .body = to_blob(owner),
+                      .submission = WriteOptions{}.submission,
+                      .wall = member.clock().wall()},
+                     [](const store::WriteDone& /*written*/) {});
+    }
     const auto copy = copies::Copies::new_id();
     member.trash().move_into_copy(
         *source, copy, *target,

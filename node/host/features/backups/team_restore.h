@@ -1,0 +1,19 @@
+// Limits a deploy token to restoring its own data into a new volume.
+#pragma once
+
+#include "node/host/features/backups/actions.h"
+
+namespace shoal::host::backup {
+
+// `body` is that of the request, and has not been validated.
+[[nodiscard]] Result<void> check_team_restore(const ClusterView& cluster,
+                                              const access::Grant& grant, const json& body);
+
+// Returns the task with the ID of a backup that its caller may read. It blocks.
+[[nodiscard]] Result<Task> choose_team_backup(Task task, const VolumeId& volume);
+
+// Gives the new volume to the project of its source, if it is named after that project. It blocks.
+[[nodiscard]] Result<void> record_restored_owner(Worker& worker, const VolumeId& source,
+                                                 const VolumeId& target);
+
+}  // namespace shoal::host::backup
