@@ -142,6 +142,14 @@ Result<void> check_host_ports(const Grant& grant, const placement::View& view,
     return {};
 }
 
+// An image that an administrator has loaded belongs to the projects that run it.
+bool is_image_of(const Grant& grant, const ImageUse& image) {
+    const auto is_own_project = [&](const std::string& one) { return grant.covers_project(one); };
+    const auto is_own_job = [&](const std::string& one) { return grant.covers_job(one); };
+    if (!image.projects.empty()) return std::ranges::any_of(image.projects, is_own_project);
+    return !image.from_registry && std::ranges::any_of(image.jobs, is_own_job);
+}
+
 bool shares_name(const job::Spec* other, const job::ServedName& served) {
     return std::ranges::any_of(job::served_names(*other), [&](const job::ServedName& one) {
         if (kind_of(one) != kind_of(served) || one.written.empty()) return false;
@@ -213,12 +221,20 @@ Result<void> check_new_secret_name(const Grant& grant, const placement::View& vi
     return {};
 }
 
-// The image of a `build` is called "PROJECT-SERVICE".
 Result<void> check_new_image_name(const Grant& grant, const placement::View& view,
-                                  const std::string& name) {
-    if (name.find('/') != std::string::npos || !has_foreign_prefix(grant, view, name, "-")) {
-        return {};
-    }
+                                  const std::string& name,
+                                  const std::vector<ImageUse>& other_tags) {
+    const auto is_own = [&](const ImageUse& tag) { return is_image_of(grant, tag); };
+    const auto has_owner = [](const ImageUse& tag) {
+        return !tag.projects.empty() || !tag.jobs.empty();
+    };
+    const bool is_shared = std::ranges::any_of(other_tags, &ImageUse::from_registry) ||
+                           std::ranges::any_of(other_tags, is_own);
+    // The image of a `build` is called "PROJECT-SERVICE".
+    const bool is_derived = name.find('/') == std::string::npos
+                                ? has_foreign_prefix(grant, view, name, "-")
+                                : !is_shared && has_foreign_prefix(grant, view, name, "/");
+    if (!is_derived && (is_shared || std::ranges::none_of(other_tags, has_owner))) return {};
     return deny_shared_name(grant, "image name", name);
 }
 

@@ -2,7 +2,7 @@
 // the names that Compose derives from a project.
 #pragma once
 
-#include "node/access/grant.h"
+#include "node/access/ownership.h"
 #include "placement/model/view.h"
 
 #include <string>
@@ -31,7 +31,8 @@ namespace shoal::access {
 [[nodiscard]] Result<void> check_new_secret_name(const Grant& grant, const placement::View& view,
                                                  const std::string& name);
 [[nodiscard]] Result<void> check_new_image_name(const Grant& grant, const placement::View& view,
-                                                const std::string& name);
+                                                const std::string& name,
+                                                const std::vector<ImageUse>& other_tags);
 
 struct NameConflict {
     std::string job{};

@@ -1,6 +1,7 @@
 // The rights of each role, and what keeps a deploy token within its projects.
 #include "node/access/policy.h"
 
+#include "node/access/shared_names.h"
 #include "tests/support/codec.h"
 
 #include <gtest/gtest.h>
@@ -206,6 +207,21 @@ TEST_F(Policy, GivesAnImageNameToTheProjectThatLoadedIt) {
     EXPECT_FALSE(may_change({.from_registry = true, .jobs = {"shop/web"}}));
     EXPECT_FALSE(may_change({.jobs = {"blog/web"}}));
     EXPECT_FALSE(may_change({.name = "unused"}));
+}
+
+TEST_F(Policy, KeepsNewTagsForTheOwnersOfAnImageName) {
+    const auto may_add = [&](const std::vector<ImageUse>& tags) {
+        return check_new_image_name(deploy_, view_, "app:2", tags).has_value();
+    };
+    const ImageUse foreign{.projects = {"blog"}, .jobs = {"shop/web"}};
+    EXPECT_TRUE(may_add({}));
+    EXPECT_FALSE(may_add({foreign}));
+    EXPECT_FALSE(may_add({ImageUse{.jobs = {"blog/web"}}}));
+    EXPECT_TRUE(may_add({foreign, {.projects = {"shop"}}}));
+    EXPECT_TRUE(may_add({foreign, {.from_registry = true}}));
+    store_job(named("blog/web"));
+    EXPECT_FALSE(check_new_image_name(deploy_, view_, "blog/api:1", {}));
+    EXPECT_TRUE(check_new_image_name(deploy_, view_, "blog-x.example/api:1", {}));
 }
 
 TEST_F(Policy, LimitsKeysToThoseOfBothTheTokenAndTheListener) {

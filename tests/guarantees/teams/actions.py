@@ -64,9 +64,11 @@ def take_secret(run, _):
 
 @action
 def take_image(run, _):
-    words = ("image", "load", run.archive, "--name", f"blog-{run.new_name()}")
-    run.shop.attempt(*words)
-    run.require(run.blog.attempt(*words))
+    load, name = ("image", "load", run.archive, "--name"), run.new_name()
+    run.require(run.blog.attempt(*load, f"{name}:1"))
+    for wanted in (f"blog-{name}", f"{name}:2"):
+        run.shop.attempt(*load, wanted)
+        run.require(run.blog.attempt(*load, wanted))
 
 
 @action

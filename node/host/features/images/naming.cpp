@@ -1,6 +1,7 @@
 #include "node/host/features/images/naming.h"
 
 #include "node/access/shared_names.h"
+#include "node/api/image_name.h"
 #include "node/host/sys/secret.h"
 
 #include <memory>
@@ -44,18 +45,29 @@ private:
     Done done_;
 };
 
+access::ImageUse image_use(const ClusterView& cluster, const std::string& name,
+                           const images::ImageRecord& record) {
+    return {.name = name,
+            .from_registry = record.pulled,
+            .projects = record.projects,
+            .jobs = images::jobs_using(cluster, record.digest)};
+}
+
 }  // namespace
 
 Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
                               const std::string& name) {
     if (caller.grant.is_admin()) return {};
     const auto record = images::named(cluster, name);
-    if (!record) return access::check_new_image_name(caller.grant, cluster.view(), name);
-    return access::check_image_change(caller.grant,
-                                      {.name = name,
-                                       .from_registry = record->pulled,
-                                       .projects = record->projects,
-                                       .jobs = images::jobs_using(cluster, record->digest)});
+    if (record) return access::check_image_change(caller.grant, image_use(cluster, name, *record));
+    const auto wanted = api::place_of(name);
+    std::vector<access::ImageUse> other_tags;
+    for (const auto& other : images::all_named(cluster)) {
+        const auto place = api::place_of(other.name);
+        if (place.host != wanted.host || place.repository != wanted.repository) continue;
+        other_tags.push_back(image_use(cluster, other.name, other.record));
+    }
+    return access::check_new_image_name(caller.grant, cluster.view(), name, other_tags);
 }
 
 void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
