@@ -86,7 +86,17 @@ bool competes_for_port(const job::Spec* spec, const job::PortWish& other) {
     return spec != nullptr && std::ranges::any_of(spec->container.ports, competes);
 }
 
-// Returns the published ports that nodes have chosen for the job, as wishes that name them.
+// Service discovery lists these ports, and its clients keep using them for a while.
+void add_fallback_ports(const placement::Claim& claim, std::vector<job::PortWish>& out) {
+    for (const auto& served : single_served_ports(claim)) {
+        if (publishes(claim, served.host_port)) continue;
+        out.push_back({.host_port = served.host_port,
+                       .container_port = served.port.number,
+                       .protocol = served.port.protocol});
+    }
+}
+
+// Returns the ports that nodes have chosen for the job, as wishes that name them.
 std::vector<job::PortWish> chosen_ports(const placement::View& view, const job::Spec& spec) {
     auto wishes = spec.container.ports;
     std::erase_if(wishes, [](const auto& wish) { return wish.reach != job::PortReach::Published; });
@@ -94,6 +104,7 @@ std::vector<job::PortWish> chosen_ports(const placement::View& view, const job::
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
             if (!is_live(claim.state)) continue;
+            add_fallback_ports(claim, out);
             for (std::size_t i = 0; i < std::min(wishes.size(), claim.host_ports.size()); ++i) {
                 if (wishes[i].host_port != 0) continue;
                 out.emplace_back(wishes[i]).host_port = claim.host_ports[i];

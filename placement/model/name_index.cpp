@@ -64,6 +64,9 @@ void NameIndex::count(const std::string& name, const Claim& claim, int change) {
     for (const auto& span : published_spans(claim)) {
         count(name, span, change);
     }
+    for (const auto& served : single_served_ports(claim)) {
+        count(name, job::span_of(served.port.protocol, served.host_port), change);
+    }
 }
 
 void NameIndex::count(const std::string& name, const job::PortSpan& span, int change) {

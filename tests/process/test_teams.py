@@ -100,6 +100,15 @@ class Teams(FacesTest):
         self.call("blog", "DELETE /v1/jobs/blog/web")
         self.call("shop", "POST /v1/jobs/shop/early/scale", {"replicas": 1})
 
+    def test_a_fallback_port_stays_with_its_replica(self):
+        self.start()
+        self.put("blog/web", **route())
+        until(lambda: self.healthy_on(self.a, "blog/web"), "it runs", self.a)
+        for replicas in (0, 1):
+            self.refused("host port '20000'", replicas=replicas, ports=["20000:8000"])
+        self.put("shop/x", ports=["20000:8000/udp"])
+        self.put("blog/own", ports=["20000:8000"])
+
     def test_names_stay_with_a_job_while_it_can_roll_back_to_them(self):
         self.start()
         self.put("blog/web", ports=["8080:80"], **route("old.test"), **named("old"))
