@@ -71,6 +71,9 @@ TEST(JobState, FollowsFromTheReplicas) {
     EXPECT_EQ(state_of_slots({"healthy", "failed"}), "degraded");
     EXPECT_EQ(state_of_slots({"pulling", "pending"}), "starting");
     EXPECT_EQ(state_of_slots({"pending"}), "down");
+    EXPECT_EQ(state_of_slots({"failed", "complete"}), "failed");
+    const Slot restarting{{.state = "starting", .restarts = 5}};
+    EXPECT_EQ(job_state({.replicas = 1}, "", {restarting}), "down");
     EXPECT_EQ(state_of_slots({"healthy", "waiting"}, true), "in-progress");
     EXPECT_EQ(state_of_slots({"healthy", "failed"}, true), "failed");
 }

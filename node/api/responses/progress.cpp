@@ -12,6 +12,12 @@ bool is_steady_slot(const Slot& slot, WallTime now) {
     return since && now.ms - since->ms >= kSteadyAfter.count();
 }
 
+// A replica that keeps crashing is down, also during each of its starts.
+bool is_in_first_start(const Slot& slot) {
+    return slot.restarts == 0 && (slot.state == "awarded" || slot.state == "starting" ||
+                                  slot.state == "pulling" || slot.state == "waiting");
+}
+
 const char* state_of_replicas(const JobSummary& job, const std::vector<Slot>& slots) {
     const auto complete =
         static_cast<std::uint64_t>(std::ranges::count(slots, "complete", &Slot::state));
@@ -21,7 +27,10 @@ const char* state_of_replicas(const JobSummary& job, const std::vector<Slot>& sl
     if (is_batch && !any_in_state(slots, {"pending"})) return "in-progress";
     if (job.healthy + complete >= job.replicas) return "healthy";
     if (job.healthy > 0) return "degraded";
-    return any_in_state(slots, {"starting", "pulling", "waiting"}) ? "starting" : "down";
+    const auto failed =
+        static_cast<std::uint64_t>(std::ranges::count(slots, "failed", &Slot::state));
+    if (failed + complete >= job.replicas) return "failed";
+    return std::ranges::any_of(slots, is_in_first_start) ? "starting" : "down";
 }
 
 }  // namespace

@@ -17,6 +17,7 @@
 #include "node/host/sys/clock.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
+#include "placement/rules/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/slots.h"
 
@@ -32,6 +33,12 @@ using nlohmann::json;
 
 bool is_unplaced(const api::Slot& slot) {
     return slot.state == "pending" || slot.state == "waiting";
+}
+
+// The replicas of a service wait for ever behind a hook that has failed.
+std::string with_hook_result(const placement::View& view, const job::Spec& spec,
+                             const std::string& state) {
+    return state == "starting" && placement::failed_hook(view, spec) ? "failed" : state;
 }
 
 // `shown` is the JSON of the specification. The caller adds the counts and the state.
@@ -102,7 +109,8 @@ std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now) {
             line.schedules.push_back(schedule.cron + " " + schedule.timezone);
         }
         line.release = unfinished_release(agent.view(), job.spec);
-        line.state = api::job_state(line, api::or_empty(line.release).state, slots);
+        line.state = with_hook_result(
+            agent.view(), job.spec, api::job_state(line, api::or_empty(line.release).state, slots));
         out.push_back(std::move(line));
     }
     return out;
@@ -136,7 +144,8 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out.platforms = job::platform_names(spec->container.architectures);
     out.platforms_outdated = has_outdated_platforms(agent, *spec);
     add_release_details(agent, *spec, now, out);
-    out.state = api::job_state(out, out.release->state, out.slots);
+    out.state =
+        with_hook_result(agent.view(), *spec, api::job_state(out, out.release->state, out.slots));
     shown.update(api::write_response(std::move(out)));
     return shown;
 }
