@@ -149,6 +149,15 @@ class HiddenOutput(TeamTest):
         until(lambda: all(shown in seen() for _, shown in jobs.values()), "a reader sees each reason", self.a)
         self.assertNotIn("(hidden)", seen())
 
+    def test_a_reader_sees_that_a_failed_release_was_rolled_back(self):
+        self.start()
+        update = {"update": {**STRICT, "failure_action": "rollback"}}
+        self.deploy("web", update)
+        until(lambda: self.healthy_on(self.b, "shop/web"), "it runs", self.a)
+        self.deploy("web", {**update, **probe("startup")})
+        until(lambda: "(hidden); rolled back to release 1" in self.story("read", "web"), "it is rolled back", self.a)
+        self.assertNotIn(MARKER, self.story("read", "web"))
+
 
 if __name__ == "__main__":
     main()

@@ -61,6 +61,16 @@ void hide_texts(json& value) {
     }
 }
 
+// A code locates only the first quotation, so what follows is hidden too, except for this ending.
+std::string rollback_clause(const std::string& text) {
+    constexpr std::string_view kClause = "; rolled back to release ";
+    const auto start = text.rfind(kClause);
+    if (start == std::string::npos) return {};
+    const bool is_last =
+        text.find_first_not_of("0123456789", start + kClause.size()) == std::string::npos;
+    return is_last ? text.substr(start) : "";
+}
+
 enum class Visibility : std::uint8_t { None, Redacted, Whole };
 
 Visibility visible_if(bool condition) {
@@ -123,7 +133,8 @@ private:
                                 ? own_words(start) + api::with_code({text.substr(start.size())})
                                 : api::status_at(object, name);
         if (status.output().empty()) return;
-        object[name] = status.text.substr(0, status.code.output_at) + kHiddenText;
+        object[name] = status.text.substr(0, status.code.output_at) + kHiddenText +
+                       rollback_clause(status.text);
     }
 
     [[nodiscard]] Visibility of_owner(const std::string& type, const json& value,
