@@ -118,9 +118,11 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     const auto& files = arguments.words.files;
     if (!files.empty() && is_service_argument(files.front()) &&
         manifest_files(files.front()).empty()) {
-        return failed({Exit::Failed, "take down '" + files.front() + "'",
-                       "no Compose file has that name, and 'down' removes a whole project",
-                       "for one service: shoal rm PROJECT/" + files.front()});
+        return failed(
+            {Exit::Failed, "take down '" + files.front() + "'",
+             "no Compose file has that name, and 'down' removes a whole project",
+             fmt::format("for a project: shoal down -p {0}; for one service: shoal rm PROJECT/{0}",
+                         files.front())});
     }
     const auto project = project_name(context, arguments.words);
     if (!project) return failed(project.error());

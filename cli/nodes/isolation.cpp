@@ -1,11 +1,13 @@
 // `shoal isolation ls`, `allow`, `rm` and `enforce`: who may reach the replicas of other projects.
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/jobs/job.h"
 #include "cli/nodes/drain.h"
 #include "cli/text/text.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -38,6 +40,15 @@ Outcome<View> exemption_list(Context& context) {
     return View{answer->body, names, context.printed(table), {}};
 }
 
+// The setting may precede the deployment, so an unknown name is no error.
+bool matches_no_job(Context& context, const ExemptionArguments& arguments) {
+    const auto jobs = fetch_jobs(context.client, "list the jobs");
+    return jobs && std::ranges::none_of(*jobs, [&](const auto& job) {
+               return arguments.is_job ? job.name == arguments.name
+                                       : job.name.starts_with(arguments.name + "/");
+           });
+}
+
 Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& arguments, bool allows) {
     const char* kind = arguments.is_job ? "job" : "project";
     const auto subject = fmt::format("{} '{}'", kind, printable(arguments.name));
@@ -49,6 +60,11 @@ Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& argum
         allows ? subject + " may reach all replicas" : "the setting for " + subject + " is removed";
     auto done = send_write(context, std::move(request), arguments.name, result);
     if (!done) return failed(naming_older_agent(done.error()));
+    if (allows && matches_no_job(context, arguments)) {
+        warn(context, fmt::format("there is no {}, so this applies to whoever deploys it; to undo "
+                                  "it: shoal isolation rm {}{}",
+                                  subject, arguments.is_job ? "--job " : "", arguments.name));
+    }
     return done;
 }
 
