@@ -208,6 +208,32 @@ std::vector<std::string> reasons_in(const placement::Verdict& verdict, const job
     return out;
 }
 
+// Since its last bid, the node may also have been lost or uncordoned.
+api::Bid current_bid(const ClusterView& cluster, const job::Spec& spec,
+                     const placement::Verdict& last, Instant now) {
+    const auto& view = cluster.view();
+    auto verdict = with_current_constraints(last, view, spec);
+    const auto facts = view.facts.find(verdict.node);
+    const bool is_open = facts != view.facts.end() && !facts->second.draining &&
+                         facts->second.availability.is_open();
+    for (auto& reason : verdict.reasons) {
+        if (!is_open || reason.filter != placement::Filter::Draining) continue;
+        reason.detail = "is open now, but has not been asked again";
+    }
+    api::Bid out{.node = display_name(cluster, verdict.node),
+                 .bids = verdict.bids,
+                 .price = verdict.price,
+                 .reasons = reasons_in(verdict, spec),
+                 .age_s = static_cast<double>((now - verdict.at).count()) / 1e6};
+    if (out.bids && !view.is_present(verdict.node)) {
+        out.bids = false;
+        out.price = 0;
+        out.reasons.emplace_back("absent: is ")
+            .append(to_string(standing_of(cluster, verdict.node)));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant now,
@@ -230,12 +256,7 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
         out.pending.push_back({index, why, slot.of});
     }
     for (const auto& last : agent.verdicts(name)) {
-        const auto verdict = with_current_constraints(last, view, *spec);
-        out.nodes.push_back({.node = display_name(agent, verdict.node),
-                             .bids = verdict.bids,
-                             .price = verdict.price,
-                             .reasons = reasons_in(verdict, *spec),
-                             .age_s = static_cast<double>((now - verdict.at).count()) / 1e6});
+        out.nodes.push_back(current_bid(agent, *spec, last, now));
     }
     out.name = name;
     out.coordinator = display_name(agent, coordinator_of(view, name));
