@@ -3,8 +3,10 @@
 #include "node/host/containerd/common/labels.h"
 #include "node/host/containerd/names/ipv6_doors.h"
 #include "node/host/containerd/names/isolation.h"
+#include "node/host/containerd/names/legacy_search.h"
 #include "node/host/containerd/names/name_files.h"
 #include "node/host/containerd/names/service_names.h"
+#include "node/host/containerd/names/thread_cpu_time.h"
 #include "node/host/network/netlink/files.h"
 #include "node/host/sys/contain.h"
 #include "node/host/sys/period.h"
@@ -15,7 +17,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ctime>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -31,17 +32,10 @@ constexpr std::chrono::milliseconds kWatchEvery = 8 * kLookEvery;
 // Looks for silent replicas take at most one in so many parts of a core: on a host with many flows
 // they come more rarely.
 constexpr int kLookShare = 50;
-// The same for the search for jobs that use legacy access.
-constexpr int kLegacySearchShare = 200;
 
 struct NewsListener {
     std::function<void(NetworkNews)> tell{};
     NetworkNews told{};
-};
-
-struct LegacySearch {
-    std::map<std::string, LegacyUse> found{};
-    std::chrono::steady_clock::time_point next{};
 };
 
 Result<std::vector<network::PortRequest>> requests_of(const placement::StartContainer& request) {
@@ -78,13 +72,6 @@ void follow_moves(const ServiceTable& services, const placement::ContainerId& id
         if (one.container != id || one.index >= ports.size()) continue;
         ports[one.index].host_port = one.host_port;
     }
-}
-
-// How long a processor has worked for this thread.
-std::chrono::nanoseconds worked() {
-    timespec now{};
-    (void)::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-    return std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec};
 }
 
 // All but the addresses of containers.
@@ -305,7 +292,7 @@ private:
                 if (const auto has = network_->find(name_of(id)))
                     news.addresses[id] = has->address.value;
             }
-            news.legacy_use = legacy_.found;
+            news.legacy_use = legacy_.found();
             if (news == listener_.told) return;
             if (news.detours != listener_.told.detours)
                 refresh_names();  // Headless names depend on them.
@@ -338,17 +325,9 @@ private:
         if (!cleared) tell_("rules or interfaces of this node remain: " + cleared.error().detail);
     }
 
-    void search_legacy_use() {
-        const auto now = std::chrono::steady_clock::now();
-        if (!services_ || now < legacy_.next) return;
-        const auto begun = worked();
-        const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
-        find_legacy_use(*network_, services_->isolation, name, legacy_.found);
-        legacy_.next = now + (worked() - begun) * kLegacySearchShare;
-    }
-
     void watch() {
-        search_legacy_use();
+        const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
+        if (services_) legacy_.run_if_due(*network_, services_->isolation, name);
         if (services_ && leave_lost_subnet()) apply_services();
         const auto found = network_->watch();
         for (const auto& line : found.restored) {
@@ -373,12 +352,12 @@ private:
         looks_.expires_at(time);
         looks_.async_wait([this](const std::error_code& error) {
             if (error) return;
-            const auto begun = worked();
+            const auto begun = thread_cpu_time();
             bool is_tunnel_changed = false;
             contain("monitoring unresponsive replicas",
                     [&] { is_tunnel_changed = network_->look(); });
             const auto earliest =
-                std::chrono::steady_clock::now() + (worked() - begun) * kLookShare;
+                std::chrono::steady_clock::now() + (thread_cpu_time() - begun) * kLookShare;
             if (is_tunnel_changed) report();
             look_at(std::max(period_end(kLookEvery), earliest));
         });

@@ -1,6 +1,5 @@
 #include "node/host/containerd/names/isolation.h"
 
-#include <set>
 #include <vector>
 
 namespace shoal::host::ctrd {
@@ -39,26 +38,6 @@ void add_isolation(const ServiceTable& table, const NameContainer& name_of,
     }
     for (const auto address : isolation.allowed_addresses) {
         out.allowed_elsewhere.push_back({address});
-    }
-}
-
-void find_legacy_use(const network::Network& network, const IsolationTable& table,
-                     const NameContainer& name_of, std::map<std::string, LegacyUse>& known) {
-    std::set<std::string> jobs;
-    for (const auto& id : table.legacy) {
-        jobs.insert(id.slot.job);
-    }
-    std::erase_if(known, [&](const auto& one) { return !jobs.contains(one.first); });
-    if (known.size() == jobs.size()) return;
-    const auto used = network.legacy_use();
-    for (const auto& id : table.legacy) {
-        const auto attachment = network.find(name_of(id));
-        const auto found = attachment ? used.find(attachment->address) : used.end();
-        if (found == used.end()) continue;
-        const auto& [protocol, at] = found->second;
-        const bool is_udp = protocol == network::Protocol::Udp;
-        known[id.slot.job] = {at.address.is_any() ? "" : to_string(at.address),
-                              {at.port, is_udp ? job::Protocol::Udp : job::Protocol::Tcp}};
     }
 }
 
