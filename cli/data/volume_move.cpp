@@ -1,20 +1,16 @@
 #include "cli/data/volume_move.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/folder_edits.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
 #include "node/api/released_texts.h"
 #include "node/api/values.h"
-#include "node/job/spec.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
-#include <set>
 #include <utility>
 
 namespace shoal::cli {
@@ -46,49 +42,6 @@ Outcome<void> check_volume_move(const std::string& wanted, const Volume& volume,
     auto lost = holder_lost(wanted, volume);
     lost.happened += "; the move stays pending, and continues when that node returns";
     return failed(std::move(lost));
-}
-
-// `begun` has the group, the first round and the target of the move.
-Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
-                                  const std::string& name, const api::VolumeMove& begun) {
-    const auto& target = begun.to_id;
-    CopyTaskWatch tasks{context, wanted};
-    auto last_seen = context.world.now();
-    auto arrived = await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
-        if (volume.node_id == target) return true;
-        if (volume.move.group == begun.group && volume.move.round == begun.round) {
-            last_seen = context.world.now();
-            return check_volume_move(wanted, volume, tasks).map([] { return false; });
-        }
-        if (context.world.now() - last_seen < kGroupRecordPatience) return false;
-        return failed(
-            {Exit::Conflict, wanted, "another change has ended the move", "shoal volume ls"});
-    });
-    if (!arrived) return arrived;
-    auto running = await_installed(context, wanted, name, target, {});
-    if (running && running->move.group != begun.group) {
-        return failed(
-            {Exit::Conflict, wanted,
-             "the target has taken over from a copy instead, which may lack the last writes",
-             "shoal volume inspect " + name});
-    }
-    return running;
-}
-
-std::string move_report(const Volume& volume) {
-    auto names = volume.group.volumes;
-    if (names.empty()) names.push_back(volume.name);
-    auto out =
-        fmt::format("moved {} from {} to {}", join(names, ", "), volume.move.from, volume.node);
-    const auto sealed = api::parse_time(volume.move.sealed);
-    for (const auto& replica : volume.replicas) {
-        const auto healthy = api::parse_time(replica.since);
-        // The two times come from the clocks of different nodes.
-        if (!sealed || !healthy || *healthy < *sealed) continue;
-        out += fmt::format("; {} was down for {:.1f}s", replica.slot,
-                           static_cast<double>(healthy->ms - sealed->ms) / 1000);
-    }
-    return printable(out) + "\n";
 }
 
 // `before` has the main rows of all volumes from before the move.
@@ -223,91 +176,48 @@ Outcome<View> run_volume_sync(Context& context, const std::string& name) {
     return view;
 }
 
-// A drained node begins to move the groups with a standby by itself, so this may join such a move.
-// `volumes` has the node's volumes, beginning with the one to move.
-Outcome<void> move_for_drain(Context& context, const std::string& wanted,
-                             const std::vector<Volume>& volumes) {
-    const auto& volume = volumes.front();
-    auto begun = ask_volume_holder(context, wanted, volume, "move");
-    if (!begun) {
-        const auto now = main_volume_rows(context, wanted, volume.node_id);
-        if (!now) return failed(begun.error());
-        const auto moving = std::ranges::find_if(*now, [&](const Volume& one) {
-            return one.name == volume.name && (one.move.active || one.node_id != volume.node_id);
-        });
-        if (moving == now->end()) return failed(begun.error());
-        begun = member(moving->json, "move");
-    }
-    const auto moved = await_volume_move(context, wanted, volume.name,
-                                         api::read_response<api::VolumeMove>(*begun));
-    if (!moved) return failed(moved.error());
-    if (context.talkative()) context.world.out << move_report(*moved) << std::flush;
-    return {};
-}
-
-// Moves that have begun come first, then those that the node is about to begin.
-bool moves_earlier(const Volume& a, const Volume& b) {
-    return std::pair{a.move.active, has_usable_standby(a)} >
-           std::pair{b.move.active, has_usable_standby(b)};
-}
-
 }  // namespace
 
-Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
-                                const std::string& node_id) {
-    std::set<std::string> tried;
-    std::vector<std::string> errors;
-    auto exit = Exit::Failed;
-    Cause cause{};
-    for (;;) {
-        auto volumes = main_volume_rows(context, wanted);
-        if (!volumes) return failed(volumes.error());
-        if (!volumes->empty() && volumes->front().state.empty())
-            return failed(older_agent_failure(wanted));
-        std::erase_if(*volumes, [&](const Volume& one) {
-            const bool is_of_global_job = one.index >= job::kReplicasMax;
-            return one.node_id != node_id || !one.used || is_of_global_job ||
-                   tried.contains(one.name);
-        });
-        if (volumes->empty()) break;
-        std::ranges::stable_sort(*volumes, moves_earlier);
-        const auto name = volumes->front().name;
-        tried.insert(name);
-        auto moved = move_for_drain(context, wanted, *volumes);
-        if (moved) continue;
-        exit = moved.error().exit;
-        if (exit == Exit::TimedOut || exit == Exit::Interrupted) {
-            return failed({exit, wanted,
-                           fmt::format("the move of {} continues in the background", name),
-                           "run the command again to move the other volumes"});
+Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
+                                  const std::string& name, const api::VolumeMove& begun) {
+    const auto& target = begun.to_id;
+    CopyTaskWatch tasks{context, wanted};
+    auto last_seen = context.world.now();
+    auto arrived = await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
+        if (volume.node_id == target) return true;
+        if (volume.move.group == begun.group && volume.move.round == begun.round) {
+            last_seen = context.world.now();
+            return check_volume_move(wanted, volume, tasks).map([] { return false; });
         }
-        if (cause != Cause::RunInProgress) cause = moved.error().cause;
-        errors.push_back(fmt::format("{}: {}", name, moved.error().happened));
+        if (context.world.now() - last_seen < kGroupRecordPatience) return false;
+        return failed(
+            {Exit::Conflict, wanted, "another change has ended the move", "shoal volume ls"});
+    });
+    if (!arrived) return arrived;
+    auto running = await_installed(context, wanted, name, target, {});
+    if (running && running->move.group != begun.group) {
+        return failed(
+            {Exit::Conflict, wanted,
+             "the target has taken over from a copy instead, which may lack the last writes",
+             "shoal volume inspect " + name});
     }
-    if (errors.empty()) return {};
-    return failed(
-        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls", cause});
+    return running;
 }
 
-Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
-                                  const std::string& node_id, const std::vector<Volume>& before) {
-    std::map<std::string, Volume> held;
-    for (const auto& volume : before) {
-        if (volume.node_id == node_id) held[volume.name] = volume;
+std::string move_report(const Volume& volume) {
+    auto names = volume.group.volumes;
+    if (names.empty()) names.push_back(volume.name);
+    auto out =
+        fmt::format("moved {} from {} to {}", join(names, ", "), volume.move.from, volume.node);
+    const auto sealed = api::parse_time(volume.move.sealed);
+    for (const auto& replica : volume.replicas) {
+        const auto healthy = api::parse_time(replica.since);
+        // The two times come from the clocks of different nodes.
+        if (!sealed || !healthy || *healthy < *sealed) continue;
+        out += fmt::format("; {} was down for {:.1f}s", replica.slot,
+                           static_cast<double>(healthy->ms - sealed->ms) / 1000);
     }
-    if (held.empty()) return {};
-    const auto volumes = main_volume_rows(context, wanted);
-    if (!volumes) return failed(volumes.error());
-    for (const auto& volume : *volumes) {
-        const auto& holder = volume.node_id;
-        if (!held.contains(volume.name) || holder.empty() || holder == node_id) continue;
-        if (auto running = await_installed(context, wanted, volume.name, holder, {}); !running)
-            return failed(running.error());
-        if (held.at(volume.name).path.empty()) continue;
-        const auto line = await_original(context, held.at(volume.name));
-        if (context.talkative()) context.world.out << line << std::flush;
-    }
-    return {};
+    return printable(out) + "\n";
 }
 
 void add_volume_move_commands(Program& program, CLI::App& group) {

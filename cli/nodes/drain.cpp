@@ -1,11 +1,11 @@
 // `shoal node drain NAME`, and the drain before a shutdown.
 #include "cli/nodes/drain.h"
 
-#include "cli/data/volume_move.h"
 #include "cli/data/volume_wait.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
+#include "cli/nodes/drain_volumes.h"
 #include "cli/text/text.h"
 #include "node/api/responses/status_json.h"
 #include "node/api/values.h"
@@ -128,18 +128,19 @@ void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Js
 
 // The volume of a batch or a hook cannot move while that runs, so it moves afterwards.
 Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
-                                      const std::string& id) {
-    auto moved = move_volumes_away(context, wanted, id);
+                                      const api::Node& node) {
+    auto moved = move_volumes_away(context, wanted, node);
     if (moved || moved.error().cause != Cause::RunInProgress) {
         return moved;
     }
     Drain before;
-    const auto idle = await_node(context, wanted, id, context.flags.timeout, [&](const Drain& now) {
-        print_drain_changes(context, std::exchange(before, now), now);
-        return now.mode != "drained" || !api::any_in_state(now.replicas, {"running"});
-    });
+    const auto idle =
+        await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& now) {
+            print_drain_changes(context, std::exchange(before, now), now);
+            return now.mode != "drained" || !api::any_in_state(now.replicas, {"running"});
+        });
     if (!idle) return failed(idle.error());
-    return idle->mode == "drained" ? move_volumes_away(context, wanted, id) : moved;
+    return idle->mode == "drained" ? move_volumes_away(context, wanted, node) : moved;
 }
 
 struct DrainArguments {
@@ -148,6 +149,26 @@ struct DrainArguments {
     bool detach = false;
     bool volumes = false;
 };
+
+// Returns the volumes as they were before. A drained node at once moves those with a standby, so a
+// project that also has others moves first, while the node is only cordoned.
+Outcome<std::vector<Volume>> prepare_drain(Context& context, const std::string& wanted,
+                                           const api::Node& node, const DrainArguments& arguments) {
+    if (arguments.detach) return {};
+    auto volumes = main_volume_rows(context, wanted);
+    if (!volumes || !arguments.volumes || !arguments.deadline.empty()) return volumes;
+    const auto projects = partly_protected_projects(node, *volumes);
+    if (projects.empty() || node.mode == "drained" || !api::is_present(node.standing))
+        return volumes;
+    const auto cordoned = change_node(context, wanted, node.id, "cordon", Json::object());
+    if (!cordoned) return failed(cordoned.error());
+    const auto moved = move_volumes_away(context, wanted, node, projects);
+    // The drain tries a failed move again, and reports it.
+    const auto exit = moved ? Exit::Ok : moved.error().exit;
+    if (exit != Exit::TimedOut && exit != Exit::Interrupted) return volumes;
+    return failed({exit, wanted, moved.error().happened,
+                   "the node is only cordoned so far; run the command again"});
+}
 
 Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) {
     const auto wanted = "drain node '" + arguments.name + "'";
@@ -164,8 +185,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
     const auto node = fetch_node(context.client, arguments.name, wanted);
     if (!node) return failed(node.error());
     const auto events = arguments.detach ? Json{} : events_of_node(context, *node, 0);
-    const auto volumes =
-        arguments.detach ? Outcome<std::vector<Volume>>{} : main_volume_rows(context, wanted);
+    const auto volumes = prepare_drain(context, wanted, *node, arguments);
     if (!volumes) return failed(volumes.error());
     const auto answer = change_node(context, wanted, arguments.name, "drain", std::move(body));
     if (!answer) return failed(answer.error());
@@ -175,7 +195,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         return Exit::Ok;
     }
     if (arguments.volumes) {
-        if (auto moved = move_volumes_after_runs(context, wanted, node->id); !moved)
+        if (auto moved = move_volumes_after_runs(context, wanted, *node); !moved)
             return failed(moved.error());
     }
     Drain before;

@@ -173,7 +173,7 @@ void GroupHolder::advance_open(CopyStep& step, GroupRecord group, Progress& prog
     }
     group.volumes = records;
     if (group.move.active) {
-        progress.mover.advance(step, group);
+        progress.mover.advance(step, group, companions_of(step, group));
     } else {
         maintain(step, group, progress);
     }
@@ -230,8 +230,16 @@ void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& 
     if (is_busy || !view.facts.at(view.self).availability.is_drained()) return;
     const auto target = choose_move_target(view, view.self, group);
     if (!target) return;
+    auto others = volumes_of_same_project(view, group.volumes.front().id);
+    std::erase_if(others, [&](const VolumeId& id) {
+        const GroupRecord* other = step.ledger.group_with(id);
+        return other == nullptr || !moves_with_drain(view, view.self, *other);
+    });
+    begin_moves(step, group, *target, others);
     progress.drain_at = step.now + kDrainMoveRetry;
-    progress.mover.begin(step, group, *target);
+    for (const auto& [history, companion] : step.change.groups) {
+        progress_[history].drain_at = progress.drain_at;
+    }
 }
 
 }  // namespace shoal::placement

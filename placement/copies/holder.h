@@ -17,7 +17,7 @@ void form_wanted_group(CopyStep& step);
 
 class GroupHolder {
 public:
-    // Changes at most one group.
+    // Changes at most one group, or begins the moves of one project.
     void advance(CopyStep& step);
     // Handles Move, CancelMove, Sync, and Use without a copy.
     void handle(CopyStep& step, const CopyRequest& request);
@@ -34,11 +34,15 @@ private:
         ConditionTimer unneeded{};
     };
 
-    static void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
-    static void maintain(CopyStep& step, GroupRecord& group, Progress& progress);
+    void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
+    void maintain(CopyStep& step, GroupRecord& group, Progress& progress);
     static void offer_round(const CopyStep& step, GroupRecord& group, Progress& progress);
-    static void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
+    void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
     void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
+    // The groups of `others` move with `group`, as far as they can.
+    void begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
+                     const std::vector<VolumeId>& others);
+    [[nodiscard]] Companions companions_of(const CopyStep& step, const GroupRecord& group) const;
 
     std::map<HistoryId, Progress> progress_;
 };

@@ -2,6 +2,8 @@
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/standby_choice.h"
 
 namespace shoal::placement {
 namespace {
@@ -14,7 +16,8 @@ constexpr std::uint32_t kQuickRoundMs = 2'000;
 constexpr std::uint32_t kLongPauseMs = 1'000;
 
 // Why the replicas must not be stopped now; empty if they may.
-StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group) {
+StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
+                            const Companions& companions) {
     for (const GroupVolume& volume : group.volumes) {
         for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
             if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) {
@@ -23,14 +26,23 @@ StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group) {
             }
         }
     }
-    const auto obstacle = obstacle_for_group(step.view, group.move.to, ids_of(group.volumes));
+    const auto obstacle = obstacle_for_group(
+        step.view, group.move.to, volumes_arriving(group.move.to, group, companions.groups));
     return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
+}
+
+bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups) {
+    return std::ranges::all_of(groups, [&](const GroupRecord& group) {
+        const CopyRecord* copy = copy_index(view).standby_at(group.move.to, group);
+        return copy != nullptr && copy->round == group.round;
+    });
 }
 
 }  // namespace
 
-void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target) {
+void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch) {
     *this = {};
+    batch_ = batch;
     group.move = {
         .from = step.view.self, .to = target, .first_round = ++group.round, .active = true};
     step.log(ids_of(group.volumes), "a move to " + step.view.name_of(target) + " has begun");
@@ -46,7 +58,7 @@ void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reaso
              "the move to " + step.view.name_of(group.move.to) + " has failed: " + reason);
 }
 
-void Mover::advance(CopyStep& step, GroupRecord& group) {
+void Mover::advance(CopyStep& step, GroupRecord& group, const Companions& companions) {
     const bool is_sealed = group.phase == GroupPhase::Sealed;
     if (!step.view.is_present(group.move.to)) {
         if (is_sealed && SHOAL_MUTANT(StaySealed)) return;
@@ -57,10 +69,11 @@ void Mover::advance(CopyStep& step, GroupRecord& group) {
         return abandon(step, group, copy->error);
     }
     if (is_sealed) return finish(step, group, copy);
-    prepare(step, group, copy);
+    prepare(step, group, copy, companions);
 }
 
-void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy) {
+void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
+                    const Companions& companions) {
     if (copy == nullptr || copy->round != group.round) {
         // A round that makes no progress fails by itself.
         const bool is_fetching =
@@ -71,12 +84,22 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy) 
         return;
     }
     stalled_ = {};
-    if (copy->took_ms >= kQuickRoundMs && copy->pause_ms < kLongPauseMs &&
+    if (!caught_up_ && copy->took_ms >= kQuickRoundMs && copy->pause_ms < kLongPauseMs &&
         group.round + 1 < group.move.first_round + kMoveRoundsMax) {
         ++group.round;
         return;
     }
-    const auto obstacle = sealing_obstacle(step, group);
+    caught_up_ = true;
+    if (!companions.have_caught_up) {
+        // The wait can take hours, in which the target and the standbys must not fall behind.
+        if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))
+            return;
+        waiting_ = {};
+        ++group.round;
+        return;
+    }
+    if (!have_latest_round(step.view, companions.groups)) return;
+    const auto obstacle = sealing_obstacle(step, group, companions);
     if (!obstacle.empty()) return abandon(step, group, obstacle.text, obstacle.code.cause);
     group.phase = GroupPhase::Sealed;
     group.move.sealed = step.wall;

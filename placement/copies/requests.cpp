@@ -181,7 +181,7 @@ void GroupHolder::handle_move(CopyStep& step, const CopyRequest& request, GroupR
         return step.respond(request, CopyStatus::NoPlace,
                             name + " cannot move: " + view.name_of(*target) + " " + obstacle);
     }
-    progress_[group.history].mover.begin(step, group, *target);
+    begin_moves(step, group, *target, {request.volumes.begin() + 1, request.volumes.end()});
     step.accept(request, group);
 }
 

@@ -6,6 +6,7 @@
 #include "placement/rules/cordon.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 namespace shoal::placement {
@@ -104,12 +105,39 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
     });
 }
 
-Result<NodeId> choose_move_target(const View& view, const NodeId& holder,
-                                  const GroupRecord& group) {
-    const auto volumes = ids_of(group.volumes);
+Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const GroupRecord& group,
+                                  const std::vector<GroupRecord>& companions) {
     return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
-        return obstacle_for_group(view, node, volumes);
+        return obstacle_for_group(view, node, volumes_arriving(node, group, companions));
     });
+}
+
+std::vector<VolumeId> volumes_arriving(const NodeId& node, const GroupRecord& group,
+                                       const std::vector<GroupRecord>& companions) {
+    auto out = ids_of(group.volumes);
+    for (const GroupRecord& other : companions) {
+        if (!is_move_target(other, node)) continue;
+        const auto more = ids_of(other.volumes);
+        out.insert(out.end(), more.begin(), more.end());
+    }
+    return out;
+}
+
+std::vector<VolumeId> volumes_of_same_project(const View& view, const VolumeId& volume) {
+    std::set<std::string_view> projects;
+    for (const job::Spec* spec : jobs_mounting(view, {volume})) {
+        projects.insert(job::project_of(spec->name));
+    }
+    projects.erase("");
+    const auto is_in_project = [&](const job::Spec* spec) {
+        return projects.contains(job::project_of(spec->name));
+    };
+    std::vector<VolumeId> out;
+    for (const auto& [id, records] : view.volumes) {
+        if (id == volume || view.holder(id) != view.self || !records.at(view.self).used) continue;
+        if (std::ranges::any_of(jobs_mounting(view, {id}), is_in_project)) out.push_back(id);
+    }
+    return out;
 }
 
 bool moves_with_drain(const View& view, const NodeId& holder, const GroupRecord& group) {

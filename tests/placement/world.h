@@ -85,6 +85,9 @@ public:
         settle();
     }
 
+    // The test itself finishes the rounds of this volume.
+    void stalls(const VolumeId& volume) { stalled_ = volume; }
+
     void drains(std::size_t i) {
         step(i, Drain{true});
         settle();
@@ -233,6 +236,7 @@ private:
     }
 
     void carry(std::size_t i, const CopyTask& task) {
+        if (task.kind == CopyTaskKind::Fetch && task.volumes.front() == stalled_) return;
         if (task.kind != CopyTaskKind::Abort) queue_.push_back({i, CopyTaskDone{task.copy}});
     }
 
@@ -250,6 +254,7 @@ private:
 
     void carry(std::size_t /*i*/, const Drained& /*drained*/) {}
 
+    VolumeId stalled_;
     Resources capacity_;
     Instant now_ = kMorning;
     std::uint64_t boots_ = 0;

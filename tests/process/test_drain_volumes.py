@@ -1,4 +1,5 @@
 """What a drain waits for if replicas have volumes or are runs."""
+import re
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -68,6 +69,27 @@ class DrainVolumes(ProcessTest):
         self.assertEqual(a.api("POST", "/v1/leave", {"deadline_ms": 1000})[0], 202)
         until(lambda: "lost" in b.cli("history", "work").out, "the run is lost", b)
         self.assertEqual(self.healthy_on(b, "work"), [])
+
+    def test_the_volumes_of_a_project_move_together(self):
+        a, b = self.cluster("a", "b")
+        self.ok(a, "node", "cordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
+        standbys = {"none/db": 0, "none/web": 0, "some/db": 1, "some/web": 0, "all/db": 1, "all/web": 1}
+        for name, copies in standbys.items():
+            self.apply(a, name=name, image="example/work", mounts=[{**MOUNTS[0], "source": name.replace("/", "_")}],
+                       **({"standby": {"copies": 1}} if copies else {}))
+        until(lambda: all(self.healthy_on(a, name) == ["a"] for name in standbys), "all run on a", a, b)
+        self.ok(a, "node", "uncordon", "b")
+        until(lambda: sum(len(one["standbys"]) for one in a.api("GET", "/v1/volumes")[1]) == 3, "standbys exist", a, b)
+        ran = self.ok(a, "node", "drain", "a", "--volumes")
+        self.assertEqual([self.healthy_on(a, name) for name in standbys], [["b"]] * 6)
+        events = [f"{one['subject']} {one['text']}" for one in a.api("GET", "/v1/events")[1]["events"]]
+        for project in ("none", "some", "all"):
+            steps = [step for text in events for step in ("has begun", "stops on a")
+                     if step in text and re.search(rf"\b{project}[_/]", text)]
+            self.assertEqual(steps, ["has begun"] * 2 + ["stops on a"] * 2, events)
+        for name in ("none_db", "none_web", "some_db", "some_web"):
+            self.assertEqual(ran.out.count(f"moved {name}.0 from a to b"), 1, ran)
 
 
 if __name__ == "__main__":

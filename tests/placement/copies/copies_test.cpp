@@ -148,6 +148,57 @@ TEST_F(CopyRequests, AStandbyAsksForAnExchangeWithAHolderThatHasReturned) {
     EXPECT_EQ(world[1].awaited_peer(kNever), std::nullopt);
 }
 
+struct JointMoves : CopyRequests {
+    JointMoves() {
+        world.stalls(files);
+        world.sees(0, SetVolume{files, "/srv/files"});
+        auto web = job_with_standby("web", {"files"});
+        web.standby = {};
+        world.submits(web);
+        world.runs(seconds{10});
+    }
+
+    void move_both() {
+        world.sees(0, CopyRequest{.action = CopyAction::Move, .volumes = {data, files}});
+        world.runs(minutes{10});
+    }
+
+    void finish_first_copy(const std::string& error) {
+        world.stalls({});
+        world.sees(1, CopyTaskDone{copy_index(world[1].view()).copies_of(files).at(0)->id, error});
+        world.runs(seconds{10});
+    }
+
+    bool has_moved(const std::string& name) { return world.running(name).at(1) == 1; }
+
+    VolumeId files{"files", 0};
+};
+
+TEST_F(JointMoves, AGroupRunsAndKeepsItsStandbyFreshUntilTheOtherIsCopied) {
+    const auto round = standby().round;
+    move_both();
+    EXPECT_EQ(world.running("db").at(0), 1U);
+    EXPECT_GT(standby().round, round + 1);
+    finish_first_copy("");
+    EXPECT_TRUE(has_moved("db") && has_moved("web"));
+}
+
+TEST_F(JointMoves, AFailureDoesNotHoldUpTheOtherGroup) {
+    move_both();
+    finish_first_copy("the disk is full");
+    EXPECT_TRUE(has_moved("db"));
+    EXPECT_EQ(world.running("web").at(0), 1U);
+}
+
+TEST_F(JointMoves, ATargetGetsNoMoreThanItHasRoomFor) {
+    NodeFacts facts = copy_node_facts();
+    facts.capacity = reserved(*world[0].view().spec("db"));
+    world.sees(0, FactsSeen{world.id(1), facts});
+    move_both();
+    EXPECT_TRUE(has_moved("db"));
+    EXPECT_TRUE(copy_index(world[1].view()).copies_of(files).empty());
+}
+
 struct CopyGroups : testing::Test {
     CopyGroups() {
         view.copies = &index;

@@ -6,6 +6,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "placement/model/copy_index.h"
+#include "placement/rules/standby_choice.h"
 
 #include <algorithm>
 #include <utility>
@@ -64,7 +65,7 @@ void submit_for_volume(const Call& call, CopyRequest request) {
         return call.respond(error(Errc::NotFound, "volume " + call.name + " has no such copy",
                                   "shoal volume inspect " + call.name));
     }
-    request.volumes = {*id};
+    request.volumes.insert(request.volumes.begin(), *id);
     submit_copy_request(call, std::move(request));
 }
 
@@ -74,11 +75,17 @@ void move_volume(const Call& call) {
     std::string wrong;
     FieldReader body{call.body, wrong};
     const auto to = body.text("to");
+    const bool with_project = body.flag("with_project");
+    if (with_project && !to.empty()) body.refuse("with_project", "it cannot be combined with to");
     body.refuse_unread();
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
     const auto node = to.empty() ? NodeId{} : find_node(call.member().cluster(), to);
     if (!node) return call.respond(error(node.error()));
-    submit_for_volume(call, {.action = CopyAction::Move, .node = *node});
+    CopyRequest request{.action = CopyAction::Move, .node = *node};
+    if (const auto id = parse_volume_name(call.name); id && with_project) {
+        request.volumes = placement::volumes_of_same_project(call.member().cluster().view(), *id);
+    }
+    submit_for_volume(call, std::move(request));
 }
 
 void cancel_volume_move(const Call& call) {

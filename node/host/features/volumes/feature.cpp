@@ -20,7 +20,7 @@ constexpr auto kVolumeShapes = std::to_array<Shape>({
 
 constexpr auto kVolumeRoutes = std::to_array<Route>({
     {"GET", "/v1/volumes", Who::Member, "sizes?:flag", "", "[Volume]", "lists the volumes and their nodes", list_volumes},
-    {"POST", "/v1/volumes/{name}/move", Who::Member, "", "to?:text", "VolumeChange", "begins to move a volume of this node, with its group", move_volume},
+    {"POST", "/v1/volumes/{name}/move", Who::Member, "", "to?:text with_project?:flag", "VolumeChange", "begins to move a volume of this node, with its group", move_volume},
     {"POST", "/v1/volumes/{name}/cancel-move", Who::Member, "", "", "VolumeChange", "cancels the move of a volume of this node", cancel_volume_move},
     {"POST", "/v1/volumes/{name}/sync", Who::Member, "", "", "VolumeChange", "begins a round for the standbys of a volume of this node", sync_volume},
     {"POST", "/v1/volumes/{name}/use", Who::Member, "", "copy?:text force?:flag", "VolumeChange", "makes a copy on this node the current volume", use_volume_copy},

@@ -1,0 +1,154 @@
+#include "cli/nodes/drain_volumes.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/data/folder_edits.h"
+#include "cli/data/volume_move.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/text.h"
+#include "node/base/level.h"
+#include "node/job/spec.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+namespace shoal::cli {
+namespace {
+
+std::string project_of_volume(const Volume& volume) {
+    return volume.slots.empty() ? "" : std::string{job::project_of(volume.slots.front())};
+}
+
+bool has_to_leave(const Volume& volume, const api::Node& node) {
+    const bool is_of_global_job = volume.index >= job::kReplicasMax;
+    return volume.node_id == node.id && volume.used && !is_of_global_job;
+}
+
+// The move may have begun already: with another of its project, or because it has a standby.
+Outcome<api::VolumeMove> begin_or_join_move(Context& context, const std::string& wanted,
+                                            const api::Node& node, const Volume& volume) {
+    if (volume.node_id != node.id) return volume.move;
+    Json body = Json::object();
+    if (node.level >= kProjectReleaseLevel) body["with_project"] = true;
+    const auto begun = ask_volume_holder(context, wanted, volume, "move", std::move(body));
+    if (begun) return api::read_response<api::VolumeMove>(*begun);
+    for (const auto& now :
+         main_volume_rows(context, wanted, node.id).value_or(std::vector<Volume>{})) {
+        if (now.name == volume.name && (now.move.active || now.node_id != node.id)) return now.move;
+    }
+    return failed(begun.error());
+}
+
+// Yields each group of the node once, also if it has left with another one meanwhile.
+class DrainMoves {
+public:
+    DrainMoves(const api::Node& node, const std::set<std::string>& projects)
+        : node_(node), projects_(projects) {}
+
+    std::optional<Volume> next(std::vector<Volume> volumes) {
+        for (const auto& volume : volumes) {
+            const bool is_wanted =
+                projects_.empty() || projects_.contains(project_of_volume(volume));
+            if (is_wanted && has_to_leave(volume, node_)) found_.insert(volume.name);
+        }
+        std::erase_if(volumes, [&](const Volume& one) {
+            const bool has_moved = one.holder && one.move.to_id == one.node_id;
+            return !found_.contains(one.name) || tried_.contains(one.name) ||
+                   (one.node_id != node_.id && !has_moved);
+        });
+        if (volumes.empty()) return std::nullopt;
+        // Moves that have ended or begun come first, then those that the node is about to begin.
+        return *std::ranges::max_element(volumes, {}, [&](const Volume& one) {
+            return std::tuple{one.node_id != node_.id, one.move.active, has_usable_standby(one)};
+        });
+    }
+
+    Outcome<void> move(Context& context, const std::string& wanted, const Volume& volume) {
+        tried_.insert(volume.name);
+        const auto begun = begin_or_join_move(context, wanted, node_, volume);
+        if (!begun) return failed(begun.error());
+        const auto moved = await_volume_move(context, wanted, volume.name, *begun);
+        if (!moved) return failed(moved.error());
+        tried_.insert(moved->group.volumes.begin(), moved->group.volumes.end());
+        if (context.talkative()) context.world.out << move_report(*moved) << std::flush;
+        return {};
+    }
+
+private:
+    const api::Node& node_;
+    const std::set<std::string>& projects_;
+    std::set<std::string> found_;
+    std::set<std::string> tried_;
+};
+
+}  // namespace
+
+std::set<std::string> partly_protected_projects(const api::Node& node,
+                                                const std::vector<Volume>& volumes) {
+    if (node.level < kProjectReleaseLevel) return {};
+    std::set<std::string> with_standby;
+    std::set<std::string> without;
+    for (const auto& volume : volumes) {
+        if (!has_to_leave(volume, node)) continue;
+        (volume.group.copies == 0 ? without : with_standby).insert(project_of_volume(volume));
+    }
+    std::erase_if(with_standby,
+                  [&](const std::string& one) { return one.empty() || !without.contains(one); });
+    return with_standby;
+}
+
+Outcome<void> move_volumes_away(Context& context, const std::string& wanted, const api::Node& node,
+                                const std::set<std::string>& projects) {
+    DrainMoves moves{node, projects};
+    std::vector<std::string> errors;
+    auto exit = Exit::Failed;
+    Cause cause{};
+    for (;;) {
+        auto volumes = main_volume_rows(context, wanted);
+        if (!volumes) return failed(volumes.error());
+        if (!volumes->empty() && volumes->front().state.empty())
+            return failed(older_agent_failure(wanted));
+        const auto volume = moves.next(std::move(*volumes));
+        if (!volume) break;
+        const auto& name = volume->name;
+        const auto moved = moves.move(context, wanted, *volume);
+        if (moved) continue;
+        exit = moved.error().exit;
+        if (exit == Exit::TimedOut || exit == Exit::Interrupted) {
+            return failed({exit, wanted,
+                           fmt::format("the move of {} continues in the background", name),
+                           "run the command again to move the other volumes"});
+        }
+        if (cause != Cause::RunInProgress) cause = moved.error().cause;
+        errors.push_back(fmt::format("{}: {}", name, moved.error().happened));
+    }
+    if (errors.empty()) return {};
+    return failed(
+        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls", cause});
+}
+
+Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
+                                  const std::string& node_id, const std::vector<Volume>& before) {
+    std::map<std::string, Volume> held;
+    for (const auto& volume : before) {
+        if (volume.node_id == node_id) held[volume.name] = volume;
+    }
+    if (held.empty()) return {};
+    const auto volumes = main_volume_rows(context, wanted);
+    if (!volumes) return failed(volumes.error());
+    for (const auto& volume : *volumes) {
+        const auto& holder = volume.node_id;
+        if (!held.contains(volume.name) || holder.empty() || holder == node_id) continue;
+        if (auto running = await_installed(context, wanted, volume.name, holder, {}); !running)
+            return failed(running.error());
+        if (held.at(volume.name).path.empty()) continue;
+        const auto line = await_original(context, held.at(volume.name));
+        if (context.talkative()) context.world.out << line << std::flush;
+    }
+    return {};
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,62 @@
+// Moves several groups of a project together, so that their replicas are down at the same time.
+#include "placement/copies/holder.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/standby_choice.h"
+
+#include <algorithm>
+
+namespace shoal::placement {
+namespace {
+
+// The replicas of one job stand in for each other, so they must not stop together.
+bool shares_job(const View& view, const GroupRecord& group,
+                const std::vector<GroupRecord>& others) {
+    const auto jobs = jobs_mounting(view, ids_of(group.volumes));
+    return std::ranges::any_of(others, [&](const GroupRecord& other) {
+        return std::ranges::find_first_of(jobs, jobs_mounting(view, ids_of(other.volumes))) !=
+               jobs.end();
+    });
+}
+
+std::optional<GroupRecord> movable_group(const CopyStep& step, const VolumeId& id) {
+    const View& view = step.view;
+    if (view.holder(id) != view.self || !view.users.contains(id.name)) return std::nullopt;
+    const GroupRecord* known = step.ledger.group_with(id);
+    const auto group = known == nullptr ? new_group(step, id) : Result<GroupRecord>{*known};
+    if (!group || group->move.active || has_split(view, ids_of(group->volumes)))
+        return std::nullopt;
+    return *group;
+}
+
+}  // namespace
+
+void GroupHolder::begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
+                              const std::vector<VolumeId>& others) {
+    const Mover::Batch batch{group.history, group.round + 1};
+    progress_[group.history].mover.begin(step, group, target, batch);
+    std::vector<GroupRecord> moving{group};
+    for (const VolumeId& id : others) {
+        auto other = movable_group(step, id);
+        if (!other || shares_job(step.view, *other, moving)) continue;
+        const auto node = choose_move_target(step.view, step.view.self, *other, moving);
+        if (!node) continue;
+        progress_[other->history].mover.begin(step, *other, *node, batch);
+        step.put(*other);
+        moving.push_back(std::move(*other));
+    }
+}
+
+Companions GroupHolder::companions_of(const CopyStep& step, const GroupRecord& group) const {
+    const Mover& own = progress_.at(group.history).mover;
+    Companions out;
+    for (const auto& [history, progress] : progress_) {
+        if (history == group.history || !progress.mover.began_with(own)) continue;
+        const GroupRecord& other = step.ledger.groups().at(history);
+        if (!other.move.active || other.phase != GroupPhase::Open) continue;
+        out.groups.push_back(other);
+        out.have_caught_up = out.have_caught_up && progress.mover.has_caught_up();
+    }
+    return out;
+}
+
+}  // namespace shoal::placement
