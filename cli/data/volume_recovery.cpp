@@ -124,7 +124,7 @@ void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes,
                                 volume_with_size(volume));
         if (volume.recoverable) {
             text += fmt::format(
-                "; for up to 7 days, an administrator can run 'shoal volume restore {}{}'",
+                "; for up to 7 days, you can run 'shoal volume restore {}{}'",
                 volume.name, restore_flags);
         }
         warn(context, text);

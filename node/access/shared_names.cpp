@@ -86,7 +86,17 @@ bool competes_for_port(const job::Spec* spec, const job::PortWish& other) {
     return spec != nullptr && std::ranges::any_of(spec->container.ports, competes);
 }
 
-// Returns the published ports that nodes have chosen for the job, as wishes that name them.
+// Service discovery lists these ports, and its clients keep using them for a while.
+void add_fallback_ports(const placement::Claim& claim, std::vector<job::PortWish>& out) {
+    for (const auto& served : single_served_ports(claim)) {
+        if (publishes(claim, served.host_port)) continue;
+        out.push_back({.host_port = served.host_port,
+                       .container_port = served.port.number,
+                       .protocol = served.port.protocol});
+    }
+}
+
+// Returns the ports that nodes have chosen for the job, as wishes that name them.
 std::vector<job::PortWish> chosen_ports(const placement::View& view, const job::Spec& spec) {
     auto wishes = spec.container.ports;
     std::erase_if(wishes, [](const auto& wish) { return wish.reach != job::PortReach::Published; });
@@ -94,6 +104,7 @@ std::vector<job::PortWish> chosen_ports(const placement::View& view, const job::
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
             if (!is_live(claim.state)) continue;
+            add_fallback_ports(claim, out);
             for (std::size_t i = 0; i < std::min(wishes.size(), claim.host_ports.size()); ++i) {
                 if (wishes[i].host_port != 0) continue;
                 out.emplace_back(wishes[i]).host_port = claim.host_ports[i];
@@ -140,6 +151,14 @@ Result<void> check_host_ports(const Grant& grant, const placement::View& view,
         }
     }
     return {};
+}
+
+// An image that an administrator has loaded belongs to the projects that run it.
+bool is_image_of(const Grant& grant, const ImageUse& image) {
+    const auto is_own_project = [&](const std::string& one) { return grant.covers_project(one); };
+    const auto is_own_job = [&](const std::string& one) { return grant.covers_job(one); };
+    if (!image.projects.empty()) return std::ranges::any_of(image.projects, is_own_project);
+    return !image.from_registry && std::ranges::any_of(image.jobs, is_own_job);
 }
 
 bool shares_name(const job::Spec* other, const job::ServedName& served) {
@@ -213,12 +232,20 @@ Result<void> check_new_secret_name(const Grant& grant, const placement::View& vi
     return {};
 }
 
-// The image of a `build` is called "PROJECT-SERVICE".
 Result<void> check_new_image_name(const Grant& grant, const placement::View& view,
-                                  const std::string& name) {
-    if (name.find('/') != std::string::npos || !has_foreign_prefix(grant, view, name, "-")) {
-        return {};
-    }
+                                  const std::string& name,
+                                  const std::vector<ImageUse>& other_tags) {
+    const auto is_own = [&](const ImageUse& tag) { return is_image_of(grant, tag); };
+    const auto has_owner = [](const ImageUse& tag) {
+        return !tag.projects.empty() || !tag.jobs.empty();
+    };
+    const bool is_shared = std::ranges::any_of(other_tags, &ImageUse::from_registry) ||
+                           std::ranges::any_of(other_tags, is_own);
+    // The image of a `build` is called "PROJECT-SERVICE".
+    const bool is_derived = name.find('/') == std::string::npos
+                                ? has_foreign_prefix(grant, view, name, "-")
+                                : !is_shared && has_foreign_prefix(grant, view, name, "/");
+    if (!is_derived && (is_shared || std::ranges::none_of(other_tags, has_owner))) return {};
     return deny_shared_name(grant, "image name", name);
 }
 

@@ -17,6 +17,7 @@
 #include "node/host/sys/clock.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
+#include "placement/rules/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/slots.h"
 
@@ -32,6 +33,12 @@ using nlohmann::json;
 
 bool is_unplaced(const api::Slot& slot) {
     return slot.state == "pending" || slot.state == "waiting";
+}
+
+// The replicas of a service wait for ever behind a hook that has failed.
+std::string with_hook_result(const placement::View& view, const job::Spec& spec,
+                             const std::string& state) {
+    return state == "starting" && placement::failed_hook(view, spec) ? "failed" : state;
 }
 
 // `shown` is the JSON of the specification. The caller adds the counts and the state.
@@ -102,7 +109,8 @@ std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now) {
             line.schedules.push_back(schedule.cron + " " + schedule.timezone);
         }
         line.release = unfinished_release(agent.view(), job.spec);
-        line.state = api::job_state(line, api::or_empty(line.release).state, slots);
+        line.state = with_hook_result(
+            agent.view(), job.spec, api::job_state(line, api::or_empty(line.release).state, slots));
         out.push_back(std::move(line));
     }
     return out;
@@ -136,7 +144,8 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out.platforms = job::platform_names(spec->container.architectures);
     out.platforms_outdated = has_outdated_platforms(agent, *spec);
     add_release_details(agent, *spec, now, out);
-    out.state = api::job_state(out, out.release->state, out.slots);
+    out.state =
+        with_hook_result(agent.view(), *spec, api::job_state(out, out.release->state, out.slots));
     shown.update(api::write_response(std::move(out)));
     return shown;
 }
@@ -199,6 +208,32 @@ std::vector<std::string> reasons_in(const placement::Verdict& verdict, const job
     return out;
 }
 
+// Since its last bid, the node may also have been lost or uncordoned.
+api::Bid current_bid(const ClusterView& cluster, const job::Spec& spec,
+                     const placement::Verdict& last, Instant now) {
+    const auto& view = cluster.view();
+    auto verdict = with_current_constraints(last, view, spec);
+    const auto facts = view.facts.find(verdict.node);
+    const bool is_open = facts != view.facts.end() && !facts->second.draining &&
+                         facts->second.availability.is_open();
+    for (auto& reason : verdict.reasons) {
+        if (!is_open || reason.filter != placement::Filter::Draining) continue;
+        reason.detail = "is open now, but has not been asked again";
+    }
+    api::Bid out{.node = display_name(cluster, verdict.node),
+                 .bids = verdict.bids,
+                 .price = verdict.price,
+                 .reasons = reasons_in(verdict, spec),
+                 .age_s = static_cast<double>((now - verdict.at).count()) / 1e6};
+    if (out.bids && !view.is_present(verdict.node)) {
+        out.bids = false;
+        out.price = 0;
+        out.reasons.emplace_back("absent: is ")
+            .append(to_string(standing_of(cluster, verdict.node)));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant now,
@@ -221,12 +256,7 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
         out.pending.push_back({index, why, slot.of});
     }
     for (const auto& last : agent.verdicts(name)) {
-        const auto verdict = with_current_constraints(last, view, *spec);
-        out.nodes.push_back({.node = display_name(agent, verdict.node),
-                             .bids = verdict.bids,
-                             .price = verdict.price,
-                             .reasons = reasons_in(verdict, *spec),
-                             .age_s = static_cast<double>((now - verdict.at).count()) / 1e6});
+        out.nodes.push_back(current_bid(agent, *spec, last, now));
     }
     out.name = name;
     out.coordinator = display_name(agent, coordinator_of(view, name));

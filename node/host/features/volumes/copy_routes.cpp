@@ -1,10 +1,12 @@
 // The routes that pass a request to the machine in placement/copies, which validates it.
+#include "node/access/volume_data.h"
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/volume_routes.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "placement/model/copy_index.h"
+#include "placement/rules/standby_choice.h"
 
 #include <algorithm>
 #include <utility>
@@ -41,6 +43,10 @@ http::Response answer_copy_request(const std::string& name, const placement::Cop
     return answer(out);
 }
 
+Result<void> check_copy_access(const Call& call, placement::CopyId copy) {
+    return access::check_copy(call.caller.grant, inventory_of(call.member().cluster()), copy);
+}
+
 void submit_copy_request(const Call& call, CopyRequest request) {
     call.member().copies().request(std::move(request), [name = call.name, respond = call.respond](
                                                            const placement::CopyResponse& result) {
@@ -59,7 +65,7 @@ void submit_for_volume(const Call& call, CopyRequest request) {
         return call.respond(error(Errc::NotFound, "volume " + call.name + " has no such copy",
                                   "shoal volume inspect " + call.name));
     }
-    request.volumes = {*id};
+    request.volumes.insert(request.volumes.begin(), *id);
     submit_copy_request(call, std::move(request));
 }
 
@@ -69,11 +75,17 @@ void move_volume(const Call& call) {
     std::string wrong;
     FieldReader body{call.body, wrong};
     const auto to = body.text("to");
+    const bool with_project = body.flag("with_project");
+    if (with_project && !to.empty()) body.refuse("with_project", "it cannot be combined with to");
     body.refuse_unread();
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
     const auto node = to.empty() ? NodeId{} : find_node(call.member().cluster(), to);
     if (!node) return call.respond(error(node.error()));
-    submit_for_volume(call, {.action = CopyAction::Move, .node = *node});
+    CopyRequest request{.action = CopyAction::Move, .node = *node};
+    if (const auto id = parse_volume_name(call.name); id && with_project) {
+        request.volumes = placement::volumes_of_same_project(call.member().cluster().view(), *id);
+    }
+    submit_for_volume(call, std::move(request));
 }
 
 void cancel_volume_move(const Call& call) {
@@ -93,11 +105,15 @@ void use_volume_copy(const Call& call) {
     if (copy == 0 && !text.empty()) body.refuse("copy", kCopyIdExpected);
     body.refuse_unread();
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    if (const auto may = check_copy_access(call, copy); !may)
+        return call.respond(error(may.error()));
     submit_for_volume(call, {.action = CopyAction::Use, .copy = copy, .force = force});
 }
 
 void delete_volume_copy(const Call& call) {
     const auto copy = placement::parse_copy_id(call.name);
+    const auto may = check_copy_access(call, copy.value_or(0));
+    if (!may) return call.respond(error(may.error()));
     if (!copy) return call.respond(error(Errc::Malformed, kCopyIdExpected));
     submit_copy_request(call, {.action = CopyAction::Remove, .copy = *copy});
 }
