@@ -222,13 +222,14 @@ deep_soak() {
 }
 
 # The guarantees under random operations and faults: half of chaos_minutes on five nodes, and half on one to three.
-# A short run with two teams follows.
+# Short runs with two teams and with releases follow.
 deep_chaos() {
     local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half" --nodes 5 --actions $((2 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half"
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --teams --actions $((4 * half))
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.

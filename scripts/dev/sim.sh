@@ -29,7 +29,7 @@ sim() {
 bench() {
     case ${1:-} in
         build | data | docker | first-light | gateway | membership | images | large | network | page | registry | \
-            schedulers | schedules)
+            release | schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -152,10 +152,19 @@ bench_schedules() { bench_with_fake_runtime schedules.py "$@"; }
 # Lists and followed logs at the Docker API, compared with shoal's own API.
 bench_docker() { bench_with_fake_runtime docker_rounds.py "$@"; }
 
+# A release of 100 services.
+bench_release() { bench_with_fake_runtime release_rounds.py "$@"; }
+
+# SHOAL=PATH measures that program, and builds nothing.
 bench_with_fake_runtime() {
-    need build
-    compile release shoal >&2
-    SHOAL="$root/build/release/cli/shoal" PYTHONPATH="$root/tests/process" PYTHONDONTWRITEBYTECODE=1 \
+    local program=${SHOAL:-$root/build/release/cli/shoal}
+    [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
+    if [ -z "${SHOAL:-}" ]; then
+        need build
+        compile release shoal >&2
+    fi
+    [[ -f $program && -x $program ]] || usage "SHOAL names no program: $program"
+    SHOAL=$program PYTHONPATH="$root/tests/process" PYTHONDONTWRITEBYTECODE=1 \
         python3 "$root/tests/bench/$1" "${@:2}"
 }
 

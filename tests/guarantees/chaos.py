@@ -29,14 +29,16 @@ def positive(text):
 def action_names():
     sys.path += HELPERS
     from data.scenario import ACTIONS
+    from project_releases.actions import ACTIONS as RELEASE_ACTIONS
     from teams.actions import ACTIONS as TEAM_ACTIONS
-    return sorted(ACTIONS), sorted(TEAM_ACTIONS)
+    return sorted(ACTIONS), sorted(TEAM_ACTIONS), sorted(RELEASE_ACTIONS)
 
 
 def parse_options():
-    names, team_names = action_names()
+    names, team_names, release_names = action_names()
     parser = argparse.ArgumentParser(prog="./dev chaos", description=__doc__,
-                                     epilog=f"actions: {', '.join(names)}; with --teams: {', '.join(team_names)}")
+                                     epilog=f"actions: {', '.join(names)}; with --teams: {', '.join(team_names)}; "
+                                            f"with --releases: {', '.join(release_names)}")
     parser.add_argument("--seed", type=positive, default=int(time.time()), help="the first seed (default: a new one)")
     length, steps = parser.add_mutually_exclusive_group(), parser.add_mutually_exclusive_group()
     length.add_argument("--seeds", type=positive, default=1, help="how many seeds to play (default: 1)")
@@ -48,10 +50,14 @@ def parse_options():
     kind.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
                       help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
     kind.add_argument("--teams", action="store_true", help="a second team tries to take the names of the first")
+    parser.add_argument("--releases", action="store_true", help="good and bad releases of a project, and rollbacks")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if unknown := set(options.play) - set(team_names if options.teams else names):
+    if options.releases and (options.teams or options.nodes == 5):
+        parser.error("--releases needs one to three nodes, and excludes --teams")
+    known = team_names if options.teams else release_names if options.releases else names
+    if unknown := set(options.play) - set(known):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
     if options.play and options.nodes == 5:
         parser.error("--play needs one to three nodes")
@@ -81,6 +87,8 @@ def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
     if options.teams:
         flags += " --teams"
+    if options.releases:
+        flags += " --releases"
     if options.nodes == 5:
         flags += f" --actions {options.actions}"
     elif result["actions"]:
@@ -95,6 +103,8 @@ def main():
         return 0
     for seed in itertools.islice(itertools.count(options.seed), None if options.minutes else options.seeds):
         results.append(result := play(options, seed))
+        if result["failure"]:
+            print(describe_failure(options, result), flush=True)
         counts.update(result["counts"])
         counts.update(f"actions: {name}" for name in result["actions"])
         counts.update(seeds=1, actions=len(result["actions"]))

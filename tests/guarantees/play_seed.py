@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import scratch_disks
 from data.scenario import Data
+from project_releases.scenario import Releases
 from services.scenario import Services
 from teams.scenario import Teams
 from violations import known_fault
@@ -17,7 +18,8 @@ from violations import known_fault
 
 def play(options):
     counts, played, name, failure = Counter(), [], "start", ""
-    scenario = (Teams if options.teams else Services if options.nodes == 5 else Data)(options, counts)
+    kind = Releases if options.releases else Teams if options.teams else Services if options.nodes == 5 else Data
+    scenario = kind(options, counts)
     fleet, logs = scenario.fleet, pathlib.Path(options.logs)
     try:
         scenario.start()

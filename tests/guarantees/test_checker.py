@@ -5,6 +5,7 @@ import re
 import unittest
 
 from data.checker import Checker, records_in
+from project_releases.migrations import running_migrations
 from violations import KNOWN_FAULTS, KnownFault, Violation, known_fault
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -105,6 +106,19 @@ class Histories(unittest.TestCase):
         self.assertEqual(records_in(b"000001-0123\0\0\0\0\0" b"000002-0123abcd\n000003-0123abcd"), ["000002-0123abcd"])
 
 
+class Migrations(unittest.TestCase):
+    def running_after(self, *lines):
+        return running_migrations(line.split() for line in ("began a web v1", *lines))
+
+    def test_one_may_follow_another(self):
+        self.assertEqual(self.running_after("ended a web v1", "began b web v2"), {"b": "web"})
+
+    def test_a_signal_and_an_early_successor_are_found(self):
+        for line in ("interrupted a web v1", "began b web v2"):
+            with self.assertRaisesRegex(Violation, "^Whole migrations: "):
+                self.running_after(line)
+
+
 class Lists(unittest.TestCase):
     def test_a_known_fault_needs_its_action_and_its_message(self):
         faults = [KnownFault("move", "^No loss", "")]
@@ -116,8 +130,9 @@ class Lists(unittest.TestCase):
         self.assertEqual(len(KNOWN_FAULTS), 0, "lower this number with each fix, and never raise it")
 
     def test_the_manual_states_each_guarantee_that_a_failure_names(self):
-        code = "".join(path.read_text() for path in HERE.glob("data/*.py"))
-        named = set(re.findall(r'(?:Violation\(| f)"([A-Z][a-z ]+)[":]', code))
+        code = "".join(path.read_text() for folder in ("data", "project_releases")
+                       for path in HERE.glob(f"{folder}/*.py"))
+        named = set(re.findall(r'(?:Violation\(|expect\(| f)"([A-Z][a-z ]+)[":]', code))
         stated = set(re.findall(r"\*\*([\w ]+)\.\*\*", (HERE / "../../docs/guarantees.md").read_text()))
         self.assertIn("No loss", named)
         self.assertLessEqual(named, stated)
