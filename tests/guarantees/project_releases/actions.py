@@ -39,6 +39,13 @@ def slow_requests(run, draw):
     run.release(*run.draft(changes.mix, draw), draw, slow_seconds=draw.choice([3, 8]))
 
 
+@action(0.5)
+def listen_late(run, draw):
+    """The new version has no probe, and opens its port only after the monitor period."""
+    run.release(*run.draft(lambda site, version, _: site.updated("web", version, flaw="late"), draw), draw)
+    run.roll_back()
+
+
 @action(5)
 def rollback(run, draw):
     if not run.can_roll_back():

@@ -10,7 +10,7 @@ from project_releases.site import CERTIFICATE, LASTING_TOKEN
 
 # The server has no handler for its stop signal, so that signal cuts all requests in progress.
 SERVER = """[ "$FLAW" = crash ] && exit 3; [ "$FLAW" = never-ready ] && exec sleep 1000000
-grep -qs crash /run/secrets/password && exit 3
+grep -qs crash /run/secrets/password && exit 3; [ "$FLAW" = late ] && sleep 10
 mkdir -p cgi-bin api; touch ready; echo $PAGE > $FOLDER/index.html
 [ -e /run/secrets/password ] && cat /run/secrets/password > $FOLDER/password
 if [ -d /data ]; then
@@ -58,6 +58,8 @@ class Files:
                "deploy": {"update_config": {"parallelism": 0, "delay": "0s", "monitor": "1s"}},
                "x-shoal": {"routes": [route(f"{role}.test")],
                            "probes": {"readiness": {"http": "9000/ready", "interval": "1s", "timeout": "30s"}}}}
+        if service.flaw == "late":
+            del out["x-shoal"]["probes"]
         if service.migrates:
             out["volumes"].append(f"{self.records}:/records")
             out["pre_start"] = [{"command": shell(MIGRATION)}]

@@ -19,7 +19,7 @@ PAGES = {role: Request(f"{role}.test", "/api/" if role == "api" else "/") for ro
 class Service(NamedTuple):
     name: str
     version: str
-    flaw: str = ""  # or "crash", "never-ready" or "failing-migration"
+    flaw: str = ""  # or "crash", "never-ready", "failing-migration" or "late"
     migrates: bool = False
 
 
