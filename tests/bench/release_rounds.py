@@ -1,6 +1,6 @@
 """`./dev bench release`: how long `shoal up` takes for 100 services, on three agents with the fake runtime.
 
-The services have no delay and no monitor period, so all of the time is shoal's own.
+The services have no delay and no monitor period, but `up` watches healthy replicas for 5 seconds before it exits.
 """
 import json
 import statistics

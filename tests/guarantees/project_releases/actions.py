@@ -120,7 +120,7 @@ def fail_alone(run, draw):
 def fail_and_roll_back(run, draw):
     run.up(*flawed(run, draw, "crash")).expect("Stated version", UNHEALTHY)
     run.last = "failure"
-    run.roll_back(with_secrets=run.tried[-1].route_secrets != run.site.route_secrets)
+    run.roll_back(with_secrets=run.tried[-1].route_secrets != run.site.route_secrets, is_mixed=True)
 
 
 @action(2)

@@ -1,4 +1,5 @@
 """Releases and rollbacks of one project on one to three nodes, and the steps that its actions share."""
+import contextlib
 import itertools
 import random
 
@@ -99,12 +100,15 @@ class Releases:
     def can_roll_back(self):
         return self.last == "failure" or self.earlier and self.counts["releases"] - self.earlier[-1][1] < RELEASES_KEPT
 
-    def roll_back(self, with_secrets=False):
-        """After a failed release, the target is the last good one, which may be in force already."""
+    def roll_back(self, with_secrets=False, is_mixed=False):
+        """After a failed release, the target is the last good one, which may be in force already.
+
+        With `is_mixed`, parts of the failed release are in force, so the answers meanwhile are unknown.
+        """
         target = self.site if self.last == "failure" else self.earlier.pop()[0]
         if not with_secrets:
             target = target.with_secrets_of(self.site)
-        with self.visited(target):
+        with contextlib.nullcontext() if is_mixed else self.visited(target):
             self.submit(target, "rollback", "-y", *["--secrets"] * with_secrets, "shop").expect("True rollback", 0)
             self.check("True rollback", target, at_once=True)
         self.site, self.site_since, self.last = target, self.counts["releases"], "rollback"
