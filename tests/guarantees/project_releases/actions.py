@@ -82,7 +82,7 @@ def put_secret(run, draw):
 def scale(run, draw):
     service = draw.choice([run.site.web, run.site.api])
     run.command("scale", "-y", f"shop/{service.name}={draw.choice([1, 2, 2])}").expect("Releases", 0)
-    run.check("Stated version", run.site, at_once=True)
+    run.check("True success", run.site, at_once=True)
 
 
 @action(1)
@@ -90,20 +90,20 @@ def restart(run, draw):
     service = draw.choice(list(run.site.services().values()))
     with run.visited(run.site):
         run.command("restart", "-y", f"shop/{service.name}").expect("Releases", 0)
-        run.check("Stated version", run.site, at_once=True)
+        run.check("True success", run.site, at_once=True)
 
 
 @action(3)
 def crash(run, draw):
     flaw = draw.choice(["crash", "crash", "failing-migration"])
-    run.up(*flawed(run, draw, flaw), "--rollback").expect("Stated version", UNHEALTHY)
+    run.up(*flawed(run, draw, flaw), "--rollback").expect("True success", UNHEALTHY)
     run.failed()
 
 
 @action(1.5)
 def never_ready(run, draw):
     flags = "--rollback", draw.choice(["--timeout", "--deadline"]), DEADLINE
-    run.up(*flawed(run, draw, "never-ready"), *flags).expect("Stated version", UNHEALTHY, TIMEOUT)
+    run.up(*flawed(run, draw, "never-ready"), *flags).expect("True success", UNHEALTHY, TIMEOUT)
     run.failed()
 
 
@@ -112,14 +112,13 @@ def fail_alone(run, draw):
     """The service's own `failure_action` restores its routes, and the job that depends on it does not change."""
     version, site = run.draft(draw.choice([changes.change_job, changes.change_host]), draw)
     site = site.updated("web", version, flaw="crash")._replace(failure_action="rollback")
-    run.up(version, site).expect("Stated version", UNHEALTHY)
+    run.up(version, site).expect("True success", UNHEALTHY)
     run.failed()
 
 
 @action(1.5)
 def fail_and_roll_back(run, draw):
-    run.up(*flawed(run, draw, "crash")).expect("Stated version", UNHEALTHY)
-    run.last = "failure"
+    run.up(*flawed(run, draw, "crash")).expect("True success", UNHEALTHY)
     run.roll_back(with_secrets=run.tried[-1].route_secrets != run.site.route_secrets, is_mixed=True)
 
 
@@ -136,10 +135,10 @@ def refused(run, draw):
     else:
         document["secrets"]["tokens"] = {"external": True, "name": "missing"}
     before, flags = checks.written(run.through), draw.choice([[], ["--rollback"]])
-    run.up(version, site, *flags, document=document).expect("Clean refusal", ERROR, CONFLICT)
+    run.up(version, site, *flags, document=document).expect("Whole refusal", ERROR, CONFLICT)
     changed = checks.written(run.through) - before  # What earlier releases have retired may disappear meanwhile.
-    assert not changed, f"Clean refusal: a file with a {reason} has written {sorted(changed)}"
-    run.check("Clean refusal", run.site, at_once=True)
+    assert not changed, f"Whole refusal: a file with a {reason} has written {sorted(changed)}"
+    run.check("Whole refusal", run.site, at_once=True)
 
 
 @contextlib.contextmanager
@@ -176,16 +175,17 @@ def rollback_in_migration(run, draw):
     with migrating(run, draw):
         run.submit(run.site, "rollback", "-y", "-d", "shop").expect("True rollback", 0)
     run.check("True rollback", run.site)
-    run.last = "rollback"
+    run.adopt(run.site)
 
 
 @action(0.5)
-def deadline_in_migration(run, draw):
+def crash_in_migration(run, draw):
+    """One service fails the release while the migration of another is held."""
     hold = run.fleet.records / "hold"
     hold.touch()
     version, site = run.draft(changes.mix, draw)
-    run.up(version, site.updated("web", version, migrates=True), "-d", "--rollback", "--deadline",
-           DEADLINE).expect("Releases", 0)
+    site = site.updated("web", version, migrates=True).updated("api", version, flaw="crash")
+    run.up(version, site, "-d", "--rollback").expect("Releases", 0)
     state = run.await_outcome(version)
     hold.unlink()
     conclude(run, site, state, {"rolled-back"})
@@ -204,9 +204,9 @@ def overlap(run, draw):
         run.up(version, site, *draw.choice([[], ["--rollback"]])).expect("Releases", 0)
         run.succeeded(site)
     else:
-        run.up(*flawed(run, draw, "crash", base), "--rollback").expect("Stated version", UNHEALTHY)
+        run.up(*flawed(run, draw, "crash", base), "--rollback").expect("True success", UNHEALTHY)
         run.failed()
-    first.expect("Stated version", CONFLICT)
+    first.expect("True success", CONFLICT)
 
 
 @action(1)
@@ -216,7 +216,7 @@ def race(run, draw):
         found = [site for site in winners if all(run.checks.answer(node, request) == wanted
                                                  for request, wanted in site.answers().items()
                                                  for node in run.fleet.members)]
-        assert found, f"Stated version: the nodes serve none of {winners}"
+        assert found, f"True success: the nodes serve none of {winners}"
         return found[0]
 
     commands = {}

@@ -25,10 +25,10 @@ class Releases:
         self.files = Files(self.fleet.records)
         self.checks = checks.Checks(self.fleet, self.files)
         self.through, self.action = self.fleet.members[0], "start"
-        self.site, self.site_since = Site(), 0  # what must answer now, and the count of releases when it began to
+        self.site, self.site_since = Site(), 1  # what must answer now, and the number of its release
         self.earlier = []  # such pairs, to which rollbacks return from the last to the first
         self.tried = []  # the sites that were submitted since the last check
-        self.last = "release"  # or "failure" or "rollback"
+        self.has_failed = False  # whether the newest release in the history is a failed one
 
     def start(self):
         self.fleet.note(f"{len(self.fleet.members)} nodes")
@@ -37,7 +37,7 @@ class Releases:
         self.through.shoal("up", "-y", "-d", self.files.write("blog", {"name": "blog", "services": {"web": blog}}))
         self.through.shoal("secret", "put", "password", "--project", "shop", stdin=self.site.password.encode())
         self.up("v0", self.site).expect("Releases", 0)
-        self.check("Stated version", self.site, at_once=True)
+        self.check("True success", self.site, at_once=True)
 
     def choose(self, number, draw):
         # The name is drawn also with --play, so that the action then makes the same choices.
@@ -47,7 +47,7 @@ class Releases:
         return self.action, lambda: ACTIONS[self.action][0](self, draw)
 
     def finish(self):
-        self.checks.job_prints("Stated version", self.through, self.site)
+        self.checks.job_prints("True success", self.through, self.site)
         self.counts["migrations"] += sum(event == "ended" for event, *_ in self.fleet.recorded("migrations"))
 
     def draft(self, change, draw, base=None):
@@ -83,14 +83,21 @@ class Releases:
             self.checks.job_prints(guarantee, self.through, site)
         self.tried = []
 
+    def newest_release(self):
+        return self.through.ask("history", "shop")[0]
+
+    def adopt(self, site):
+        self.site, self.site_since, self.has_failed = site, self.newest_release()["number"], False
+
     def succeeded(self, site, at_once=True):
-        self.check("Stated version", site, at_once)
+        self.check("True success", site, at_once)
         self.earlier.append((self.site, self.site_since))
-        self.site, self.site_since, self.last = site, self.counts["releases"], "release"
+        self.adopt(site)
 
     def failed(self):
         self.check("True rollback", self.site)
-        self.last = "failure"
+        # An `up --rollback` that sees the failure records the rollback as a release, and the next goes further back.
+        self.has_failed = self.newest_release()["message"].startswith("v")  # The message of an `up` is its version.
 
     def release(self, version, site, draw, slow_seconds=0):
         with self.visited(site, slow_seconds):
@@ -98,20 +105,20 @@ class Releases:
             self.succeeded(site)
 
     def can_roll_back(self):
-        return self.last == "failure" or self.earlier and self.counts["releases"] - self.earlier[-1][1] < RELEASES_KEPT
+        return self.has_failed or self.earlier and self.newest_release()["number"] - self.earlier[-1][1] < RELEASES_KEPT
 
     def roll_back(self, with_secrets=False, is_mixed=False):
         """After a failed release, the target is the last good one, which may be in force already.
 
         With `is_mixed`, parts of the failed release are in force, so the answers meanwhile are unknown.
         """
-        target = self.site if self.last == "failure" else self.earlier.pop()[0]
+        target = self.site if self.has_failed or is_mixed else self.earlier.pop()[0]
         if not with_secrets:
             target = target.with_secrets_of(self.site)
         with contextlib.nullcontext() if is_mixed else self.visited(target):
             self.submit(target, "rollback", "-y", *["--secrets"] * with_secrets, "shop").expect("True rollback", 0)
             self.check("True rollback", target, at_once=True)
-        self.site, self.site_since, self.last = target, self.counts["releases"], "rollback"
+        self.adopt(target)
 
     def await_listed(self, version):
         self.fleet.eventually(checks.check_listed, self.fleet.members, version, every=0.2)
