@@ -67,7 +67,7 @@ struct RollbackPlans : testing::Test {
 TEST_F(RollbackPlans, KeepARotatedSecret) {
     const RollbackStep step = plan(std::nullopt).value().steps.at(0);
     EXPECT_EQ(to_string(step.action), "keep");
-    EXPECT_THAT(step.reason, testing::HasSubstr("run 'shoal up'"));
+    EXPECT_THAT(step.reason, testing::HasSubstr("add --secrets"));
 }
 
 TEST_F(RollbackPlans, SayThatARestoredJobKeepsItsSecret) {

@@ -196,12 +196,12 @@ json release_json(const ClusterView& cluster, const std::string& project,
 
 OperationResult<std::string> deployable_project(const Call& call) {
     const auto project = call.name.substr(0, call.name.find_last_not_of('/') + 1);
-    if (!job::is_name(project) || project.find('/') != std::string::npos) {
-        return reject(Errc::Malformed, "name: expected the name of a project, such as shop");
-    }
     const auto allowed =
         access::check_job_name(call.caller.grant, call.member().cluster().view(), project + "/");
     if (!allowed) return reject(allowed.error());
+    if (!job::is_name(project) || project.find('/') != std::string::npos) {
+        return reject(Errc::Malformed, "name: expected the name of a project, such as shop");
+    }
     return project;
 }
 
