@@ -49,7 +49,7 @@ void ProjectJudge::update(Instant now, const ProjectRelease& record) {
         if (!std::exchange(member.is_stale, false)) continue;
         auto progress = member_progress(view_, name_, listed);
         if (progress == member.progress) continue;
-        member.proven_at = progress.state == MemberState::Ready ? now + progress.probation : kNever;
+        member.proven_at = progress.state == MemberState::Ready ? now + progress.monitor : kNever;
         if (progress.ready > member.most_ready) idle_since_ = now;
         member.most_ready = std::max(member.most_ready, progress.ready);
         member.progress = std::move(progress);

@@ -174,6 +174,9 @@ job::Spec keep_marks(const View& view, job::Spec accepted) {
     } else {
         // A change after the job's own rollback accepts the restored version.
         if (accepted.release.id != wish->release.id) return accepted;
+        // A stopped service cannot prove its release, which must then remove nothing.
+        const bool is_finished = view.outcome_for(*marked).result == ReleaseResult::Succeeded;
+        if (accepted.replicas == 0 && wish->replicas != 0 && !is_finished && !marked->marks->ends_job()) return accepted;
         if (previous && accepted.replicas != wish->replicas) previous->replicas = accepted.replicas;
         out = accepted;
     }

@@ -12,9 +12,8 @@ namespace shoal::placement {
 namespace {
 
 constexpr std::uint32_t kCrashesOfFailure = 5;
-constexpr Duration kProbationAfterCrash = std::chrono::seconds{60};
 
-bool is_at_work(const View& view, const job::Spec& spec) {
+bool has_running_replica(const View& view, const job::Spec& spec) {
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
             if (claim.state == ClaimState::Healthy && view.is_present(owner.first)) return true;
@@ -34,8 +33,7 @@ void judge_by_claims(const View& view, const job::Spec& spec, MemberProgress& ou
         for (const auto& [owner, claim] : claims) {
             if (!is_of(claim, spec) || claim.state == ClaimState::Complete) continue;
             out.starts += claim.epoch + claim.restarts;
-            out.probation = std::max({out.probation, update_pace(spec).monitor,
-                                      claim.restarts == 0 ? Duration{} : kProbationAfterCrash});
+            out.monitor = update_pace(spec).monitor;
             if (out.state == MemberState::Ready || !has_given_up(claim)) continue;
             out.state = MemberState::Failed;
             out.failure = failed_verdict(view, spec, {owner.first, claim}, status_of(claim));
@@ -92,13 +90,13 @@ MemberProgress member_progress(const View& view, const std::string& release,
     if (spec == nullptr || job::has_trigger(*spec)) return {MemberState::Ready};
     if (is_ours && marked->marks->ends_job()) {
         const bool migrates =
-            spec->hooks.kind == job::HookKind::PreStart && is_at_work(view, *spec);
+            spec->hooks.kind == job::HookKind::PreStart && has_running_replica(view, *spec);
         return {migrates ? MemberState::Running : MemberState::Ready};
     }
     const bool is_added = is_ours && marked->marks->role == job::MemberRole::Added;
     auto out = progress_of_job(view, *spec, is_added || spec->template_gen >= member.gen);
     const bool runs_to_end = marked != nullptr && marked->marks->role == job::MemberRole::Task;
-    if (runs_to_end && out.state != MemberState::Failed && is_at_work(view, *spec)) {
+    if (runs_to_end && out.state != MemberState::Failed && has_running_replica(view, *spec)) {
         out.state = MemberState::Running;
     }
     return out;

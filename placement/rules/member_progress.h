@@ -22,7 +22,7 @@ struct MemberProgress {
     std::uint32_t wanted = 0;
     std::uint32_t ready = 0;
     // A job without a verdict of its own must stay ready this long, with the same `starts`.
-    Duration probation{};
+    Duration monitor{};
     std::uint64_t starts = 0;
     ReleaseVerdict failure{};
     friend bool operator==(const MemberProgress&, const MemberProgress&) = default;
