@@ -42,6 +42,7 @@ screenshots() {
     rm -rf "$directory" && mkdir -p "$directory"
     (play 3 -- node "$root/ui/tests/screenshots.mjs" "$directory")
     (play 3 -- node "$root/ui/tests/outage.mjs" "$directory")
+    (play 1 -- node "$root/ui/tests/release.mjs" "$directory")
     cp "$directory/broken-overview-light.png" "$root/docs/web-page.png"
     bench_page "$directory"
     say "the screenshots are in $directory"

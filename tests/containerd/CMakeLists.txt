@@ -41,7 +41,8 @@ add_test(NAME containerd.web_page COMMAND ${PROJECT_SOURCE_DIR}/dev play 3 -- no
 set_tests_properties(containerd.web_page PROPERTIES LABELS containerd TIMEOUT 600 RUN_SERIAL TRUE
     ENVIRONMENT SHOAL=$<TARGET_FILE:shoal>)
 add_test(NAME containerd.web_outage COMMAND ${PROJECT_SOURCE_DIR}/dev play 3 -- node ${PROJECT_SOURCE_DIR}/ui/tests/outage.mjs)
-set_tests_properties(containerd.web_outage PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT SHOAL=$<TARGET_FILE:shoal>)
+add_test(NAME containerd.web_release COMMAND ${PROJECT_SOURCE_DIR}/dev play 1 -- node ${PROJECT_SOURCE_DIR}/ui/tests/release.mjs)
+set_tests_properties(containerd.web_outage containerd.web_release PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT SHOAL=$<TARGET_FILE:shoal>)
 
 # Alone: no request may fail that a host with time for it would answer.
 set_tests_properties(containerd.flows containerd.gateway containerd.maintenance containerd.operations containerd.real_operations

@@ -11,7 +11,7 @@ async function confirm(page, label, command) {
   await page.locator("dialog[aria-labelledby=action-title]").waitFor({ state: "detached" });
   await page.getByRole("button", { name: label }).first().press("Enter");
   await page.getByRole("dialog").getByText(command).waitFor();
-  await page.getByRole("dialog").getByRole("button", { name: label }).press("Enter");
+  await page.getByRole("dialog").getByRole("button", { name: label, disabled: false }).press("Enter");
   await page.getByText(`Accepted: ${command}`).waitFor();
 }
 

@@ -1,12 +1,12 @@
 // What the states of the API mean for the eye, and what needs attention.
-import { counted, duration, groupBy } from "./format";
+import { counted, duration, groupBy, projectOf } from "./format";
 import { href } from "./location";
 import type { ClusterNode, Job, Route, Slot, Warning } from "./types";
 
 export type Tone = "good" | "wait" | "bad" | "idle";
 
 const WORDS: Record<Exclude<Tone, "wait">, string[]> = {
-  good: ["healthy", "alive", "current", "serving", "ready", "ok", "valid", "accepts", "in-progress"],
+  good: ["healthy", "alive", "current", "serving", "ready", "ok", "valid", "accepts", "in-progress", "succeeded"],
   bad: [
     "failed",
     "unhealthy",
@@ -26,7 +26,7 @@ const WORDS: Record<Exclude<Tone, "wait">, string[]> = {
     "timed-out",
     "unavailable",
   ],
-  idle: ["complete", "stopped", "left", "replaced", "skipped", "off", "scheduled", "deleted", "earlier"],
+  idle: ["complete", "stopped", "left", "replaced", "skipped", "off", "scheduled", "deleted", "earlier", "superseded"],
 };
 
 export const toneOf = (state: string): Tone =>
@@ -46,6 +46,8 @@ export interface Concern {
   tone: Tone;
   text: string;
   link?: string;
+  /** It tells apart concerns that have no link of their own. */
+  key?: string;
 }
 
 function nodeConcern(node: ClusterNode): Concern[] {
@@ -84,6 +86,11 @@ function maintenanceConcerns(routes: Route[]): Concern[] {
   }));
 }
 
+function warningConcern({ kind, text, job }: Warning): Concern {
+  const link = kind === "release" && job ? href("projects", projectOf(job)) : undefined;
+  return { tone: "wait", link, key: text, text: `Warning: ${text}.` };
+}
+
 /** The worst come first. */
 export function concerns(
   warnings: Warning[],
@@ -97,7 +104,7 @@ export function concerns(
     ...nodes.flatMap(nodeConcern),
     ...jobs.flatMap((job) => jobConcern(job, slotsOf.get(job.name) ?? [])),
     ...maintenanceConcerns(routes),
-    ...warnings.map(({ text }): Concern => ({ tone: "wait", text: `Warning: ${text}.` })),
+    ...warnings.map(warningConcern),
   ];
   return [...all.filter((one) => one.tone === "bad"), ...all.filter((one) => one.tone !== "bad")];
 }

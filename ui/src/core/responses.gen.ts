@@ -287,6 +287,8 @@ export interface Release extends ReleaseLine, ReleaseStatus {
   wait_ms: number;
   failure?: ReleaseFailure;
   canary?: Canaries;
+  retires?: boolean;
+  removed_guards?: string[];
 }
 
 export interface ReleaseDiff {
@@ -360,10 +362,31 @@ export interface RollbackPlan {
   to: string;
   jobs: RollbackStep[];
   removed: string[];
+  secrets?: string[];
 }
 
 export interface RollbackStep extends JobChange {
   reason: string;
+}
+
+export interface Rollout {
+  id: string;
+  number: number;
+  state: string;
+  rollback: boolean;
+  deadline_ms: number;
+  decisive: boolean;
+  jobs: RolloutJob[];
+  job?: string;
+  failure?: ReleaseFailure;
+}
+
+export interface RolloutJob {
+  name: string;
+  action: string;
+  state: string;
+  wanted: number;
+  ready: number;
 }
 
 export interface Seed {

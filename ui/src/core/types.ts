@@ -11,6 +11,8 @@ export type {
   PastRelease as Release,
   Replica,
   Resources,
+  Rollout,
+  RolloutJob,
   Status,
   Volume,
   VolumeCopy,
@@ -39,6 +41,7 @@ export interface Changes {
   to: string;
   jobs: { name: string; action: string; reason?: string; changes: { text: string }[] }[];
   removed?: string[];
+  secrets?: string[];
 }
 
 export interface ClusterEvent {

@@ -1,10 +1,9 @@
 // The changes that the page can make.
 import { ApiError, path, request } from "../core/api";
 import { command } from "../core/format";
-import { useApi } from "../core/live";
 import type { Changes, ClusterNode, JobDetails, Route } from "../core/types";
 import type { Action } from "./action";
-import { Await, Empty } from "./basics";
+import { Empty } from "./basics";
 
 function jobAction(job: string, label: string, effect: string, isDangerous = false): Action {
   const verb = label.split(" ")[0]?.toLowerCase() ?? "";
@@ -69,58 +68,75 @@ export function jobActions(job: JobDetails): Action[] {
   ].filter((action) => action !== false);
 }
 
-export function ChangeList({ source }: { source: string }) {
+export function ChangeList({ changes: { jobs, removed = [], secrets = [] } }: { changes: Changes }) {
+  if (jobs.length + removed.length + secrets.length === 0) return <Empty text="There are no differences." />;
   return (
-    <Await value={useApi<Changes>(source, false)}>
-      {({ jobs, removed = [] }) =>
-        jobs.length + removed.length === 0 ? (
-          <Empty text="There are no differences." />
-        ) : (
-          <dl class="changes">
-            {jobs.map((job) => (
-              <div key={job.name}>
-                <dt>
-                  <span class="mono">{job.name}</span> <span class="faint">{job.action}</span>
-                </dt>
-                {job.reason && <dd class={job.reason.startsWith("warning") ? "problem" : "faint"}>{job.reason}</dd>}
-                {job.changes.map(({ text }) => (
-                  <dd key={text} class="mono">
-                    {text}
-                  </dd>
-                ))}
-              </div>
-            ))}
-            {removed.map((name) => (
-              <div key={name}>
-                <dt class="mono">{name}</dt>
-                <dd class="faint">It was removed, and is not restored.</dd>
-              </div>
-            ))}
-          </dl>
-        )
-      }
-    </Await>
+    <dl class="changes">
+      {jobs.map((job) => (
+        <div key={job.name}>
+          <dt>
+            <span class="mono">{job.name}</span> <span class="faint">{job.action}</span>
+          </dt>
+          {job.reason && <dd class={job.reason.startsWith("warning") ? "problem" : "faint"}>{job.reason}</dd>}
+          {job.changes.map(({ text }) => (
+            <dd key={text} class="mono">
+              {text}
+            </dd>
+          ))}
+        </div>
+      ))}
+      {removed.map((name) => (
+        <div key={name}>
+          <dt class="mono">{name}</dt>
+          <dd class="faint">It was removed, and is not restored.</dd>
+        </div>
+      ))}
+      {secrets.map((name) => (
+        <div key={name}>
+          <dt>
+            <span class="mono">{name}</span> <span class="faint">restore secret</span>
+          </dt>
+          <dd class="faint">The stored secret gets its earlier value.</dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
 export function rollBack(subject: string, to: string): Action {
   const name = subject.replace(/\/$/, "");
+  const effect = <p>This makes a new release with the settings of release {to}. Data is not restored.</p>;
+  const choices = new Map([
+    ["", "Keep their values"],
+    ["restore", `Restore the values of release ${to}`],
+  ]);
+  const plan = (secrets = "") => ({
+    path: path`/v1/rollbacks/${subject}`,
+    body: { to, secrets: !!secrets },
+    command: command("rollback", name, "--to", to, ...(secrets ? ["--secrets"] : [])),
+  });
   return {
     label: "Roll back",
     subject: name,
     role: "deploy",
     isDangerous: true,
-    effect: (
-      <>
-        <p>This makes a new release with the settings of release {to}. Data is not restored.</p>
-        <ChangeList source={path`/v1/rollbacks/${subject}?to=${to}`} />
-      </>
-    ),
-    plan: () => ({
-      path: path`/v1/rollbacks/${subject}`,
-      body: { to },
-      command: command("rollback", name, "--to", to),
-    }),
+    effect,
+    fields: [{ label: "Secrets", value: "", choices }],
+    plan,
+    preview: async (secrets) => {
+      const changes = await request<Changes>({
+        path: path`/v1/rollbacks/${subject}?to=${to}&secrets=${String(!!secrets)}`,
+      });
+      return {
+        plan: plan(secrets),
+        effect: (
+          <>
+            {effect}
+            <ChangeList changes={changes} />
+          </>
+        ),
+      };
+    },
   };
 }
 

@@ -22,8 +22,8 @@ function Attention({ all, jobs }: { all: Concern[]; jobs: Job[] }) {
   return (
     <Panel>
       <ul class="attention" aria-label="What needs attention">
-        {shown.slice(0, showsAll ? undefined : CONCERNS_SHOWN).map(({ tone, text, link }) => (
-          <li key={link ?? text}>
+        {shown.slice(0, showsAll ? undefined : CONCERNS_SHOWN).map(({ tone, text, link, key }) => (
+          <li key={key ?? link}>
             <i class={`mark ${tone}`} />
             {link ? <a href={link}>{text}</a> : <span>{text}</span>}
           </li>

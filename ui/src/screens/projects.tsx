@@ -9,6 +9,7 @@ import { jobLogs, LogsButton } from "../parts/dock";
 import { Logs } from "../parts/logs";
 import { Table } from "../parts/table";
 import { Releases } from "./releases";
+import { RolloutPanel } from "./rollout";
 import { RouteLinks } from "./routes";
 
 const projectLogs = (project: string): string => path`/v1/logs?project=${project}`;
@@ -161,6 +162,7 @@ export function Project({ name }: { name: string }) {
           </>
         }
       />
+      <RolloutPanel key={name} project={name} />
       <Tabs
         tabs={{
           Services: () => (

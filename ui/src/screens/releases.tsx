@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { can, path } from "../core/api";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { Release } from "../core/types";
+import type { Changes, Release } from "../core/types";
 import { ActionButton } from "../parts/action";
 import { ChangeList, rollBack } from "../parts/actions";
 import { Await, Empty, Panel, State, Time } from "../parts/basics";
@@ -10,6 +10,7 @@ import { Table } from "../parts/table";
 
 function Differences({ subject, release }: { subject: string; release: string }) {
   const [showsValues, setShowsValues] = useState(false);
+  const diff = useApi<Changes>(path`/v1/diffs/${subject}?to=${release}&show_values=${String(showsValues)}`, false);
   const toggle = (
     <button type="button" aria-pressed={showsValues} onClick={() => setShowsValues(!showsValues)}>
       Show values
@@ -17,7 +18,7 @@ function Differences({ subject, release }: { subject: string; release: string })
   );
   return (
     <Panel title={`Changes in release ${release}`} tools={toggle}>
-      <ChangeList source={path`/v1/diffs/${subject}?to=${release}&show_values=${String(showsValues)}`} />
+      <Await value={diff}>{(changes) => <ChangeList changes={changes} />}</Await>
     </Panel>
   );
 }

@@ -16,6 +16,7 @@ import { RunTable } from "./cron";
 import { Explain } from "./explain";
 import { Releases } from "./releases";
 import { ReplicaTable, withSuccessors } from "./replicas";
+import { RolloutLink } from "./rollout";
 import { RouteLinks } from "./routes";
 
 type JobWithSlots = JobDetails & { slots: Omit<Slot, "job">[] };
@@ -115,6 +116,7 @@ function Details({ job }: { job: JobWithSlots }) {
           Memory: usage.history.length > 0 && <Trend history={usage.history} kind="memory" />,
         }}
       />
+      {project && <RolloutLink key={project} job={name} />}
       <Tabs
         tabs={{
           Runs:
