@@ -71,6 +71,14 @@ TEST_F(Policy, GivesEachRoleItsRoutes) {
     EXPECT_EQ(roles_for({.method = "PUT", .path = "/v1/secrets/key", .project = "shop"}), "ad");
 }
 
+TEST_F(Policy, KeepsAReleaseInItsProject) {
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop"}), "ad");  // The route checks the project.
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop/abort"}), "ad");
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/blog/abort"}), "a");
+    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/shop"}), "adr");
+    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/blog"}), "ar");
+}
+
 TEST_F(Policy, RefusesWhatItDoesNotList) {
     EXPECT_EQ(roles_for({"GET", "/v1/new"}), "");
     EXPECT_EQ(roles_for({"GET", "/v1/jobs/shop/web/new", "/v1/jobs/{name}/new"}), "");
@@ -118,6 +126,7 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     EXPECT_FALSE(may_write(named("shop/agent")));
     EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/agent.0/exec"}), "a");
     EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop/abort"}), "a");
 }
 
 TEST_F(Policy, GivesAJobOnlyTheSecretsOfItsProject) {

@@ -20,13 +20,14 @@ expected-statuses = ["2xx", "4xx", 503, 504]
 
 
 class Conformance(ProcessTest):
-    def check(self, *role, name=None):
+    def check(self, *role, name=None, paths="^/"):
         self.assertEqual([one for _, one in socket.if_nameindex() if one.startswith(("eth", "en", "wl"))], [])
         a, port = self.node("a"), free_port()
         a.flags += ["--http", f"127.0.0.1:{port}", "--gateway", "off"]
         self.joined(a)
-        self.apply(a, name="shop/web", image="example/web", ports=["80"],
-                   mounts=[{"type": "volume", "source": "shop_data", "target": "/data"}])
+        job = {"name": "shop/web", "image": "example/web", "ports": ["80"],
+               "mounts": [{"type": "volume", "source": "shop_data", "target": "/data"}]}
+        self.assertEqual(a.api("POST", "/v1/releases/shop", {"jobs": [job]})[0], 200)
         until(lambda: self.healthy_on(a, "shop/web"), "the job runs", a)
         token = a.cli("access", "add", "schemathesis", "--role", *role).out.strip()
         with open(os.path.join(self.root, "schemathesis.toml"), "w", encoding="utf-8") as file:
@@ -35,7 +36,7 @@ class Conformance(ProcessTest):
                               "--url", f"http://127.0.0.1:{port}", "--header", f"Authorization: Bearer {token}",
                               "--exclude-path-regex", EXCLUDED, "--checks", CHECKS, "--phases", "fuzzing",
                               "--max-examples", "25", "--suppress-health-check", "all", "--no-shrink",
-                              *(["--exclude-method", "DELETE"] if name else [])],
+                              "--include-path-regex", paths, *(["--exclude-method", "DELETE"] if name else [])],
                              cwd=self.root, check=False)
         self.assertEqual(ran.returncode, 0)
         self.assertEqual(a.api("GET", "/v1/status", headers={"Authorization": "Bearer " + token})[0], 200)
@@ -45,6 +46,9 @@ class Conformance(ProcessTest):
 
     def test_a_team_with_its_job(self):
         self.check("deploy", "--project", "shop", name="shop/web")
+
+    def test_a_team_with_the_releases_of_its_project(self):
+        self.check("deploy", "--project", "shop", name="shop", paths="^/v1/(releases|rollouts|rollbacks)/")
 
 
 if __name__ == "__main__":

@@ -18,9 +18,10 @@ ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": 
 # The routes of the roles other than admin. A route that is not named here must be refused for them.
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
                     r"|stats|services|backup|.*volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway"
-                    r"|apis.*|ui/.*|offers)|\w+ /v1/sessions.*")
+                    r"|rollouts/.*|apis.*|ui/.*|offers)|\w+ /v1/sessions.*")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*")
+                    r"|releases/.*|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*")
+OF_A_PROJECT = re.compile(r"/(jobs|diffs|rollbacks|rollouts|releases|logs|slots|kv|history|volumes|secrets)/")
 # These routes admit and revoke nodes, or inspect the host, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*)")
 # An administrator's request would end the test's cluster.
@@ -109,6 +110,7 @@ class Access(FacesTest):
                        "deploy": views or bool(DEPLOY.fullmatch(operation))}[role]
             for project in ("shop", "blog"):
                 name = f"{project}_data.0" if "volumes" in pattern else f"{project}/web"
+                name = project if re.match("POST /v1/releases/|GET /v1/rollouts/", operation) else name
                 path = re.sub(r"\{\w+\}", urllib.parse.quote(name), pattern) + f"?project={project}&show_values=1"
                 with self.subTest(operation=operation, role=role, project=project):
                     status, text = self.call(a.http, tokens[role], method, path, {} if method[0] == "P" else None)
@@ -116,7 +118,7 @@ class Access(FacesTest):
                     self.assertNotIn(status, (401, 500), text)
                     if role != "deploy" or project == "shop":
                         self.assertEqual(status != 403, allowed, text)
-                    elif re.search(r"/(jobs|diffs|rollbacks|releases|logs|slots|kv|history|volumes|secrets)/", pattern):
+                    elif OF_A_PROJECT.search(pattern):
                         self.assertEqual(status, 404 if views and "/jobs/" in pattern else 403, text)
                     elif status == 200:
                         self.assertNotIn("blog/web", text)

@@ -152,6 +152,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.offers(a)
         self.hooks(a)
         self.history(a)
+        self.project_release()
         self.values(a)
         self.webhooks(a)
         self.isolation(a)
@@ -300,6 +301,25 @@ class Routes(DataRouteExamples, RouteTest):
         for route in ("releases", "diffs", "rollbacks"):
             self.ask(a, f"GET /v1/{route}/{{name}}", "past")
         self.ask(a, "POST /v1/rollbacks/{name}", "past", body={"to": "1"})
+
+    def project_release(self):
+        node, = self.joined(self.node("releases", flags=["--gateway", "off"]))
+
+        def release(value, **body):
+            secrets = [{"name": "key", "project": "shop", "value_base64": value}]
+            self.ask(node, "POST /v1/releases/{name}", "shop", body={"secrets": secrets, **body})
+        route = {"host": "shop.test", "port": 80, "tls": "off"}
+        web = {"name": "shop/web", "image": "x", "update": {"monitor_ms": 0}, "routes": [route]}
+        release("YQ==", jobs=[web, {**web, "name": "shop/old", "routes": []}])
+        self.settles(node, "GET /v1/rollouts/{name}", lambda rollout: rollout["state"] == "succeeded", name="shop")
+        web.update(image="y", cpus=1000, routes=[{**route, "allow": ["192.0.2.0/24"]}])
+        release("Yg==", jobs=[web], remove=["shop/old"], rollback=True)
+        self.assertTrue(self.ask(node, "GET /v1/jobs/{name}", "shop/old")["release"]["retires"])
+        self.assertEqual(self.ask(node, "GET /v1/rollbacks/{name}", "shop", "?to=1&secrets=true")["secrets"], ["key"])
+        self.ask(node, "POST /v1/releases/{name}/abort", "shop", body={})
+        self.settles(node, "GET /v1/rollouts/{name}", lambda rollout: "failure" in rollout, name="shop")
+        self.assertTrue(self.ask(node, "GET /v1/jobs/{name}", "shop/web")["release"]["removed_guards"])
+        node.kill()
 
     def values(self, a):
         self.ask(a, "PUT /v1/kv/{key}", "a/b", body={"value": "text"})
