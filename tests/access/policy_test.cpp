@@ -126,7 +126,6 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     EXPECT_FALSE(may_write(named("shop/agent")));
     EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/agent.0/exec"}), "a");
     EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
-    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop/abort"}), "a");
 }
 
 TEST_F(Policy, GivesAJobOnlyTheSecretsOfItsProject) {

@@ -32,6 +32,7 @@ class ReleaseAccess(TeamTest):
 
     def test_a_team_releases_and_aborts_only_its_own_project(self):
         self.start()
+        since = self.get("other", "/v1/watch")["next"]
         name = "route.shop.tokens"
         web = job("shop/web", routes=guarded("shop.test", name), constraints=["node.name == nowhere"])
         body = {"jobs": [web], "secrets": [secret(name, project="shop")]}
@@ -48,6 +49,7 @@ class ReleaseAccess(TeamTest):
         self.assertEqual(self.get("deploy", ROLLOUT)["state"], "rolling")
         self.expect(200, "deploy", ABORT + by_id, {})
         until(lambda: self.get("deploy", ROLLOUT)["state"] == "failed", "the release is aborted", self.b)
+        self.assertNotIn("shop", json.dumps(self.get("other", f"/v1/watch?since={since}&wait_ms=0")["changed"]))
 
     def test_a_release_cannot_name_the_jobs_or_secrets_of_another_project(self):
         self.start()
