@@ -7,7 +7,7 @@ import { accessibilityFindings, Browser, capture, shoal, show } from "./browser.
 
 const QUICK = { update_config: { monitor: "1s" } };
 const SERVER = { image: "test/busybox:1", command: ["sleep", "1000000"], restart: "always", init: true, deploy: QUICK };
-const WEB = { ...SERVER, secrets: ["key"] };
+const WEB = { ...SERVER, secrets: ["key"], deploy: { update_config: { monitor: "1s", order: "stop-first" } } };
 const UNPLACED = { ...SERVER, deploy: { ...QUICK, placement: { constraints: ["node.labels.ready == yes"] } } };
 
 const send = (input, ...words) => execFileSync("shoal", words, { input, stdio: "pipe" });

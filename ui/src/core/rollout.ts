@@ -9,9 +9,7 @@ import type { Job, Release, Rollout } from "./types";
 export const isUnderWay = ({ state }: Rollout): boolean => state === "rolling" || state === "held";
 
 function looksUnfinished(newest: Release, jobs: Job[]): boolean {
-  const removed = newest.jobs.filter((job) => job.changed.includes("removed")).map((job) => job.name);
-  const isUnsettled = (job: Job) =>
-    job.release || removed.includes(job.name) || (!job.trigger && ["wait", "bad"].includes(toneOf(jobState(job))));
+  const isUnsettled = (job: Job) => job.release || (!job.trigger && ["wait", "bad"].includes(toneOf(jobState(job))));
   return newest.state !== "current" || jobs.some(isUnsettled);
 }
 
@@ -37,6 +35,6 @@ export function useRollout(project: string): Loaded<Rollout> & { jobs: Job[] } {
     if (data && isUnderWay(data)) setFollowed(data.id);
   }, [data, error]);
   if (!data) return { jobs, error: isMissing ? undefined : error };
-  const isNews = data.number === newest?.number && (data.state !== "succeeded" || data.id === followed);
+  const isNews = data.number >= (newest?.number ?? 0) && (data.state !== "succeeded" || data.id === followed);
   return { jobs, data: isUnderWay(data) || isNews ? data : undefined };
 }

@@ -10,12 +10,15 @@ import { Table } from "../parts/table";
 
 const endsJob = ({ action }: RolloutJob): boolean => action === "remove" || action === "stop";
 
-function abort(project: string, { id, number, rollback, jobs }: Rollout): Action {
-  const spared = jobs.filter(endsJob).map((job) => job.name);
+function abort(project: string, { id, number, rollback, jobs }: Rollout, existing: Job[]): Action {
+  const spared = jobs
+    .filter(endsJob)
+    .map((job) => job.name)
+    .filter((name) => existing.some((job) => job.name === name));
   const effects = [
     rollback
       ? `Release ${number} fails and is rolled back. Changed services return to their earlier versions, and new ones are removed, or stopped if they have volumes. Data is not restored.`
-      : `Release ${number} fails, but is not rolled back as a whole. Each unfinished update follows its failure action, and new services stay unless they have displaced another. To undo the rest, roll back afterwards.`,
+      : `Release ${number} fails, but is not rolled back as a whole. Each unfinished update follows its failure action, and a new service stays unless it must give way to the one that it has displaced. To undo the rest, roll back afterwards.`,
     spared.length > 0 && `The project keeps ${spared.join(", ")}.`,
   ];
   return {
@@ -65,7 +68,7 @@ export function RolloutPanel({ project }: { project: string }) {
   const tools = (
     <>
       <State is={rollout.state} />
-      {isUnderWay(rollout) && <ActionButton action={abort(project, rollout)} />}
+      {isUnderWay(rollout) && <ActionButton action={abort(project, rollout, jobs)} />}
     </>
   );
   return (
