@@ -97,7 +97,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/jobs/{name}/weights", Permission::ManageJob},
     {"GET", "/v1/releases/{name}", Permission::ViewProject},
     {"GET", "/v1/diffs/{name}", Permission::ManageProject},
-    {"POST", "/v1/releases/{name}/abort", Permission::ManageProject},
+    {"POST", "/v1/releases/{name}/abort", Permission::Deploy},
     {"POST", "/v1/releases/{name}", Permission::Deploy},
     {"GET", "/v1/rollouts/{name}", Permission::ViewProject},
     {"GET", "/v1/rollbacks/{name}", Permission::ManageProject},

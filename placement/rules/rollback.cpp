@@ -148,7 +148,7 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
         without_secrets(release_settings(restored)) == release_settings(current.spec)) {
         return out;
     }
-    out.reason = remark_on_restore(wanted, restores_secrets, out.reason);
+    out.reason = remark_on_restore(wanted, restores_secrets && !options.secrets, out.reason);
     for (const auto& guard : job::removed_guards(current.spec.routes, restored.routes)) {
         out.reason.append(out.reason.empty() ? "" : "; ")
             .append("warning: this removes the " + guard);

@@ -72,6 +72,13 @@ TEST_F(Policy, GivesEachRoleItsRoutes) {
     EXPECT_EQ(roles_for({.method = "PUT", .path = "/v1/secrets/key", .project = "shop"}), "ad");
 }
 
+TEST_F(Policy, KeepsAReleaseInItsProject) {
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop"}), "ad");  // The route checks the project.
+    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop/abort"}), "ad");
+    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/shop"}), "adr");
+    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/blog"}), "ar");
+}
+
 TEST_F(Policy, RefusesWhatItDoesNotList) {
     EXPECT_EQ(roles_for({"GET", "/v1/new"}), "");
     EXPECT_EQ(roles_for({"GET", "/v1/jobs/shop/web/new", "/v1/jobs/{name}/new"}), "");

@@ -65,18 +65,24 @@ void add_secret_changes(const placement::JobHistory& history, const job::Spec& f
          .text = "secrets: changed in release " + std::to_string(last->spec.release.number)});
 }
 
-std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
+std::string state_of_newest(const placement::View& view, const placement::ReleaseRecord& version) {
     const job::Spec* in_force = view.spec(version.spec.name);
-    if (version.until == placement::kNotReplaced) {
         const job::Spec* marked = view.marked(version.spec.name);
         const bool is_undone =
             marked != nullptr && placement::is_undone(*marked, view.outcome_for(*marked).result);
         if (is_undone && version.outcome != placement::RecordedOutcome::Good) return "rolled-back";
         if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
+        // A job without a last good version has no state of its own.
+        if (version.outcome == placement::RecordedOutcome::Unproven &&
+            view.release(version.spec.name).phase == placement::ReleasePhase::None) return "rolling";
         return std::string{in_force == nullptr
                                ? "current"
                                : to_string(placement::report_release(view, *in_force).state)};
-    }
+}
+
+std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
+    const job::Spec* in_force = view.spec(version.spec.name);
+    if (version.until == placement::kNotReplaced) return state_of_newest(view, version);
     if (in_force != nullptr && placement::is_same_release(version.spec.release, in_force->release))
         return "current";
     if (runs_as_last_good(view, version.spec)) return "current";

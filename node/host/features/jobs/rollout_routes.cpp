@@ -103,6 +103,13 @@ void abort_release(const Call& call) {
     if (!name) return call.respond(error(name.error()));
     const auto& cluster = call.member().cluster();
     placement::ProjectRelease record = *cluster.view().project_release(*name);
+    for (const auto& member : record.members) {
+        const job::Spec* stored = member.gen == 0 ? nullptr : cluster.view().stored(member.job);
+        if (stored == nullptr) continue;
+        const auto allowed = access::check_host_access(call.caller.grant, cluster.view(), *stored);
+        if (!allowed) return call.respond(error(allowed.error()));
+    }
+    if (!call.body.empty()) return call.respond(error(Errc::Malformed, "expected {}; the query names the release"));
     const bool has_ended = cluster.view().notes.joined(*name).outcome.result != ReleaseResult::None;
     if (has_ended && !was_written(cluster, *name, options->submission)) {
         return call.respond(error(
