@@ -117,6 +117,42 @@ void send_login(Context& context, const std::string& image) {
     if (!asked) warn(context, asked.error().happened);
 }
 
+// Decides whether the known image will do after its registry was asked in vain. No registry is
+// expected to have an image that was loaded or built.
+Outcome<void> fall_back_to_known(Context& context, const WantedImage& image,
+                                 const KnownImage& known, Failure failure) {
+    if (failure.cause == Cause::RateLimited) failure.exit = Exit::Failed;
+    const bool is_unreachable = failure.exit == Exit::Unreachable || failure.exit == Exit::TimedOut;
+    if (image.anew && known.from_registry && !is_unreachable) {
+        if (failure.hint.empty()) {
+            failure.hint = "to use the known image, leave out --pull and the pull policy 'always'";
+        }
+        return failed(std::move(failure));
+    }
+    warn(context, fmt::format("{}; using the image that is already known: {}", failure.happened,
+                              short_image(known.digest)));
+    return {};
+}
+
+Outcome<void> know_image(Context& context, const WantedImage& image,
+                         const std::map<std::string, KnownImage>& known) {
+    const auto name = api::parse_image_name(image.name);
+    if (!name) return {};  // The node says what is wrong with it.
+    if (!name->digest.empty()) {
+        send_login(context, image.name);
+        return {};
+    }
+    const auto found = known.find(name->name);
+    const bool there = found != known.end();
+    if (there && !may_have_changed(image, name->name, found->second)) return {};
+    // A node may have what nobody has told of.
+    const PullWords words{.image = image.name, .if_unknown = !there};
+    const auto asked = Pulling{context, words}.run(Until::Known);
+    if (asked || (!there && image.buildable)) return {};
+    if (!there) return failed(asked.error());
+    return fall_back_to_known(context, image, found->second, asked.error());
+}
+
 }  // namespace
 
 Outcome<Exit> pull(Context& context, const PullWords& words) {
@@ -153,23 +189,7 @@ Outcome<void> know_images(Context& context, const std::vector<WantedImage>& imag
     const auto known = known_images(context);
     if (!known) return {};  // What is wrong with the node, it says of the job as well.
     for (const auto& image : images) {
-        const auto name = api::parse_image_name(image.name);
-        if (!name) continue;  // The node says what is wrong with it.
-        if (!name->digest.empty()) {
-            send_login(context, image.name);
-            continue;
-        }
-        const auto found = known->find(name->name);
-        const bool there = found != known->end();
-        if (there && !may_have_changed(image, name->name, found->second)) continue;
-        // A node may have what nobody has told of.
-        const PullWords words{.image = image.name, .if_unknown = !there};
-        const auto asked = Pulling{context, words}.run(Until::Known);
-        if (asked) continue;
-        if (!there && image.buildable) continue;
-        if (!there) return failed(asked.error());
-        warn(context, fmt::format("{}; using the image that is already known: {}",
-                                  asked.error().happened, short_image(found->second.digest)));
+        if (auto done = know_image(context, image, *known); !done) return done;
     }
     return {};
 }

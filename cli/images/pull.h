@@ -41,7 +41,8 @@ Outcome<std::map<std::string, KnownImage>> known_images(Context& context);
 
 // Before jobs are written: what their images mean is known to the cluster afterwards. Asked are the
 // registries of those nobody knows, and of `latest` where a registry said what that is. One that
-// does not answer fails only an image that nobody knows.
+// does not answer fails only an image that nobody knows. A refusal also fails one that is wanted
+// `anew`.
 Outcome<void> know_images(Context& context, const std::vector<WantedImage>& images);
 
 }  // namespace shoal::cli

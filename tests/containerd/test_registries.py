@@ -151,6 +151,24 @@ class LookUps(RegistryTest):
             self.log_in(host)
             self.ends(0, "pull", f"{host}/x:1")
 
+    def test_a_refusal_of_a_known_image_fails_only_a_requested_pull(self):
+        registry = self.registry()
+        registry.tag("latest", registry.manifest)
+
+        def up(code, *flags, **keys):
+            file = {"name": "shop", "services": {"web": {"image": f"{registry.host}/x", **keys}}}
+            return self.ends(code, "up", "-y", "-d", "-f", "-", *flags, stdin=json.dumps(file).encode())
+        up(0)
+        for status in (403, 429):
+            registry.refusal = lambda request: (status, b"", {})
+            self.assertIn("using the image that is already known", up(0))
+            self.assertIn("leave out --pull", up(1, "--pull"))
+            up(1, pull_policy="always", environment={"A": "b"})
+        self.assertEqual(self.job(self.agent, "shop%2Fweb")["environment"], {})
+        registry.shutdown()
+        registry.server_close()
+        self.assertIn("using the image that is already known", up(0, "--pull"))
+
     def test_a_wait_is_shown(self):
         host = self.registry(lambda request: (429, b"", {"Retry-After": 50})).host
         pull = self.agent.api("POST", "/v1/pulls", {"image": f"{host}/x:1"})[1]["id"]

@@ -194,6 +194,10 @@ Error Rounds::sum() const {
         if (worst == nullptr || !may_pass(worst->why)) worst = &trouble;
     }
     Error out{worst == nullptr ? Errc::Refused : code_of(*worst), {}};
+    const auto is_limit = [](const Trouble& one) {
+        return one.why == Why::Busy || one.why == Why::Limited;
+    };
+    if (std::ranges::any_of(troubles_, is_limit)) out.cause = Cause::RateLimited;
     for (const auto& text : texts) {
         out.detail += (out.detail.empty() ? "" : "; ") + text;
     }
