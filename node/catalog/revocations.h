@@ -1,8 +1,9 @@
 // The end of a service whose lease a silent node still holds.
 //
 // Only that node can take the lease out of its log, so others would take it over again after each
-// deregistration. Who ends the service therefore revokes that lease in its own log. A revocation
-// counts only while the node is silent: one that is back speaks for itself.
+// deregistration. Who ends the service therefore revokes that lease in its own log. A plain
+// revocation counts only while the node is silent. A final one records the decision of a client,
+// and the node deletes its lease when it returns.
 #pragma once
 
 #include "node/catalog/leases.h"
@@ -22,11 +23,14 @@ struct Revocation {
     NodeId node{};
     std::string id{};
     WallTime since{};
+    // When a client ended the service; 0 unless the revocation is final. A final one also names the
+    // later states of the lease, so a new registration needs a higher `moves`.
+    WallTime ended{};
     friend auto operator<=>(const Revocation&, const Revocation&) = default;
 };
 
 auto fields(Is<Revocation> auto& v) {
-    return std::tie(v.moves, v.node, v.id, v.since);
+    return std::tie(v.moves, v.node, v.id, v.since, v.ended);
 }
 
 // "ID/NODE": it stands among the registrations, whose ids have no slash.
@@ -49,7 +53,22 @@ using ServiceFacts = std::vector<std::pair<NodeId, Blob>>;
                                                       const std::vector<Lease>& in_force,
                                                       const Registration& ended);
 
-// Those of this node whose lease is gone, or whose holder has been back for a while.
+// What this node publishes when a client deregisters or moves a service that this node holds.
+[[nodiscard]] std::vector<Revocation> final_revocations_for(const placement::View& view,
+                                                            const ServiceFacts& facts,
+                                                            const Registration& ended,
+                                                            WallTime now);
+
+// The final revocations of the leases of a node.
+[[nodiscard]] std::set<Revocation> final_revocations_of(const NodeId& holder,
+                                                        const ServiceFacts& facts);
+
+// Returns the registration's `moves`, raised so that none of these revocations names it.
+[[nodiscard]] std::uint32_t moves_beyond(const std::set<Revocation>& revocations,
+                                         const Registration& what);
+
+// Those of this node whose lease is gone, and the plain ones whose holder has been back for a
+// while.
 [[nodiscard]] std::set<Revocation> spent_revocations(Instant now, const placement::View& view,
                                                      const ServiceFacts& facts);
 

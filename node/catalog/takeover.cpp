@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -40,6 +41,25 @@ void plan_releases(const placement::View& view, const std::vector<Lease>& all,
     }
 }
 
+// Deletes what a client has ended at another node, unless one has registered it here since.
+void plan_endings(const std::set<Revocation>& revocations, const TakeoverNode& node,
+                  TakeoverPlan& plan) {
+    std::map<std::string, WallTime> ended;
+    for (const Revocation& one : revocations) {
+        const Registration* own = node.find(one.id);
+        if (own == nullptr || own->moves != one.moves) continue;
+        ended[one.id] = std::max(ended[one.id], one.ended);
+    }
+    for (const auto& [id, time] : ended) {
+        if (node.registered_at && node.registered_at(id) > time) {
+            plan.reclaim.push_back(*node.find(id));
+            plan.reclaim.back().moves = moves_beyond(revocations, plan.reclaim.back());
+        } else {
+            plan.release.push_back(id);
+        }
+    }
+}
+
 // A node holds one registration for each ID.
 void plan_adoptions(std::vector<Registration> candidates, const TakeoverNode& node,
                     TakeoverPlan& plan) {
@@ -65,6 +85,7 @@ TakeoverPlan plan_takeover(Instant now, const placement::View& view, const Servi
                            const TakeoverNode& node) {
     TakeoverPlan plan;
     const auto all = leases_in_force(view, facts);
+    plan_endings(final_revocations_of(view.self, facts), node, plan);
     plan_releases(view, all, node, plan);
     if (!node.settled) return plan;
     plan.withdraw = spent_revocations(now, view, facts);

@@ -38,13 +38,15 @@ struct TakeoverNode {
     std::function<const Registration*(const std::string& id)> find{};
     // Whether a check of the registration means something else on another host.
     std::function<bool(const Registration&)> is_host_bound{};
+    // When a client last registered an ID with the running agent, or 0. It may be left out.
+    std::function<WallTime(const std::string& id)> registered_at{};
 };
 
 // The steps are applied in the order of the fields.
 struct TakeoverPlan {
-    std::vector<Registration> reclaim{};  // to publish again: an older node kept only a part
+    std::vector<Registration> reclaim{};  // to publish again, with a higher `moves`
     std::vector<Revocation> revoke{};     // to publish: earlier leases of what is released
-    std::vector<std::string> release{};   // IDs to delete: another node has taken them over
+    std::vector<std::string> release{};   // IDs to delete: they were taken over or ended elsewhere
     std::set<Revocation> withdraw{};      // to delete: they are no longer needed
     std::vector<Registration> adopt{};    // to publish, as far as there is room: their node is lost
 };

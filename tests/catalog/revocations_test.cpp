@@ -43,6 +43,24 @@ TEST_F(Revocations, HoldWhileTheHolderIsSilent) {
     EXPECT_THAT(spent_revocations(later, view, facts), SizeIs(1));
 }
 
+TEST_F(Revocations, OfAClientOutlastTheReturnOfTheHolderAndAChangeOfHealth) {
+    auto adopted = api;
+    ++adopted.moves;
+    const auto revocation = final_revocations_for(view, facts, adopted, WallTime{5}).at(0);
+    facts.emplace_back(view.self, Blob{encode_revocation(revocation)});
+    stands(Standing::Alive);
+    ++api.since.ms;
+    facts.front().second = Blob{encode_registration(api)};
+    EXPECT_THAT(leases_in_force(view, facts), IsEmpty());
+    EXPECT_THAT(spent_revocations(later, view, facts), IsEmpty());
+
+    adopted.owner = "another team";
+    EXPECT_THAT(final_revocations_for(view, facts, adopted, WallTime{5}), IsEmpty());
+    view.older[holder] = 4;
+    EXPECT_THAT(leases_in_force(view, facts), SizeIs(1)) << "an older node keeps its lease";
+    EXPECT_THAT(spent_revocations(later, view, facts), SizeIs(1));
+}
+
 TEST_F(Revocations, SpareAnotherHostsServiceWithTheSameId) {
     api.address = "192.0.2.10";
     ends(api);

@@ -33,7 +33,10 @@ struct Takeover : testing::Test {
         };
         const auto is_host_bound = [this](const Registration& /*what*/) { return host_bound; };
         return plan_takeover(Instant{std::chrono::minutes{1}}, view, facts,
-                             {.settled = settled, .find = find, .is_host_bound = is_host_bound});
+                             {.settled = settled,
+                              .find = find,
+                              .is_host_bound = is_host_bound,
+                              .registered_at = [this](const std::string&) { return registered; }});
     }
 
     NodeId ann{0, 2};
@@ -42,6 +45,7 @@ struct Takeover : testing::Test {
     ServiceFacts facts;
     std::optional<Registration> own;
     bool host_bound = false;
+    WallTime registered{};
 };
 
 TEST_F(Takeover, AdoptsFromALostNodeOnceSettled) {
@@ -94,6 +98,17 @@ TEST_F(Takeover, ReclaimsWhatAnOlderNodeKeptOnlyAPartOf) {
     whole.moves = 2;
     EXPECT_THAT(plan().reclaim, testing::ElementsAre(whole));
     EXPECT_THAT(plan().release, testing::IsEmpty());
+}
+
+TEST_F(Takeover, DeletesWhatWasEndedElsewhereUnlessItWasRegisteredAgain) {
+    holds(billing(0));
+    facts.emplace_back(ann, Blob{encode_revocation({0, view.self, "b1"})});
+    EXPECT_THAT(plan().release, testing::IsEmpty());
+    facts.emplace_back(bob, Blob{encode_revocation({0, view.self, "b1", {}, WallTime{5}})});
+    EXPECT_THAT(plan(false).release, testing::ElementsAre("b1"));
+    registered = WallTime{6};
+    EXPECT_THAT(plan().release, testing::IsEmpty());
+    EXPECT_THAT(plan().reclaim, testing::ElementsAre(billing(1)));
 }
 
 TEST_F(Takeover, WithdrawsARevocationWhoseLeaseIsGone) {

@@ -99,6 +99,25 @@ class Registered(FacesTest):
         a.start()
         until(lambda: not self.services(a), "also after a restart", a)
 
+    def test_a_lost_host_is_not_ready_and_its_return_undoes_no_deregistration(self):
+        lost = self.node("b", flags=["--bind", "127.0.0.2", "--advertise", "127.0.0.2"])
+        lost.ip = "127.0.0.2"
+        a, b = self.joined(self.node("a"), lost)
+        self.assertEqual(b.cli("service", "register", "local", "--port", "9000").code, 0)
+        self.register(b, "remote", address="192.0.2.1")
+        both = {("local", "local"): "passing", ("remote", "remote"): "passing"}
+        until(lambda: self.services(a) == both, "the other node knows them", a)
+        b.signal(signal.SIGSTOP)
+        until(lambda: self.services(a) == {**both, ("local", "local"): "critical"}, "its host is silent", a)
+        until(lambda: a.api("DELETE", "/v1/services/remote")[0] == 200, "the other one is deregistered", a)
+        b.kill()
+        b.start()
+        until(lambda: b.api("POST", "/v1/services/remote/health", {"health": "passing"})[0] == 404,
+              "its first node deletes it", a, b)
+        until(lambda: self.services(a) == self.services(b) == {("local", "local"): "passing"}, "one is ready", a, b)
+        self.register(b, "remote", address="192.0.2.1")
+        until(lambda: self.services(a) == both, "it can be registered again", a, b)
+
     def test_a_service_with_a_ttl_is_deregistered_while_its_node_is_absent(self):
         a, b = self.cluster("a", "b")
         self.register(b, "api", check={"kind": "ttl", "every_ms": 600000})

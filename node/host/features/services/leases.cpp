@@ -123,10 +123,13 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     wish.since = same ? before->since : node_.clock().wall();
     keep_maintenance(wish, before != nullptr ? before : last_word_on(wish, others));
     wish.moves = catalog::moves_of(agent.self(), others, wish);
+    wish.moves = catalog::moves_beyond(
+        catalog::final_revocations_of(agent.self(), service_facts(agent, wish.id + "/")), wish);
     wish.is_complete = true;
     // Otherwise the lost node's lease on the former address would count again.
-    if (before != nullptr && !catalog::is_same_instance(*before, wish)) revoke(*before);
+    if (before != nullptr && !catalog::is_same_instance(*before, wish)) revoke_finally(*before);
     if (before == nullptr || *before != wish) keep(wish);
+    all_.at(wish.id).registered = node_.clock().wall();
     return wish.id;
 }
 
@@ -165,12 +168,22 @@ bool Leases::set_maintenance(const std::string& id, bool on, const std::string& 
 }
 
 bool Leases::drop(const std::string& id) {
-    const auto gone = all_.extract(id);
-    if (!gone) return false;
-    if (node_.member() == nullptr) return true;
-    revoke(gone.mapped().what);
-    node_.member()->publish({{{key_of(id), std::nullopt}}});
+    const auto* known = find(id);
+    if (known == nullptr) return false;
+    if (node_.member() != nullptr) revoke_finally(*known);
+    erase(id);
     return true;
+}
+
+void Leases::erase(const std::string& id) {
+    const auto gone = all_.extract(id);  // `id` may be a part of it.
+    if (node_.member() != nullptr) node_.member()->publish({{{key_of(id), std::nullopt}}});
+}
+
+void Leases::revoke_finally(const catalog::Registration& ended) {
+    const auto& agent = node_.member()->cluster();
+    publish_revocations(catalog::final_revocations_for(agent.view(), service_facts(agent, ended.id),
+                                                       ended, node_.clock().wall()));
 }
 
 bool Leases::revoke(const catalog::Registration& ended) {
@@ -285,18 +298,18 @@ void Leases::share() {
 void Leases::share(const std::string& prefix) {
     auto* member = node_.member();
     const auto& cluster = member->cluster();
-    auto plan =
-        catalog::plan_takeover(node_.clock().now(), cluster.view(), service_facts(cluster, prefix),
-                               {.settled = cluster.settled(),
-                                .find = [this](const std::string& id) { return find(id); },
-                                .is_host_bound = checks_loopback});
+    auto plan = catalog::plan_takeover(
+        node_.clock().now(), cluster.view(), service_facts(cluster, prefix),
+        {.settled = cluster.settled(),
+         .find = [this](const std::string& id) { return find(id); },
+         .is_host_bound = checks_loopback,
+         .registered_at = [this](const std::string& id) { return all_.at(id).registered; }});
     for (auto& what : plan.reclaim) {
         keep(std::move(what));
     }
     publish_revocations(plan.revoke);
     for (const auto& id : plan.release) {
-        all_.erase(id);
-        member->publish({{{key_of(id), std::nullopt}}});
+        erase(id);
     }
     for (const auto& one : plan.withdraw) {
         member->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});

@@ -48,7 +48,7 @@ public:
     // Takes it out of service without forgetting it, or back in. False: nobody registered it here.
     bool set_maintenance(const std::string& id, bool on, const std::string& reason = "");
 
-    // False: nobody had registered it here.
+    // Deregisters it, also at the nodes that held it before. False: nobody had registered it here.
     bool drop(const std::string& id);
 
     // Ends a service that a silent node holds, for as long as that node is silent. False: there is
@@ -80,7 +80,8 @@ private:
         std::vector<Probe> probes{};
         Time ill_since{};  // critical without a break
         std::size_t bytes = 0;
-        Time outputs_paid{};  // limits how often new output alone is published
+        Time outputs_paid{};    // limits how often new output alone is published
+        WallTime registered{};  // when a client last registered it with this agent
     };
 
     void tend();
@@ -90,6 +91,9 @@ private:
     void share();
     void share(const std::string& prefix);
     bool publish_revocations(const std::vector<catalog::Revocation>& revocations);
+    void revoke_finally(const catalog::Registration& ended);
+    void erase(const std::string& id);
+    void judge_by_hosts();
     void resume();
     void judge(Lease& lease, std::size_t check, Finding finding);
     void publish(Lease& lease);

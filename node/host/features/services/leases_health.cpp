@@ -3,6 +3,7 @@
 #include "node/host/sys/period.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,18 @@ using catalog::Check;
 using catalog::Health;
 
 constexpr std::chrono::seconds kTendEvery{1};
+constexpr const char* kHostDownOutput = "the node at its address does not respond";
+
+// Whether the hosts of the members respond, by address. A host may have several members.
+std::map<std::string, bool> responding_hosts(const ClusterView& cluster) {
+    std::map<std::string, bool> out;
+    for (const auto& member : cluster.membership().members()) {
+        if (member.standing == Standing::Left) continue;
+        bool& responds = out[member.claim.endpoint.ip];
+        responds = responds || present(member.standing) || member.standing == Standing::AgentDown;
+    }
+    return out;
+}
 
 }  // namespace
 
@@ -41,6 +54,7 @@ bool Leases::hear(const std::string& id, Health health, const std::string& outpu
 void Leases::tend() {
     const auto now = std::chrono::steady_clock::now();
     share();
+    judge_by_hosts();
     std::vector<std::string> gone;
     for (auto& [id, lease] : all_) {
         for (std::size_t check = 0; check < lease.probes.size(); ++check) {
@@ -50,10 +64,28 @@ void Leases::tend() {
         if (is_ill && now - lease.ill_since > patience_of(lease.probes)) gone.push_back(id);
     }
     for (const auto& id : gone) {
-        drop(id);
+        // The revocation is not final, because this node may be the one that is cut off.
+        if (node_.member() != nullptr) revoke(all_.at(id).what);
+        erase(id);
     }
     // A check is due a whole interval after the last one, which a shorter period would just miss.
     alarm_.set_at(all_.empty() ? period_end(kTendEvery) : now + kTendEvery, [this] { tend(); });
+}
+
+// A service without a check is critical while the node at its address is down.
+void Leases::judge_by_hosts() {
+    const auto* member = node_.member();
+    if (all_.empty() || member == nullptr || !member->cluster().settled()) return;
+    const auto hosts = responding_hosts(member->cluster());
+    for (auto& [id, lease] : all_) {
+        const auto host = hosts.find(lease.what.address);
+        if (lease.what.check.kind != Check::Kind::None || host == hosts.end()) continue;
+        if (!host->second && lease.what.health != Health::Critical) {
+            judge(lease, 0, {Health::Critical, kHostDownOutput});
+        } else if (host->second && lease.what.output == kHostDownOutput) {
+            judge(lease, 0, {Health::Passing, {}});
+        }
+    }
 }
 
 void Leases::tend(Lease& lease, std::size_t check, Time now) {
