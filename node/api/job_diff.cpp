@@ -280,6 +280,7 @@ std::string schedule_text(const json& schedule) {
         settings.append(settings.empty() ? "" : ", ").append(text);
     };
     if (text_in("concurrency") == "queue") add("concurrency: queue");
+    if (text_in("concurrency") == "replace") add("concurrency: replace");
     if (text_in("missed_fires") == "skip") add("missed_fires: skip");
     return settings.empty() ? text_in("cron") : text_in("cron") + " (" + settings + ")";
 }

@@ -47,6 +47,15 @@ bool is_second_choice(const Member& member, const std::string& first, const std:
     return value.text == second;
 }
 
+job::Concurrency read_concurrency(const Value& value, Problems& problems) {
+    if (value.text == "queue") return job::Concurrency::Queue;
+    if (value.text == "replace") return job::Concurrency::Replace;
+    if (has_content(value) && value.text != "forbid") {
+        problems.unfit(value, "concurrency", "forbid, queue or replace");
+    }
+    return job::Concurrency::Forbid;
+}
+
 void read_cron_text(const Value& value, job::Schedule& out, Problems& problems) {
     const auto text = read_text(value, "cron", problems);
     if (!text) return;
@@ -66,8 +75,7 @@ void read_schedule_key(const Member& member, job::Schedule& out, Problems& probl
             problems.add(member.value.mark, "timezone: " + named.error().detail);
         }
     } else if (member.key == "concurrency") {
-        const bool queues = is_second_choice(member, "forbid", "queue", problems);
-        out.concurrency = queues ? job::Concurrency::Queue : job::Concurrency::Forbid;
+        out.concurrency = read_concurrency(member.value, problems);
     } else if (member.key == "missed_fires") {
         const bool skips = is_second_choice(member, "one", "skip", problems);
         out.missed_fires = skips ? job::MissedFires::Skip : job::MissedFires::One;

@@ -50,6 +50,14 @@ void add_newer_mounts(const std::vector<Mount>& mounts, std::vector<std::string>
     if (std::ranges::any_of(mounts, has_subpath)) out.emplace_back("subpath");
 }
 
+void add_newer_probes_and_schedules(const Spec& spec, std::vector<std::string>& out) {
+    const auto follows = [](const Probe& probe) { return probe.check.follow_redirects; };
+    if (std::ranges::any_of(spec.container.probes, follows)) out.emplace_back("follow_redirects");
+    if (std::ranges::count(spec.schedule, Concurrency::Replace, &Schedule::concurrency) != 0) {
+        out.emplace_back("concurrency: replace");
+    }
+}
+
 }  // namespace
 
 std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
@@ -65,6 +73,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
     }
     if (level < kReservationLevel) add_newer_mounts(spec.container.mounts, out);
+    if (level < kProjectReleaseLevel) add_newer_probes_and_schedules(spec, out);
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
         out.emplace_back("port range");

@@ -45,6 +45,10 @@ Result<ProbeRequest> with_path_and_headers(ProbeRequest request, std::string_vie
     return request;
 }
 
+bool is_http_check(const HealthCheck& check) {
+    return check.kind == CheckKind::Http || check.kind == CheckKind::Https;
+}
+
 // Returns the invalid field of the probe and what it expects, or an empty string.
 std::string probe_fault(const Probe& probe) {
     const HealthCheck& check = probe.check;
@@ -75,7 +79,7 @@ std::string probe_fault(const Probe& probe) {
 }  // namespace
 
 Result<ProbeRequest> parse_probe_request(const HealthCheck& check) {
-    const bool is_http = check.kind == CheckKind::Http || check.kind == CheckKind::Https;
+    const bool is_http = is_http_check(check);
     const auto target = check.test.empty() ? std::string_view{} : std::string_view{check.test[0]};
     const auto digits = is_http ? target.substr(0, target.find('/')) : target;
     const auto port = parse_number<std::uint16_t>(digits);
@@ -98,6 +102,9 @@ Result<void> validate(const std::vector<Probe>& probes) {
         const auto where = "probes[" + std::to_string(seen.size()) + "].";
         if (const auto fault = probe_fault(probe); !fault.empty()) {
             return fail(Errc::Malformed, where + fault);
+        }
+        if (probe.check.follow_redirects && !is_http_check(probe.check)) {
+            return fail(Errc::Malformed, where + "follow_redirects: it requires HTTP or HTTPS");
         }
         if (!seen.emplace(probe.container, probe.type).second) {
             return fail(Errc::Malformed, where + "type: the container has such a probe already");

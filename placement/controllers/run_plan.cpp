@@ -206,13 +206,19 @@ private:
     void handle_tick(const job::ScheduledTick& tick) {
         const RunRecord run = record_of_tick(tick);
         const bool queues = tick.schedule->concurrency == job::Concurrency::Queue;
-        if (is_busy() && !queues) return record_as(run, RunState::Skipped, kOverlapReason);
-        if (!can_start()) return;
+        if (is_busy() && tick.schedule->concurrency == job::Concurrency::Forbid) {
+            return record_as(run, RunState::Skipped, kOverlapReason);
+        }
+        if (is_held_ || (queues && is_busy())) return;
         const RunRecord* previous = latest_started(runs_);
         const std::int64_t due_ms =
             queues && previous != nullptr ? std::max(run.time_ms, previous->ended_ms) : run.time_ms;
         if (tick.schedule->missed_fires == job::MissedFires::Skip && now_ - due_ms > kTickLateMs) {
             return record_as(run, RunState::Missed, "no node could start it within a minute");
+        }
+        // The new replicas are placed when those of the previous run have stopped.
+        if (previous != nullptr && is_busy()) {
+            record_as(*previous, RunState::Failed, "the next run replaced it");
         }
         start(run);
     }

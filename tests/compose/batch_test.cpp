@@ -43,6 +43,12 @@ TEST(ComposeJobs, BecomeJobsWithTriggers) {
     EXPECT_THAT(project.findings, IsEmpty());
 }
 
+TEST(ComposeJobs, CanReplaceTheirRuns) {
+    const auto project = loaded(std::string{
+        "jobs: {a: {image: a, triggers: {schedule: [{cron: '@daily', concurrency: replace}]}}}"});
+    EXPECT_EQ(project.services.at(0).job.schedule.at(0).concurrency, job::Concurrency::Replace);
+}
+
 TEST(ComposeJobs, AreRenderedAsJobsAgain) {
     const auto project = loaded(std::string{kEndOfDay});
     const auto rendered = resolved(project);
@@ -132,7 +138,8 @@ TEST(ComposeJobs, AreRefusedWithThePlace) {
         {with("init: true"), "f:1:8: jobs.a: a job needs 'triggers'"},
         {with("triggers: {schedule: ['0 25 * * *']}"), "f:1:44: cron: '0 25 * * *': hour '25'"},
         {with("triggers: {schedule: [{cron: '@daily', timezone: /etc/x}]}"), "not a time zone"},
-        {with("triggers: {schedule: [{cron: '@daily', concurrency: allow}]}"), "forbid or queue"},
+        {with("triggers: {schedule: [{cron: '@daily', concurrency: allow}]}"),
+         "forbid, queue or replace"},
         {with("triggers: {schedule: [{cron: '@daily', zone: UTC}]}"), "unknown key 'zone'"},
         {with("triggers: {schedule: [{timezone: UTC}]}"), "'cron' is missing"},
         {with("triggers: {schedule: []}"), "the list is empty"},

@@ -48,7 +48,11 @@ protected:
 
     Verdict probe(ProbeKind kind, std::vector<std::string> test, std::uint32_t timeout = 300'000) {
         const auto promise = std::make_shared<std::promise<placement::CheckReport>>();
-        client_->probe("127.0.0.1", {.kind = kind, .test = std::move(test), .timeout_ms = timeout},
+        client_->probe("127.0.0.1",
+                       {.kind = kind,
+                        .test = std::move(test),
+                        .timeout_ms = timeout,
+                        .follow_redirects = follows_},
                        [promise](const auto& report) { promise->set_value(report); });
         return promise->get_future();
     }
@@ -90,6 +94,7 @@ protected:
     os::Descriptor listener_{::socket(AF_INET, SOCK_STREAM, 0)};
     std::string port_;
     std::string request_;
+    bool follows_ = false;
     std::unique_ptr<host::ctrd::ProbeClient> client_;
 };
 
@@ -102,6 +107,28 @@ TEST_F(NetworkProbes, TheStatusDecidesAndNoRedirectIsFollowed) {
     EXPECT_THAT(verdict_on("+PONG\r\n"), HasSubstr("failed: "));
     EXPECT_THAT(verdict_on(response(200), ProbeKind::Https), HasSubstr("failed: "));
     EXPECT_THAT(verdict_on(response(200), ProbeKind::Grpc), HasSubstr("failed: "));
+}
+
+TEST_F(NetworkProbes, RedirectsToTheSameHostAreFollowedOnRequest) {
+    follows_ = true;
+    auto verdict = probe(ProbeKind::Http, {port_, "Host: shop.test"});
+    respond(accept_request(), response(308, "Location: http://127.0.0.1:" + port_ + "/a/b\r\n"));
+    respond(accept_request(), "HTTP/1.1 302 X\r\nlocation: c?d\r\n\r\n" + std::string(20'000, 'x'));
+    respond(accept_request(), response(500));
+    EXPECT_EQ(summary(std::move(verdict)), "failed: HTTP 500 after a redirect");
+    EXPECT_THAT(request_, HasSubstr("GET /a/c?d HTTP/1.1\r\nHost: shop.test\r\n"));
+
+    for (const std::string other : {"//localhost:", "ftp://127.0.0.1:"}) {
+        EXPECT_EQ(verdict_on(response(302, "Location: " + other + port_ + "\r\n")),
+                  "passed: HTTP 302");
+    }
+    EXPECT_EQ(verdict_on(response(201, "Location: /new\r\n")), "passed: HTTP 201");
+
+    auto loop = probe(ProbeKind::Http, {port_});
+    for (int i = 0; i < 10; ++i) {
+        respond(accept_request(), response(302, "Location: /\r\n"));
+    }
+    EXPECT_EQ(summary(std::move(loop)), "failed: stopped after 10 redirects");
 }
 
 TEST_F(NetworkProbes, TheRequestHasThePathAndTheHeaders) {

@@ -191,8 +191,8 @@ static Table table_of(MountedFile& v) {
 
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
-                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms),
-                 ROW(probes), ROW(files));
+                 ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms), ROW(probes),
+                 ROW(files));
 }
 
 static Table table_of(Resources& v) {

@@ -130,6 +130,24 @@ TEST_F(PlannedRuns, QueueOnlyTheNewestTick) {
     EXPECT_EQ(web().run.time_ms, at_minute(30));
 }
 
+TEST_F(PlannedRuns, ReplaceARunWithoutOverlappingIt) {
+    auto spec = every_ten_minutes();
+    spec.schedule.front().concurrency = job::Concurrency::Replace;
+    spec.schedule.front().missed_fires = job::MissedFires::Skip;
+    submit(spec);
+    plan(10);
+    const job::Spec first = web();
+    const Claim hanging = replica(ClaimState::Healthy);
+    EXPECT_EQ(plan(25), "missed running") << "a run that does not start replaces nothing";
+    EXPECT_EQ(plan(30), "running missed failed");
+    EXPECT_TRUE(has_run_ended(web(), first));
+    EXPECT_TRUE(admitted_slots(view_, web(), wanted_slots(view_, web())).empty());
+    view_.see(ClaimSeen{kSelf, hanging.slot, hanging.epoch, std::nullopt});
+    EXPECT_EQ(admitted_slots(view_, web(), wanted_slots(view_, web())).size(), 1U);
+    replica(ClaimState::Complete);
+    EXPECT_EQ(plan(40), "running complete missed failed");
+}
+
 TEST_F(PlannedRuns, CatchUpAsTheirPolicySays) {
     submit(every_ten_minutes());
     EXPECT_EQ(plan(35), "running missed missed");

@@ -133,10 +133,17 @@ private:
     void report_finished() {
         int left = 0;
         while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &left)) {
-            const auto finished = active_.extract(message->easy_handle);
-            auto report = finished.mapped().transfer->verdict(message->data.result);
+            const CURLcode result = message->data.result;
+            auto finished = active_.extract(message->easy_handle);
+            const Active& active = finished.mapped();
             curl_multi_remove_handle(multi_.get(), finished.key());
-            finished.mapped().done(std::move(report));
+            if (!active.transfer->follow_redirect(result)) {
+                active.done(active.transfer->verdict(result));
+            } else if (curl_multi_add_handle(multi_.get(), finished.key()) == CURLM_OK) {
+                active_.insert(std::move(finished));
+            } else {
+                active.done({});
+            }
         }
     }
 

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <sys/socket.h>
 #include <system_error>
+#include <utility>
 
 namespace shoal::host::ctrd {
 namespace {
@@ -16,6 +17,26 @@ constexpr std::size_t kProbeHeaderBytesMax = std::size_t{64} * 1024;
 // A short body is read to its end, so that the server does not log a reset connection.
 constexpr std::size_t kProbeBodyMax = std::size_t{10} * 1024;
 constexpr std::size_t kGrpcPrefixBytes = 5;  // a compression flag and a big-endian length
+constexpr int kProbeRedirectsMax = 10;
+
+std::string url_part(CURLU* url, CURLUPart part) {
+    char* text = nullptr;
+    if (curl_url_get(url, part, &text, 0) != CURLUE_OK) return {};
+    const std::unique_ptr<char, void (*)(void*)> owned{text, curl_free};
+    return text;
+}
+
+// Resolves `location` against `base`. The result is empty unless it is HTTP or HTTPS at that host.
+std::string url_on_same_host(const std::string& base, const std::string& location) {
+    const std::unique_ptr<CURLU, void (*)(CURLU*)> url{curl_url(), curl_url_cleanup};
+    if (curl_url_set(url.get(), CURLUPART_URL, base.c_str(), 0) != CURLUE_OK) return {};
+    const auto host = url_part(url.get(), CURLUPART_HOST);
+    if (curl_url_set(url.get(), CURLUPART_URL, location.c_str(), 0) != CURLUE_OK) return {};
+    const auto scheme = url_part(url.get(), CURLUPART_SCHEME);
+    if (scheme != "http" && scheme != "https") return {};
+    if (url_part(url.get(), CURLUPART_HOST) != host) return {};
+    return url_part(url.get(), CURLUPART_URL);
+}
 
 // Returns a HealthCheckRequest, whose only field is `string service = 1`, with gRPC's prefix.
 std::string grpc_health_request(const std::string& service) {
@@ -36,25 +57,25 @@ std::string grpc_health_request(const std::string& service) {
 }  // namespace
 
 ProbeTransfer::ProbeTransfer(const std::string& address, const job::HealthCheck& check)
-    : kind_(check.kind), timeout_ms_(check.timeout_ms) {
+    : kind_(check.kind), timeout_ms_(check.timeout_ms), follows_redirects_(check.follow_redirects) {
     const auto request = job::parse_probe_request(check);
     if (!request || !handle_) {
         local_failure_ = request ? "out of memory" : request.error().detail;
         return;
     }
     CURL* handle = handle_.get();
-    auto url = (kind_ == ProbeKind::Https ? "https://" : "http://") + address + ":" +
-               std::to_string(request->port);
+    url_ = (kind_ == ProbeKind::Https ? "https://" : "http://") + address + ":" +
+           std::to_string(request->port);
     if (kind_ == ProbeKind::Tcp) {
         curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
     } else if (kind_ == ProbeKind::Grpc) {
-        url += "/grpc.health.v1.Health/Check";
+        url_ += "/grpc.health.v1.Health/Check";
         prepare_grpc(request->path);
     } else {
-        url += request->path;
+        url_ += request->path;
         prepare_http(*request);
     }
-    curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
+    curl_easy_setopt(handle, CURLOPT_URL, url_.c_str());
     curl_easy_setopt(handle, CURLOPT_PROXY, "");
     curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(handle, CURLOPT_FRESH_CONNECT, 1L);
@@ -121,6 +142,10 @@ std::size_t ProbeTransfer::on_header(char* data, std::size_t size, std::size_t c
     constexpr std::string_view kStatus = "grpc-status:";
     if (line.starts_with(kStatus))
         transfer.grpc_status_ = trim(line.substr(kStatus.size()), " \r\n");
+    constexpr std::string_view kLocation = "location:";
+    if (lower(std::string{line.substr(0, kLocation.size())}) == kLocation) {
+        transfer.location_ = trim(line.substr(kLocation.size()), " \t\r\n");
+    }
     transfer.header_bytes_ += line.size();
     return transfer.header_bytes_ <= kProbeHeaderBytesMax ? line.size() : 0;
 }
@@ -140,6 +165,7 @@ long ProbeTransfer::number(CURLINFO which) const {
 // Returns an empty string if the server has answered.
 std::string ProbeTransfer::transport_failure(CURLcode result) const {
     if (header_bytes_ > kProbeHeaderBytesMax) return "the response has more than 64 KiB of headers";
+    if (redirects_ == kProbeRedirectsMax) return "stopped after 10 redirects";
     if (result == CURLE_OK || body_.size() == kProbeBodyMax) return {};
     if (result == CURLE_OPERATION_TIMEDOUT) {
         return "took longer than " + std::to_string(timeout_ms_) + " ms";
@@ -165,6 +191,23 @@ std::string ProbeTransfer::grpc_failure() const {
     return message.starts_with("\x08\x02") ? "gRPC health NOT_SERVING" : "gRPC health UNKNOWN";
 }
 
+bool ProbeTransfer::follow_redirect(CURLcode result) {
+    if (!follows_redirects_ || location_.empty() || !transport_failure(result).empty()) {
+        return false;
+    }
+    const long status = number(CURLINFO_RESPONSE_CODE);
+    if ((status < 301 || status > 303) && status != 307 && status != 308) return false;
+    url_ = url_on_same_host(url_, std::exchange(location_, {}));
+    if (url_.empty() || ++redirects_ == kProbeRedirectsMax) return false;
+    header_bytes_ = 0;
+    body_.clear();
+    const long spent_ms =
+        (std::chrono::steady_clock::now() - started_) / std::chrono::milliseconds{1};
+    curl_easy_setopt(handle_.get(), CURLOPT_TIMEOUT_MS, std::max(1L, long{timeout_ms_} - spent_ms));
+    curl_easy_setopt(handle_.get(), CURLOPT_URL, url_.c_str());
+    return true;
+}
+
 placement::CheckReport ProbeTransfer::verdict(CURLcode result) const {
     using placement::CheckOutcome;
     if (!local_failure_.empty()) return {.output = "this node cannot probe: " + local_failure_};
@@ -179,6 +222,7 @@ placement::CheckReport ProbeTransfer::verdict(CURLcode result) const {
         passed = status >= 200 && status < 400;
         output = "HTTP " + std::to_string(status);
     }
+    if (!passed && redirects_ > 0 && redirects_ < kProbeRedirectsMax) output += " after a redirect";
     return {.outcome = passed ? CheckOutcome::Passed : CheckOutcome::Failed, .output = output};
 }
 

@@ -4,6 +4,7 @@
 #include "node/job/probes.h"
 #include "placement/model/container.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <curl/curl.h>
@@ -22,6 +23,10 @@ public:
     // Null if the transfer cannot be made; verdict() then says why.
     [[nodiscard]] CURL* handle() const { return local_failure_.empty() ? handle_.get() : nullptr; }
 
+    // If the finished transfer has a redirect to follow, prepares the handle for that request and
+    // returns true.
+    [[nodiscard]] bool follow_redirect(CURLcode result);
+
     // The report has no ID and no number. Its outcome is Unknown if this node is at fault.
     [[nodiscard]] placement::CheckReport verdict(CURLcode result) const;
 
@@ -39,6 +44,11 @@ private:
 
     job::HealthCheck::Kind kind_;
     std::uint32_t timeout_ms_;
+    bool follows_redirects_;
+    std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+    int redirects_ = 0;
+    std::string url_;
+    std::string location_;
     std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_{nullptr, curl_slist_free_all};
     std::unique_ptr<CURL, void (*)(CURL*)> handle_{curl_easy_init(), curl_easy_cleanup};
     std::string local_failure_;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::host {
@@ -21,8 +22,8 @@ std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& 
     const auto common = placement::common_level(view, sight.now);
     if (!common.held_by) return std::nullopt;
     const auto known = view.jobs.find(spec.name);
-    if (known != view.jobs.end() && known->second.sealed_at != 0) return std::nullopt;
-    const auto newer = job::members_above(common.level, spec);
+    const auto sealed_at = known == view.jobs.end() ? 0U : known->second.sealed_at;
+    const auto newer = job::members_above(std::max(common.level, sealed_at), spec);
     if (newer.empty()) return std::nullopt;
     const auto name = display_name(sight.cluster, *common.held_by);
     const auto facts = view.facts.find(*common.held_by);

@@ -274,7 +274,7 @@ OperationResult<job::Spec> runnable_spec(const placement::View& view, const job:
     }
     const bool queues =
         std::any_of(spec.schedule.begin(), spec.schedule.end(),
-                    [](const auto& one) { return one.concurrency == job::Concurrency::Queue; });
+                    [](const auto& one) { return one.concurrency != job::Concurrency::Forbid; });
     if (spec.run.in_progress && !queues) return conflict("has a run in progress", cancel);
     return spec;
 }
