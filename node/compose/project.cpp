@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/compose/batch.h"
 #include "node/compose/companions.h"
+#include "node/compose/deadline.h"
 #include "node/compose/files.h"
 #include "node/compose/first_release.h"
 #include "node/compose/loader/model.h"
@@ -59,6 +60,7 @@ public:
         translate_proxy_labels(source_, variables_, out_, problems_);
         read_services({source_, variables_, own_variables_, as_before_}, out_, problems_);
         check_batches(out_, problems_);
+        out_.deadline_ms = read_project_deadline(out_, problems_);
         revert_first_release_keys(out_, as_before_);
         leave_out_apparmor_profiles(out_, source_.ignored);
         leave_out_build_platforms(out_, source_.ignored);
