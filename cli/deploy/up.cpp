@@ -10,6 +10,7 @@
 #include "cli/deploy/docker_guard.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
+#include "cli/deploy/manifest_upgrade.h"
 #include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_selection.h"
 #include "cli/deploy/project_tree.h"
@@ -90,6 +91,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
+    if (done) done = adapt_cron_jobs(context, file->project);
     if (done) done = adapt_to_older_nodes(context, *file);
     if (done) done = check_time_zones(context, *file);
     if (done) done = check_gateway_ports(context, file->project);

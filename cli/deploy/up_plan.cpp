@@ -2,9 +2,12 @@
 
 #include "cli/client/access_denial.h"
 #include "cli/data/folder_edits.h"
+#include "cli/deploy/manifest_upgrade.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/stale_folders.h"
+#include "cli/jobs/helm_hooks.h"
+#include "cli/jobs/helm_secrets.h"
 #include "cli/jobs/hooks.h"
 #include "cli/text/text.h"
 #include "node/compose/hook_jobs.h"
@@ -62,14 +65,17 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     const auto folder = by_folder ? file.folder : std::string{};
     auto existing = jobs_of_project(context, project.name);
     if (!existing) return failed(existing.error());
-    const auto same = check_project_directory(file, *existing);
-    if (!same) return failed(same.error());
+    auto services = compose::services_to_deploy(project);
+    const auto prepared = check_project_directory(file, *existing).and_then([&] {
+        return set_probe_redirects(context, project.name, services, *existing);
+    });
+    if (!prepared) return failed(prepared.error());
     auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
     std::set<std::string> copied;
     // In this order, no job is written before the jobs that it depends on.
-    for (const auto& service : compose::services_to_deploy(project)) {
+    for (const auto& service : services) {
         auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
         job["ttl_ms"] = ttl.ms;
         if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
@@ -95,10 +101,11 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         job = with_released_cpus(std::move(job), *existing);
         job = with_released_modes(std::move(job), project, *existing, *digests);
     }
-    auto steps = plan_project(wanted, *existing, *digests, project.name);
+    auto steps = plan_with_helm_hooks(context, project, wanted, *existing, *digests);
     if (!steps) return failed(steps.error());
     const auto readable = check_comparable(context, *steps);
     if (!readable) return failed(readable.error());
+    warn_of_helm_secrets(context, project, *steps);
     start_exited_servers(*steps, all_existing);
     plan_hook_runs(*steps, context.world.wall());
     if (!words.services.empty()) keep_unselected_jobs(*steps);

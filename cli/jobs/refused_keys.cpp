@@ -48,6 +48,17 @@ bool was_once_needed(const compose::Path& area) {
            compose::lies_within(area, {"networks"});
 }
 
+// This includes the fields of manifests.
+bool was_once_needed(const compose::Path& area, const compose::Project& project) {
+    if (was_once_needed(area)) return true;
+    return std::ranges::any_of(project.services, [&](const compose::Service& service) {
+        if (service.kind != "Deployment" && service.kind != "CronJob") return false;
+        const char* key =
+            service.kind == "CronJob" ? "concurrencyPolicy" : "progressDeadlineSeconds";
+        return compose::lies_within({path_in_file(service), "spec", key}, area);
+    });
+}
+
 // Scripts still name the fields of a Helm hook that earlier releases deployed.
 bool is_named_by(const compose::Finding& finding, compose::Path area) {
     if (manifests::is_skipped_hook(finding)) area.resize(1);
@@ -83,7 +94,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
                            "--allow-ignored '" + text + "': not a valid key path",
                            "--allow-ignored services.web.volumes"});
         }
-        allowed.emplace_back(*path, was_once_needed(*path));
+        allowed.emplace_back(*path, was_once_needed(*path, file.project));
         ignore_networks(*path, file.project);
     }
     for (auto& finding : file.project.findings) {

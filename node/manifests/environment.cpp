@@ -1,6 +1,7 @@
 #include "node/base/utf8.h"
 #include "node/job/templates.h"
 #include "node/manifests/container.h"
+#include "node/manifests/helm.h"
 #include "node/manifests/pod.h"
 
 #include <algorithm>
@@ -43,6 +44,7 @@ public:
             if (data == nullptr) continue;
             note_secret(kind, reference);
             for (const auto& [key, content] : *data) {
+                note_helm_secret(pod_, kind, reference["name"], &content);
                 if (!set(prefix + key, literal(to_text(content.view()), reference), reference))
                     return;
             }
@@ -130,6 +132,7 @@ private:
                                                         reference["optional"].flag());
         if (content == nullptr) return std::nullopt;
         note_secret(kind, reference);
+        note_helm_secret(pod_, kind, reference["name"], content);
         return literal(to_text(content->view()), reference);
     }
 

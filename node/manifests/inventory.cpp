@@ -95,6 +95,12 @@ void read_data(const Object& object, Inventory& out) {
     } else {
         add_data(root["data"], true, out.secrets[object.name]);
         add_data(root["stringData"], false, out.secrets[object.name]);
+        const Value& labels = root["metadata"]["labels"].value();
+        // Older charts use the second label.
+        if (at(labels, "app.kubernetes.io/managed-by").text == "Helm" ||
+            at(labels, "heritage").text == "Helm") {
+            out.helm_secrets.insert(object.name);
+        }
     }
 }
 

@@ -26,6 +26,7 @@ struct Inventory {
     std::set<std::string> accounts_without_token{};
     std::set<std::string> issued_secrets{};               // that cert-manager would create
     std::map<std::string, std::uint32_t> min_replicas{};  // of autoscalers, by "KIND/NAME"
+    std::set<std::string> helm_secrets{};                 // the Secrets that Helm manages
 
     // Returns null if the object is missing. That is refused unless it is optional.
     [[nodiscard]] const Data* find_data(DataKind kind, const Field& name, bool optional) const;

@@ -5,6 +5,7 @@
 #include "node/compose/render.h"
 #include "node/compose/yaml/yaml.h"
 #include "node/job/stored_files.h"
+#include "node/manifests/helm.h"
 #include "node/manifests/ingress.h"
 #include "node/manifests/scheduling.h"
 
@@ -64,6 +65,7 @@ std::vector<Workload> read_workloads(const Objects& objects, const Inventory& in
     for (const Object& object : objects.all) {
         if (!is_listed(object.kind, kWorkloadKinds)) continue;
         out.push_back(read_workload(object, inventory));
+        read_helm_hook(out.back());
         const auto [other, is_new] =
             jobs.try_emplace(compose::job_name(inventory.project, object.name), &object);
         if (is_new) continue;
@@ -81,11 +83,23 @@ void report_anti_affinity(const Workload& workload, const LabelIndex& index) {
     }
 }
 
+// Otherwise `up` would remove all jobs of the project.
+void report_no_workload(const Objects& objects, Report& report) {
+    if (std::ranges::any_of(report.findings, compose::is_refused)) return;
+    const bool has_hooks =
+        !objects.helm_tests.empty() || std::ranges::any_of(report.findings, is_skipped_hook);
+    const std::string hooks = has_hooks ? " apart from Helm hooks that 'up' does not run" : "";
+    report.problems.add({}, "the manifests have no workload" + hooks +
+                                "; expected a Deployment, a StatefulSet, "
+                                "a DaemonSet, a Job, a CronJob or a Pod");
+}
+
 void add_services(std::vector<Workload>& workloads, Report& report, compose::Project& out) {
     for (Workload& workload : workloads) {
         const auto valid = job::validate_submitted(compose::spec_of(out, workload.service, {}));
         if (!valid) workload.object->root.error(valid.error().detail);
         set_file_names(workload.service.privileges, report);
+        out.deadline_ms = std::max(out.deadline_ms, workload.deadline_ms);
         out.services.push_back(std::move(workload.service));
     }
 }
@@ -136,18 +150,11 @@ tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source&
         if (object.kind == "Ingress") read_ingress(object, inventory, services);
     }
     report.report_unknown_keys();
-    // Otherwise `up` would remove all jobs of the project.
-    if (workloads.empty() && std::ranges::none_of(report.findings, compose::is_refused)) {
-        const std::string hooks = std::ranges::any_of(report.findings, is_skipped_hook)
-                                      ? " apart from Helm hooks that are left out"
-                                      : "";
-        report.problems.add({}, "the manifests have no workload" + hooks +
-                                    "; expected a Deployment, a StatefulSet, "
-                                    "a DaemonSet, a Job, a CronJob or a Pod");
-    }
+    if (workloads.empty()) report_no_workload(objects, report);
     compose::Project out{.name = named.name, .named_by = named.named_by};
     if (report.problems.empty()) add_services(workloads, report, out);
     if (!report.problems.empty()) return problems_of(report);
+    add_helm_tests(objects, inventory, out);
     add_report(report, out);
     return out;
 }

@@ -39,21 +39,22 @@ std::optional<Object> object_of(const Document& document, Report& report) {
                   Field{report, root, {kind + "/" + name}, root.mark}};
 }
 
+bool has_helm_event(const Object& object, std::string_view events) {
+    return std::ranges::any_of(object.helm_events(),
+                               [&](const std::string& event) { return is_listed(event, events); });
+}
+
 // Returns the events of a Helm hook that neither an installation nor an upgrade runs. The result is
 // empty for every other object.
 std::string events_of_skipped_hook(const Object& object) {
-    if (!is_said(at(at(at(object.root.value(), "metadata"), "annotations"), "helm.sh/hook"))) {
-        return {};
-    }
-    const auto list =
-        lower(object.root.peek("metadata").peek("annotations").peek("helm.sh/hook").text());
-    std::vector<std::string> events;
-    for (const auto entry : split(list, ',')) {
-        const auto event = trim(entry, " \t\r\n");
-        if (is_listed(event, kDeployEvents)) return {};
-        if (!event.empty()) events.emplace_back(event);
-    }
-    return join(events, ", ");
+    if (has_helm_event(object, kDeployEvents)) return {};
+    return join(object.helm_events(), ", ");
+}
+
+void set_hook_aside(Object hook, Objects& out) {
+    if (has_helm_event(hook, "test test-success")) return out.helm_tests.push_back(std::move(hook));
+    hook.root.ignore(std::string{kSkippedHook} + shown(events_of_skipped_hook(hook)) +
+                     ", and shoal deploys only the hooks of an install, an upgrade or a test");
 }
 
 bool is_deployed(const Object& object) {
@@ -92,12 +93,29 @@ std::string namespace_of(const std::vector<Object>& objects) {
     return first->name_space;
 }
 
+const char* why_annotations_are_ignored(const Field& annotations) {
+    return annotations.peek("helm.sh/hook")
+               ? "shoal acts only on the events and the weight of a Helm hook"
+               : "shoal does not act on annotations";
+}
+
 }  // namespace
 
 Field Object::open() const {
     root.accept_keys("apiVersion kind status");
     accept_metadata(root["metadata"]);
     return root["metadata"];
+}
+
+std::vector<std::string> Object::helm_events() const {
+    if (!is_said(at(at(at(root.value(), "metadata"), "annotations"), "helm.sh/hook"))) return {};
+    const auto list = lower(root.peek("metadata").peek("annotations").peek("helm.sh/hook").text());
+    std::vector<std::string> events;
+    for (const auto entry : split(list, ',')) {
+        const auto event = trim(entry, " \t\r\n");
+        if (!event.empty()) events.emplace_back(event);
+    }
+    return events;
 }
 
 Objects read_objects(const Documents& documents, Report& report) {
@@ -110,12 +128,11 @@ Objects read_objects(const Documents& documents, Report& report) {
     Objects out{.name_space = namespace_of(found)};
     std::map<std::vector<std::string>, std::size_t> positions;
     for (Object& object : found) {
-        if (const auto events = events_of_skipped_hook(object); !events.empty()) {
-            object.root.ignore(std::string{kSkippedHook} + shown(events) +
-                               ", and shoal deploys only the hooks of an install or an upgrade");
+        if (object.name_space.empty()) object.name_space = out.name_space;
+        if (!is_deployed(object)) {
+            set_hook_aside(std::move(object), out);
             continue;
         }
-        if (object.name_space.empty()) object.name_space = out.name_space;
         if (object.name_space != out.name_space && is_listed(object.kind, kNamespacedKinds)) {
             object.root.warn("it is not in the namespace of the workloads, " +
                              shown(out.name_space));
@@ -146,6 +163,7 @@ void accept_metadata(const Field& metadata) {
 
 void report_annotations(const Field& metadata) {
     const Field annotations = metadata["annotations"];
+    const char* why = why_annotations_are_ignored(annotations);
     for (const Field& annotation : annotations.members()) {
         const auto& key = annotation.key();
         const auto& text = annotation.value().text;
@@ -156,7 +174,7 @@ void report_annotations(const Field& metadata) {
         } else if (is_listed(key, "*/inject */agent-inject */connect-inject *.cni.cncf.io/*")) {
             if (!is_off) annotation.refuse("shoal injects no sidecars or networks; remove it");
         } else {
-            annotations.ignore("shoal does not act on annotations");
+            annotations.ignore(why);
         }
     }
 }

@@ -23,16 +23,20 @@ struct Object {
 
     // Returns the metadata. From then on, unknown fields of the root and the metadata are errors.
     [[nodiscard]] Field open() const;
+
+    // The events of the annotation `helm.sh/hook`, in lower case.
+    [[nodiscard]] std::vector<std::string> helm_events() const;
 };
 
 struct Objects {
     std::vector<Object> all{};
-    std::string name_space{};  // that of the workloads
+    std::string name_space{};          // that of the workloads
+    std::vector<Object> helm_tests{};  // They are not among `all`, and have not been reported.
 };
 
 // As with `kubectl apply`, an object replaces an earlier one of the same kind and name, and an
-// object without a namespace joins that of the others. Helm's hooks for deletion, rollback and
-// tests are reported and left out.
+// object without a namespace joins that of the others. Helm's hooks for deletion and rollback
+// are reported and left out.
 [[nodiscard]] Objects read_objects(const Documents& documents, Report& report);
 
 // Accepts the fields that all metadata may have.

@@ -1,5 +1,6 @@
 #include "node/base/ascii.h"
 #include "node/manifests/container.h"
+#include "node/manifests/helm.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -55,12 +56,14 @@ public:
         for (const Field& item : items) {
             const Blob* content = pod_.inventory.find_value(kind, name, item["key"], optional);
             add_item(item, content, secret);
+            note_helm_secret(pod_, kind, name, content);
         }
         const Data* data = items.empty() ? pod_.inventory.find_data(kind, name, optional) : nullptr;
         if (data == nullptr) return;
         for (const auto& [key, content] : *data) {
             if (!source.report().charge(sizeof(job::File) + key.size(), source.mark())) return;
             files_[key] = file_of(content, mode_, secret);
+            note_helm_secret(pod_, kind, name, &content);
         }
     }
 

@@ -1,6 +1,7 @@
 #include "node/manifests/workload.h"
 
 #include "node/base/ascii.h"
+#include "node/compose/deadline.h"
 #include "node/job/cron.h"
 #include "node/manifests/pod.h"
 #include "node/manifests/selector.h"
@@ -43,8 +44,15 @@ void read_deployment(const Field& spec, job::Spec& out) {
     } else if (!rolling.is_empty()) {
         set_update_order(surge, unavailable, out.update);
     }
-    spec.ignore_keys("progressDeadlineSeconds=600", "'shoal up --timeout' sets how long to wait");
     spec.refuse_keys("paused", "'shoal up' would release the change; remove it");
+}
+
+std::uint32_t read_progress_deadline(const Field& deadline) {
+    constexpr std::uint32_t kSecondsMax = compose::kDeadlineMaxMs / 1000;
+    const auto seconds = deadline.number();
+    if (seconds == Field::kNumberMax) return 0;  // Kubernetes writes this for no deadline.
+    if (seconds > kSecondsMax) deadline.remark("the deadline is shortened to 24 hours");
+    return 1000 * std::min(seconds, kSecondsMax);
 }
 
 // Of a StatefulSet or a DaemonSet, whose replicas are replaced in place by default.
@@ -108,7 +116,10 @@ void read_controller(const Field& spec, const Inventory& inventory, Workload& ou
     if (const auto ms = spec["minReadySeconds"].seconds_as_ms(); ms != 0)
         wanted.update.delay_ms = ms;
     spec.ignore_keys("revisionHistoryLimit=10", "shoal keeps its own history of releases");
-    if (kind == "Deployment") read_deployment(spec, wanted);
+    if (kind == "Deployment") {
+        read_deployment(spec, wanted);
+        out.deadline_ms = read_progress_deadline(spec["progressDeadlineSeconds"]);
+    }
     if (kind == "StatefulSet") read_stateful_set(spec, inventory, out);
     if (wanted.global) read_update_strategy(spec["updateStrategy"], wanted);
 }
@@ -164,11 +175,12 @@ void read_schedule(const Field& spec, job::Spec& out) {
         spec["schedule"].error(cron.error().detail);
     }
     const Field policy = spec["concurrencyPolicy"];
-    if (policy.choice("Allow Forbid Replace") != "Forbid") {
+    const auto concurrency = policy.choice("Allow Forbid Replace");
+    if (concurrency == "Replace") schedule.concurrency = job::Concurrency::Replace;
+    if (concurrency == "Allow") {
         schedule.concurrency = job::Concurrency::Queue;
         constexpr std::string_view kNoOverlap =
-            "runs never overlap or replace one another: a run that is due starts when the previous "
-            "one has ended";
+            "runs never overlap: a run that is due starts when the previous one has ended";
         if (policy) policy.warn(kNoOverlap);
         if (!policy) spec["schedule"].remark(kNoOverlap);
     }

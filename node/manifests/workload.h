@@ -4,6 +4,7 @@
 #include "node/compose/service.h"
 #include "node/manifests/inventory.h"
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -19,6 +20,7 @@ struct Workload {
     std::map<std::string, Storage> claim_templates{};
     std::string pod_name = "{{.Replica.Hostname}}";
     compose::Service service{};
+    std::uint32_t deadline_ms = 0;
 };
 
 [[nodiscard]] Workload read_workload(const Object& object, const Inventory& inventory);

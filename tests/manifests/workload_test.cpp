@@ -81,9 +81,21 @@ TEST(Workload, ACronJobIsASchedule) {
         "schedule: '0 2 * * ?', timeZone: Asia/Tokyo, concurrencyPolicy: Forbid, suspend: on"));
     EXPECT_THAT(spec.schedule, ElementsAre(job::Schedule{"0 2 * * *", "Asia/Tokyo"}));
     EXPECT_TRUE(job::is_suspended(spec));
-    EXPECT_THAT(warned(cron_job("schedule: '@daily', concurrencyPolicy: Replace")),
+    EXPECT_THAT(warned(cron_job("schedule: '@daily', concurrencyPolicy: Allow")),
                 ElementsAre("CronJob/report.spec.concurrencyPolicy"));
     EXPECT_THAT(errors_of(cron_job("schedule: often")), ElementsAre(HasSubstr("spec.schedule")));
+}
+
+TEST(Workload, TheLongestProgressDeadlineIsThatOfTheProject) {
+    const auto with = [](const std::string& seconds) {
+        return workload(
+            {.name = "w" + seconds, .spec = "progressDeadlineSeconds: " + seconds + ","});
+    };
+    EXPECT_EQ(loaded(workload({})).deadline_ms, 0U);
+    EXPECT_EQ(loaded(with("600") + with("30") + workload({})).deadline_ms, 600'000U);
+    EXPECT_EQ(loaded(with("5000000")).deadline_ms, 86'400'000U);
+    EXPECT_EQ(loaded(with("2147483647")).deadline_ms, 0U);
+    EXPECT_THAT(errors_of(with("soon")), ElementsAre(HasSubstr("progressDeadlineSeconds")));
 }
 
 TEST(Workload, SchedulingRulesAreConstraints) {

@@ -1,5 +1,6 @@
-"""Helm's hooks in rendered charts: `up` deploys those of an install or an upgrade, and names the others."""
+"""Helm's hooks in rendered charts: which of them `up` runs, and in which order. Also the charts' Secrets."""
 import json
+import re
 
 import releases
 from harness import SHOAL, ProcessTest, main, until
@@ -17,6 +18,14 @@ def job(name, hook, **more):
     return manifest("Job", name, hook, version="batch/v1", spec={"template": {"spec": ONCE}}, **more)
 
 
+def task(name, hook, weight=0, image="fake/exit:0"):
+    pod = {**ONCE, "containers": [{"name": "app", "image": image}]}
+    out = manifest("Job", name, hook, version="batch/v1", spec={"backoffLimit": 0, "template": {"spec": pod}})
+    out["metadata"]["annotations"]["helm.sh/hook-weight"] = str(weight)
+    return out
+
+
+NEW_WEB = manifest("Pod", "web", spec={**POD, "hostname": "changed"})
 WEB = manifest("Pod", "web", spec=POD)
 
 
@@ -38,8 +47,98 @@ class HelmHooks(ProcessTest):
     def deployed(self):
         return [one["name"] for one in self.a.api("GET", "/v1/jobs")[1]]
 
+    def stored(self, name):
+        return self.job(self.a, "shop%2F" + name)
+
+    def order(self):
+        names = [name.removeprefix("shop/") for name in self.deployed()]
+        return {name: [one["job"].removeprefix("shop/") for one in self.stored(name)["after"]] for name in names}
+
+    def reaches(self, name, state):
+        until(lambda: [(one["state"], one.get("outdated", False)) for one in self.stored(name)["slots"]]
+              == [(state, False)], f"{name} is {state}", self.a)
+
+    def test_an_install_and_an_upgrade_run_their_own_hooks_in_order(self):
+        self.joined(self.a)
+        rest = (task("migrate", "pre-install,pre-upgrade"), task("setup", "pre-install", -5),
+                task("backup", "pre-upgrade"), task("seed", "post-install"), task("flush", "post-upgrade"),
+                manifest("Pod", "db", "pre-install", spec=POD))
+        ran = self.shoal("up -y -p shop", WEB, *rest)
+        self.assertIn("Job/backup: this Helm hook does not run in an install", ran.err)
+        self.assertEqual(self.order(), {"db": [], "setup": [], "migrate": ["setup"], "web": ["migrate"],
+                                        "seed": ["migrate", "web", "db"]})
+        first = self.stored("migrate")["slots"][0]["epoch"]
+        self.assertIn("is up to date", self.shoal("up -y -d -p shop", WEB, *rest).out)
+        self.shoal("up -y -d -p shop", NEW_WEB, *rest)
+        self.reaches("flush", "complete")
+        order = {"db": [], "backup": [], "migrate": ["backup"], "web": ["migrate"], "flush": ["migrate", "web", "db"]}
+        until(lambda: len(self.deployed()) == len(order), "the hooks of the install are removed", self.a)
+        self.assertEqual(self.order(), order)
+        self.assertGreater(self.stored("migrate")["slots"][0]["epoch"], first)
+        self.assertIn("is up to date", self.shoal("up -y -d -p shop", NEW_WEB, *rest).out)
+        self.shoal("up -y -p shop seed", NEW_WEB, *rest)
+        self.reaches("seed", "complete")
+
+    def test_a_failed_hook_is_tried_again_and_a_running_one_is_not_interrupted(self):
+        self.joined(self.a)
+
+        def up(image, code=0, flags="-y -d"):
+            chart = WEB, task("setup", "pre-install", image=image), task("backup", "pre-upgrade")
+            return self.shoal(f"up {flags} -p shop", *chart, code=code)
+        up("fake/exit:1")
+        self.reaches("setup", "failed")
+        self.assertIn("change setup", up("fake/exit:1", flags="--dry-run").out)
+        up("example/endless")
+        self.reaches("setup", "healthy")
+        self.assertIn("shoal rm shop/setup", " ".join(up("fake/exit:0", code=6).err.split()))
+        self.reaches("web", "waiting")
+        self.assertEqual(self.a.cli("rm", "-y", "shop/setup").code, 0)
+        up("fake/exit:0")
+        self.reaches("web", "healthy")
+        self.assertEqual(self.order(), {"setup": [], "web": ["setup"]}, "it was still the install")
+
+    def test_a_test_runs_only_on_request(self):
+        self.joined(self.a)
+        container = {**ONCE["containers"][0], "envFrom": [{"configMapRef": {"name": "cases"}}]}
+        chart = (WEB, manifest("Pod", "check", "test", spec={**ONCE, "containers": [container]}),
+                 manifest("ConfigMap", "cases", "test", data={"CASES": "all"}))
+        self.assertIn("shoal job run shop/check", self.shoal("up -y -d -p shop", *chart).err)
+        check = self.stored("check")
+        self.assertEqual((check["manual"], check["slots"], check["environment"]), ("only", [], {"CASES": "all"}))
+        ran = self.a.cli("job", "run", "shop/check")
+        self.assertEqual(ran.code, 0, ran)
+
+    def test_up_warns_before_it_replaces_a_secret_that_a_volume_may_need(self):
+        self.joined(self.a)
+
+        def pod(name, mounts, **keys):
+            volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}},
+                       {"name": "login", "secret": {"secretName": "login"}}]
+            keys["volumeMounts"] = [{"name": one, "mountPath": "/" + one} for one in mounts]
+            return manifest("Pod", name, spec={"volumes": volumes, "containers": [{**POD["containers"][0], **keys}]})
+
+        def warned(flags, manager="Helm", **values):
+            secret = manifest("Secret", "login", stringData=values)
+            secret["metadata"]["labels"] = {"app.kubernetes.io/managed-by": manager}
+            errors = self.shoal(f"up {flags} -p shop", secret, manifest("PersistentVolumeClaim", "data", spec={}),
+                                pod("file", ["data", "login"]), pod("stateless", ["login"]),
+                                pod("variable", ["data"], envFrom=[{"secretRef": {"name": "login"}}])).err
+            self.assertNotIn("fish", errors)
+            return re.findall(r"warning: Secret/login changes, but the volume of Pod/(\w+)", errors)
+        self.assertEqual(warned("-y -d", pw="swordfish"), [])
+        self.assertEqual(warned("--dry-run", pw="swordfish", another="catfish"), [])
+        self.assertEqual(warned("--dry-run", manager="me", pw="goldfish"), [])
+        for flags in ("--dry-run", "-y -d"):
+            self.assertEqual(warned(flags, pw="goldfish"), ["file", "variable"])
+
+    def test_the_unchanged_chart_of_an_earlier_release_runs_no_hook_again(self):
+        self.joined(self.a)
+        chart = WEB, task("migrate", "pre-install,pre-upgrade"), task("seed", "post-install")
+        self.shoal("up -y -d -p shop", *chart, program=releases.unpack("0.3.0", self.root))
+        self.assertIn("is up to date", self.shoal("up -y -d -p shop", *chart).out)
+
     def test_only_the_hooks_of_an_install_or_an_upgrade_are_deployed(self):
-        skipped = ["pre-delete", "post-delete", "pre-rollback", "post-rollback", "test", "test-success",
+        skipped = ["pre-delete", "post-delete", "pre-rollback", "post-rollback",
                    "test-failure", " Pre-Delete ,\tPOST-ROLLBACK,\n", "pre-delet", "pre-install-test"]
         kept = ["pre-install", "post-install", "pre-upgrade", "post-upgrade", "crd-install", "",
                 "pre-delete, Post-Upgrade ", "pre-install,test"]
@@ -48,7 +147,7 @@ class HelmHooks(ProcessTest):
         self.assertCountEqual(jobs, [f"kept-{i}" for i in range(len(kept))])
         for i in range(len(skipped)):
             self.assertIn(f"ignored: Job/skipped-{i}: it is a Helm hook for '", errors)
-        self.assertIn("Job/skipped-7: it is a Helm hook for 'pre-delete, post-rollback'", errors)
+        self.assertIn("Job/skipped-5: it is a Helm hook for 'pre-delete, post-rollback'", errors)
         self.assertIn("no workload apart from Helm hooks",
                       " ".join(self.shoal("config -p shop", job("wipe", "pre-delete"), code=1).err.split()))
 

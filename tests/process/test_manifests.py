@@ -5,7 +5,8 @@ import os
 import pathlib
 import shlex
 
-from harness import ProcessTest, main
+import releases
+from harness import ProcessTest, main, until
 
 WEB = """apiVersion: apps/v1
 kind: Deployment
@@ -27,6 +28,13 @@ spec:
 """
 SECRET = json.dumps({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "key"},
                      "stringData": {"key": "swordfish"}})
+
+PROBED = """{apiVersion: v1, kind: Pod, metadata: {name: web},
+  spec: {containers: [{name: app, image: example/web, readinessProbe: {httpGet: {port: 80}}}]}}
+---
+{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "@yearly", concurrencyPolicy: Replace,
+  jobTemplate: {spec: {template: {spec: {containers: [{name: app, image: example/report}]}}}}}}
+"""
 
 
 def web(name="web", version=1, extra=""):
@@ -69,6 +77,32 @@ class Manifests(ProcessTest):
         self.assertEqual(self.job(self.a, "shop%2Fweb")["image"], "example/web:1")
         self.shoal("down", "-y", "-v", "k8s")
         self.assertEqual(self.a.api("GET", "/v1/jobs")[1], [])
+
+    def test_redirects_and_replacing_runs_need_upgraded_nodes_and_change_no_stored_probe(self):
+        _, old = self.joined(self.a, self.node("old", program=releases.unpack("0.3.0", self.root)))
+
+        def has_level(level):
+            until(lambda: min(one.get("level", 0) for one in self.a.api("GET", "/v1/nodes")[1]) >= level,
+                  "the levels are known", self.a)
+
+        def up(project):
+            self.shoal("up", "-y", "-d", "-p", project, "--allow-ignored", "*.spec.concurrencyPolicy", "-f", "-",
+                       stdin=PROBED)
+            return (self.job(self.a, project + "%2Fweb")["probes"][0].get("follow_redirects"),
+                    self.job(self.a, project + "%2Freport")["schedule"][0]["concurrency"])
+        has_level(4)
+        self.assertEqual(up("shop"), (None, "queue"))
+        replacing = {"image": "example/report", "restart": "never",
+                     "schedule": [{"cron": "@yearly", "concurrency": "replace"}]}
+        status, refusal = self.a.api("PUT", "/v1/jobs/shop%2Freport", replacing)
+        self.assertEqual((status, "concurrency: replace" in str(refusal)), (409, True), refusal)
+        old.kill()
+        old.program = self.a.program
+        old.start()
+        has_level(5)
+        self.assertEqual(up("shop"), (None, "replace"))
+        self.assertEqual([up("blog"), up("blog")], [(True, "replace")] * 2)
+        self.shoal(*"run -d --name tidy --cron @yearly --concurrency replace example/tidy".split())
 
     def test_config_prints_the_same_jobs_for_all_forms_of_input(self):
         jobs = self.jobs("k8s")
