@@ -76,6 +76,16 @@ auto fields(Is<Write> auto& v) {
                     v.makes_room, v.above_gen);
 }
 
+// Writes that reach the disk together. If one with a request is refused, none is written, and only
+// that one is answered.
+struct WriteBatch {
+    std::vector<Write> writes{};
+};
+
+auto fields(Is<WriteBatch> auto& v) {
+    return std::tie(v.writes);
+}
+
 struct Receive {
     NodeId from{};
     Message message{};
@@ -167,8 +177,9 @@ auto fields(Is<SyncWith> auto& v) {
     return std::tie(v.peer);
 }
 
-using Input = Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
-                                  PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith>>;
+using Input =
+    Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
+                        PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith, WriteBatch>>;
 
 // ---- effects
 

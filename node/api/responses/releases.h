@@ -44,6 +44,29 @@ struct Release : ReleaseLine, ReleaseStatus {
     std::uint64_t wait_ms = 0;
     std::optional<ReleaseFailure> failure{};
     std::optional<Canaries> canary{};
+    bool retires = false;  // the release of its project removes or stops the job
+    std::vector<std::string> removed_guards{};
+};
+
+struct RolloutJob {
+    std::string name{};
+    std::string action{};
+    std::string state{};
+    std::uint64_t wanted = 0;
+    std::uint64_t ready = 0;
+};
+
+// The progress of a project's release.
+struct Rollout {
+    std::string id{};
+    std::uint64_t number = 0;
+    std::string state{};
+    bool rollback = false;
+    std::uint64_t deadline_ms = 0;
+    bool decisive = false;  // the outcome will still change what runs
+    std::vector<RolloutJob> jobs{};
+    std::string job{};  // the one that has failed
+    std::optional<ReleaseFailure> failure{};
 };
 
 // The version to which a failed release returns.
@@ -99,6 +122,7 @@ struct RollbackPlan {
     std::string to{};
     std::vector<RollbackStep> jobs{};
     std::vector<std::string> removed{};
+    std::vector<std::string> secrets{};  // the stored ones that get their earlier value
 };
 
 }  // namespace shoal::api

@@ -89,7 +89,17 @@ static Table table_of(Canaries& v) {
 
 static Table table_of(Release& v) {
     return table("Release", base<ReleaseLine>(v), base<ReleaseStatus>(v), ROW(number),
-                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary));
+                 ROW(awaits_verdict), ROW(wait_ms), ROW(failure), ROW(canary),
+                 ROW(retires).if_set(), ROW(removed_guards).if_set());
+}
+
+static Table table_of(RolloutJob& v) {
+    return table("RolloutJob", ROW(name), ROW(action), ROW(state), ROW(wanted), ROW(ready));
+}
+
+static Table table_of(Rollout& v) {
+    return table("Rollout", ROW(id), ROW(number), ROW(state), ROW(rollback), ROW(deadline_ms),
+                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure));
 }
 
 static Table table_of(Before& v) {
@@ -122,7 +132,8 @@ static Table table_of(RollbackStep& v) {
 }
 
 static Table table_of(RollbackPlan& v) {
-    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed));
+    return table("RollbackPlan", ROW(from), ROW(from_id), ROW(to), ROW(jobs), ROW(removed),
+                 ROW(secrets).if_set());
 }
 
 static Table table_of(JobRun& v) {
@@ -349,8 +360,8 @@ static Shapes shapes_of() {
 
 const Shapes& response_shapes() {
     static const Shapes kShapes =
-        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, JobLine,
-                  JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
+        shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
+                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
     return kShapes;
 }
 
@@ -373,6 +384,7 @@ template const Codec& codec_of<ReleaseDiff>();
 template const Codec& codec_of<RemainingReplica>();
 template const Codec& codec_of<Resources>();
 template const Codec& codec_of<RollbackPlan>();
+template const Codec& codec_of<Rollout>();
 template const Codec& codec_of<Status>();
 template const Codec& codec_of<Volume>();
 template const Codec& codec_of<VolumeMove>();

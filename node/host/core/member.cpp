@@ -23,6 +23,23 @@
 #include <utility>
 
 namespace shoal::host {
+namespace {
+
+// The arrival or the outcome of a project's release changes its jobs and secrets without a write.
+void announce_release(const std::string& name, const ClusterView& cluster, Containers& containers,
+                      const Member::Events& events) {
+    const auto* release = cluster.view().project_release(name);
+    if (release == nullptr) return;
+    containers.services_changed();
+    for (const auto& member : release->members) {
+        events.changed(job::key_of(member.job));
+    }
+    for (const auto& secret : release->secrets) {
+        events.changed(std::string{placement::kSecretPrefix} + secret);
+    }
+}
+
+}  // namespace
 
 Member::Member(const Dependencies& dependencies, Birth birth, Events events)
     : dependencies_(dependencies),
@@ -301,6 +318,10 @@ void Member::carry(const agent::FactChanged& effect) {
         effect.key.starts_with(agent::kNetworkPrefix)) {
         containers_->services_changed(effect.key);
     }
+    if (effect.key.starts_with(placement::kNotePrefix)) {
+        announce_release(effect.key.substr(placement::kNotePrefix.size()), cluster(), *containers_,
+                         events_);
+    }
     copies_->fact_changed(effect.key);
     volumes_.monitor->fact_changed(effect.key);
     events_.changed(effect.key);
@@ -312,6 +333,7 @@ void Member::carry(const agent::EntryChanged& effect) {
     if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
     if (effect.key.starts_with(placement::kSecretPrefix)) containers_->files_changed();
     if (job::is_key(effect.key)) containers_->services_changed();
+    announce_release(effect.key, cluster(), *containers_, events_);
     if (effect.key.starts_with(isolation::kPrefix)) containers_->services_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
@@ -375,6 +397,12 @@ void Member::submit(AdmissionPass /*pass*/, agent::ClientJob job, Written done) 
     job.request = ++writes_.last_request;
     writes_.waiting[job.request] = std::move(done);
     machine_->feed(std::move(job));
+}
+
+void Member::submit(AdmissionPass /*pass*/, agent::ClientRelease release, Written done) {
+    release.request = ++writes_.last_request;
+    writes_.waiting[release.request] = std::move(done);
+    machine_->feed(std::move(release));
 }
 
 void Member::publish(agent::HostFacts facts) {

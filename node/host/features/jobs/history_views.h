@@ -36,4 +36,10 @@ struct ReleaseHistory {
                                               const placement::RollbackPlan& plan,
                                               bool show_values);
 
+// The jobs that were deleted with their history. Hook jobs are left out, because no rollback
+// restores one.
+[[nodiscard]] std::vector<std::string> jobs_removed_since(const ClusterView& cluster,
+                                                          const std::string& project,
+                                                          const job::ReleaseInfo& since);
+
 }  // namespace shoal::host

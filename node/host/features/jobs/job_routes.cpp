@@ -96,6 +96,15 @@ void show_job(const Call& call) {
     call.respond(found ? answer(*found) : no_job(call));
 }
 
+json submission_json(const ClusterView& cluster, const std::string& name,
+                     const SubmissionId& release, const std::vector<std::string>& unkept) {
+    json out{{"unkept", unkept}};
+    const job::Spec* stored = cluster.view().stored(name);
+    if (stored != nullptr && stored->release.id == release) out["release"] = stored->release.number;
+    if (stored != nullptr) out["volumes"] = mounted_volume_names(*stored);
+    return out;
+}
+
 void put_job(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
@@ -111,11 +120,7 @@ void put_job(const Call& call) {
                        cluster = call.member().cluster()](
                           const OperationResult<WriteReceipt>& written,
                           const std::vector<std::string>& unkept) {
-        json more{{"unkept", unkept}};
-        const auto* wish = cluster.view().wish(name);
-        if (wish != nullptr && wish->release.id == id) more["release"] = wish->release.number;
-        if (wish != nullptr) more["volumes"] = mounted_volume_names(*wish);
-        respond(answer_write(written, "name", name, more));
+        respond(answer_write(written, "name", name, submission_json(cluster, name, id, unkept)));
     };
     jobs::submit(call.member(), call.caller, std::move(*spec), *options, done, *release);
 }

@@ -1,23 +1,16 @@
 // The routes below /v1/secrets. No response contains a value, its size or a digest of it.
 #include "node/host/features/secrets/feature.h"
 
-#include "node/access/shared_names.h"
 #include "node/agent/secret_content.h"
-#include "node/api/content.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
-#include "node/host/identity/limited_secret.h"
+#include "node/host/features/secrets/secret_requests.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/job/route_rules.h"
-#include "node/job/text.h"
-#include "placement/model/level.h"
-#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -29,21 +22,12 @@ namespace {
 using nlohmann::json;
 using placement::SecretRecord;
 
-std::vector<std::string> secret_constraints(const SecretRecord& record) {
-    std::vector<std::string> out;
-    out.reserve(record.constraints.size());
-    for (const auto& constraint : record.constraints) {
-        out.push_back(job::to_string(constraint));
-    }
-    return out;
-}
-
 // A job still contains its previous version after the release has proven good, but never runs it.
 bool may_need_secret(const placement::View& view, const std::string& user,
                      const std::string& name) {
     using enum placement::ReleasePhase;
     const auto phase = view.release(user).phase;
-    if (phase != Proven && phase != Reverted) return true;
+    if ((phase != Proven && phase != Reverted) || view.release(user).alternative) return true;
     if (job::route_secrets(*view.spec(user)).contains(name)) return true;
     const auto& mounts = view.wish(user)->container.secrets;
     return std::any_of(mounts.begin(), mounts.end(),
@@ -59,6 +43,19 @@ std::vector<std::string> secret_users(const ClusterView& cluster, const std::str
         if (scope.allows_job(user) && may_need_secret(cluster.view(), user, name))
             out.push_back(user);
     }
+    return out;
+}
+
+// Only these have to be restarted for a new value, because the gateway follows it by itself.
+std::vector<std::string> mounting_jobs(const ClusterView& cluster, const std::string& name,
+                                       const SecretRecord& record) {
+    auto out = secret_users(cluster, name, record);
+    std::erase_if(out, [&](const std::string& user) {
+        return std::ranges::none_of(cluster.view().versions(user), [&](const job::Spec* spec) {
+            return std::ranges::count(spec->container.secrets, name, &job::SecretMount::source) !=
+                   0;
+        });
+    });
     return out;
 }
 
@@ -102,110 +99,6 @@ Result<SecretWrite> secret_write_of(const Call& call) {
     return SecretWrite{*options, std::move(*project)};
 }
 
-std::string read_secret_value(FieldReader& body) {
-    auto text = body.text("value");
-    const auto coded = body.text("value_base64");
-    if (text.empty() == coded.empty()) {
-        body.refuse("value", "expected exactly one of value and value_base64, and not empty");
-    }
-    if (coded.empty()) return text;
-    auto bytes = api::from_base64(coded);
-    if (!bytes) body.refuse("value_base64", "expected base64");
-    return std::move(bytes).value_or("");
-}
-
-std::vector<job::Constraint> read_secret_constraints(FieldReader& body) {
-    std::vector<job::Constraint> out;
-    for (const auto& text : body.texts("constraints")) {
-        auto constraint = job::parse_constraint(text);
-        if (!constraint || text.size() > job::kConstraintBytesMax) {
-            body.refuse("constraints",
-                        "expected ATTRIBUTE == VALUE, ATTRIBUTE != VALUE or ATTRIBUTE alone, of at "
-                        "most 512 characters, such as node.labels.vault");
-            break;
-        }
-        out.push_back(std::move(*constraint));
-    }
-    return out;
-}
-
-// A secret that is replaced keeps its project, and its constraints unless the body has some: a
-// rotation must not widen who can read it.
-OperationResult<SecretRecord> secret_of_call(const Call& call, const std::string& project,
-                                             const std::optional<SecretRecord>& known) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    SecretRecord out{.project = known ? known->project : project,
-                     .constraints = read_secret_constraints(body),
-                     .value = to_blob(read_secret_value(body))};
-    if (known && body.value("constraints").is_null()) out.constraints = known->constraints;
-    body.refuse_unread();
-    if (!wrong.empty()) return reject(Errc::Malformed, wrong);
-    if (out.value.size() > job::kSecretBytesMax) {
-        return reject(Errc::TooLarge, "value: a secret can have at most 64 KiB (65536 bytes)");
-    }
-    if (const auto good = job::validate_constraints(out.constraints); !good) {
-        return reject(good.error());
-    }
-    if (!project.empty() && project != out.project) {
-        return reject(
-            Errc::Conflict,
-            "secret '" + call.name + "' exists, and does not belong to project " + project,
-            "use another name, or remove the secret first");
-    }
-    return out;
-}
-
-OperationResult<void> check_new_secret(const Call& call) {
-    const auto& cluster = call.member().cluster();
-    const auto owned = access::check_new_secret_name(call.caller.grant, cluster.view(), call.name);
-    if (!owned) return reject(owned.error());
-    // An older node would store the entry without encryption, and could not run the jobs that use
-    // it.
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (!common.held_by || common.level >= placement::kSecretLevel) return {};
-    const auto name = display_name(cluster, *common.held_by);
-    return reject(Errc::Conflict,
-                  "node " + name + " runs an older shoal, which does not support secrets",
-                  "upgrade " + name + " first");
-}
-
-// The members that match, present or not, so that a node keeps a secret that is rotated while it
-// reboots.
-std::map<NodeId, PublicKey> secret_readers(const Sight& sight, const SecretRecord& record) {
-    const auto& view = sight.cluster.view();
-    std::map<NodeId, PublicKey> out;
-    for (const auto& [node, facts] : view.facts) {
-        const bool can_read = !view.has_left(node) && facts.level >= placement::kSecretLevel;
-        if (sight.cluster.trust().list().exclusion_of(node) != Exclusion::None) continue;
-        if (!can_read || !placement::holds_all(record.constraints, facts)) continue;
-        const auto* log = sight.cluster.store().log(node);
-        if (node == view.self) {
-            out.emplace(node, sight.signer.public_key());
-        } else if (log != nullptr && sight.signer.id_of(log->head().key) == node) {
-            out.emplace(node, log->head().key);
-        }
-    }
-    return out;
-}
-
-OperationResult<void> limit_secret(const Call& call, SecretRecord& record) {
-    if (record.constraints.empty()) return {};
-    const auto readers = secret_readers(call.member().sight(), record);
-    if (readers.empty()) {
-        return reject(Errc::Conflict,
-                      "no node matches " + shoal::join(secret_constraints(record), " and "),
-                      "shoal node label NODE KEY=VALUE");
-    }
-    if (readers.size() > placement::kSecretNodesMax) {
-        return reject(Errc::TooLarge, "constraints: a secret can be limited to at most 1000 nodes");
-    }
-    if (const auto done = encrypt_secret(call.name, readers, record); !done) {
-        return reject(done.error());
-    }
-    return {};
-}
-
 void write_secret(const Call& call, std::optional<Blob> body, const WriteOptions& options,
                   WriteCallback done) {
     call.member().write({.key = agent::secret_key(call.name),
@@ -240,13 +133,11 @@ void put_secret(const Call& call) {
     if (!request) return call.respond(error(request.error()));
     const auto& cluster = call.member().cluster();
     const auto known = agent::find_secret(cluster.store(), call.name);
-    auto record = secret_of_call(call, request->project, known);
+    const auto record = requested_secret(call, request->project);
     if (!record) return call.respond(error(record.error()));
-    auto good = known ? OperationResult<void>{} : check_new_secret(call);
-    if (good) good = limit_secret(call, *record);
-    if (!good) return call.respond(error(good.error()));
     json details = secret_json(cluster, call.name, *record);
     details["replaced"] = known.has_value();
+    details["mounted_by"] = mounting_jobs(cluster, call.name, *record);
     write_secret(call, Blob{placement::encode_secret(*record)}, request->options,
                  [respond = call.respond, name = call.name,
                   details](const OperationResult<WriteReceipt>& written) {
@@ -263,7 +154,8 @@ OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& 
         return reject(Errc::NotFound, "there is no secret '" + call.name + "'" + where,
                       "shoal secret ls");
     }
-    const auto users = secret_users(cluster, call.name, *known);
+    auto users = secret_users(cluster, call.name, *known);
+    std::erase_if(users, [&](const std::string& user) { return cluster.view().is_retired(user); });
     if (users.empty()) return {};
     return reject(Errc::Conflict,
                   "secret '" + call.name + "' is used by " + shoal::join(users, ", "),
@@ -289,7 +181,7 @@ constexpr auto kSecretShapes = std::to_array<Shape>({
 
 constexpr auto kSecretRoutes = std::to_array<Route>({
     {"GET", "/v1/secrets", Who::Member, "project:text", "", "[Secret]", "lists the secrets, without their values", list_secrets},
-    {"PUT", "/v1/secrets/{name}", Who::Member, "acks:number submission:text if_absent:number project:text", "value?:text value_base64?:text constraints?:[text]", "Written name:text project:text constraints:[text] nodes:[text] used_by:[text] replaced:flag", "stores or replaces a secret", put_secret},
+    {"PUT", "/v1/secrets/{name}", Who::Member, "acks:number submission:text if_absent:number project:text", "value?:text value_base64?:text constraints?:[text]", "Written name:text project:text constraints:[text] nodes:[text] used_by:[text] mounted_by?:[text] replaced:flag", "stores or replaces a secret", put_secret},
     {"DELETE", "/v1/secrets/{name}", Who::Member, "acks:number submission:text project:text", "", "Written name:text", "removes a secret", delete_secret},
 });
 
