@@ -9,7 +9,6 @@
 #include "cli/deploy/docker_guard.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
-#include "cli/deploy/manifest_upgrade.h"
 #include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_release.h"
 #include "cli/deploy/project_selection.h"
@@ -29,6 +28,7 @@
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/jobs/settling.h"
+#include "cli/manifests/manifest_upgrade.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
 

@@ -1,5 +1,5 @@
 // What Helm's annotations and labels mean for workloads. Which hooks run depends on the state of
-// the cluster, so `up` decides that (cli/jobs/helm_hooks.h).
+// the cluster, so `up` decides that (cli/manifests/helm_hooks.h).
 #pragma once
 
 #include "node/compose/project.h"

@@ -92,7 +92,7 @@ class Manifests(ProcessTest):
                     self.job(self.a, project + "%2Freport")["schedule"][0]["concurrency"])
         has_level(4)
         self.assertEqual(up("shop"), (None, "queue"))
-        replacing = {"image": "example/report", "restart": "never",
+        replacing = {"name": "shop/report", "image": "example/report", "restart": "never",
                      "schedule": [{"cron": "@yearly", "concurrency": "replace"}]}
         status, refusal = self.a.api("PUT", "/v1/jobs/shop%2Freport", replacing)
         self.assertEqual((status, "concurrency: replace" in str(refusal)), (409, True), refusal)

@@ -1,5 +1,6 @@
 #include "node/host/registry/rounds.h"
 
+#include "node/base/cause.h"
 #include "node/host/registry/advice.h"
 
 #include <algorithm>

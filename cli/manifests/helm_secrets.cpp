@@ -1,4 +1,4 @@
-#include "cli/jobs/helm_secrets.h"
+#include "cli/manifests/helm_secrets.h"
 
 #include "node/api/content.h"
 

@@ -1,4 +1,4 @@
-#include "cli/deploy/manifest_upgrade.h"
+#include "cli/manifests/manifest_upgrade.h"
 
 #include "node/base/level.h"
 

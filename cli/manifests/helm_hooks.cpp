@@ -1,4 +1,4 @@
-#include "cli/jobs/helm_hooks.h"
+#include "cli/manifests/helm_hooks.h"
 
 #include "node/api/responses/progress.h"
 #include "node/api/stopped.h"
