@@ -182,7 +182,7 @@ private:
         return failed(
             {Exit::Conflict, "bring up project '" + project_.name + "'",
              "the Helm hook " + running->name + " of an earlier release is still running",
-             fmt::format("shoal wait {0}; or, to interrupt it: shoal rm {0}", running->name)});
+             fmt::format("again when it has ended; to interrupt it: shoal rm {}", running->name)});
     }
 
     [[nodiscard]] std::vector<ChartJob> hooks_in(HelmPhase phase) const {
