@@ -45,7 +45,7 @@ struct Project {
     std::vector<Problem> remarks{};
     Value root{};                      // all files, with variables and aliases resolved
     std::vector<std::string> files{};  // their names, by the numbers in marks
-    std::uint32_t deadline_ms = 0;     // a release fails unless it is complete by then; 0: none
+    std::uint32_t deadline_ms = 0;     // a release fails after this long without progress; 0: none
 };
 
 [[nodiscard]] tl::expected<Project, std::vector<Problem>> load(const Source& source);
