@@ -5,6 +5,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 
@@ -49,6 +50,16 @@ bool is_rest_of_pod(const Machine& m, const agent::StopContainer& stop) {
     return stop.reason == placement::StopReason::RunEnded && promise != nullptr &&
            !promise->spec.container.containers.empty() &&
            !m.containers.contains(replica_id(stop.id));
+}
+
+// The replica still waits for its predecessor, or is unproven on a drained node.
+bool has_never_served(const Machine& m, const ContainerId& id) {
+    const auto& view = m.agent->placement().view();
+    const auto* promise = m.agent->placement().ledger().find(id);
+    if (promise == nullptr) return false;
+    return (promise->after != 0 && !m.containers.contains(id)) ||
+           (placement::is_being_drained(view, m.id) &&
+            placement::is_after_last_good(view, id.slot.job, promise->spec.template_gen));
 }
 
 }  // namespace
@@ -164,6 +175,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             const auto& release = view.release(e.id.slot.job);
             const auto* promise = m.agent->placement().ledger().find(e.id);
             good = release.phase == placement::ReleasePhase::Failed || release.is_going_back() ||
+                   has_never_served(m, e.id) ||
                    (promise != nullptr && (promise->stop_first || promise->spec.hold.canary != 0));
             break;
         }

@@ -140,6 +140,7 @@ const std::vector<Case>& cases() {
         in_scenario("batches", Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}),
         in_scenario("hooks", Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}),
         in_scenario("hooks", Mutant::ProveUnverified, "ProveUnverified", {"S100"}),
+        in_scenario("hooks", Mutant::StopOutdatedHooks, "StopOutdatedHooks", {"S130"}),
         in_scenario("hooks", Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}),
         in_scenario("schedule-keep", Mutant::TickBeforeSync, "TickBeforeSync", {"S89"}),
         in_scenario("schedule-stand-in", Mutant::StandInStartsRuns, "StandInStartsRuns", {"S85"}),

@@ -194,7 +194,9 @@ void Cluster::checked(const Checked& event) {
     const auto found = m.containers.find(event.request.id);
     // Now and then nobody can tell, and never while the runtime is away.
     const bool asked = m.runtime_trouble.empty() && random_.below(50) != 0;
-    if (found != m.containers.end() && asked) {
+    if (asked && (!event.request.images.empty() || !event.request.idle_ports.empty())) {
+        report.outcome = CheckOutcome::Passed;
+    } else if (found != m.containers.end() && asked) {
         Container& container = found->second;
         const bool is_unready =
             container.unready && event.request.check.test.at(0) == kReadinessTest;

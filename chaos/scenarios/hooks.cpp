@@ -1,6 +1,6 @@
-// A run in which a service with hooks gets several releases, under the invariants S99 to S101, L40
-// and all others. Its hook is written late, its verify job fails, and it loses a node while a hook
-// does not end.
+// A run in which a service with hooks gets several releases, under the invariants S99 to S101,
+// S130, L40 and all others. Its hook is written late, its verify job fails, and it loses a node
+// while a hook does not end.
 #include "chaos/scenarios/release_oracle.h"
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
@@ -52,6 +52,7 @@ public:
                 check_start(now, machine, start->id);
             }
             check_pre_stop(machine, effect);
+            check_migration(machine, effect);
         }
         const auto& view = machine.agent->placement().view();
         if (view.release(kReleasedJob).phase == placement::ReleasePhase::Proven &&
@@ -81,6 +82,22 @@ private:
         if (spec.name == kVerifyJob && service != nullptr &&
             !runs_only_image(cluster_, service->container.image)) {
             oracles_.fail("S100", "the verify job starts beside a replica of an older version");
+        }
+    }
+
+    void check_migration(const Machine& machine, const agent::Effect& effect) {
+        const auto* stop = std::get_if<agent::StopContainer>(&effect);
+        if (stop != nullptr && stop->id.slot.job == kPreStartJob &&
+            machine.containers.contains(stop->id)) {
+            oracles_.fail("S130", "a release interrupts a migration");
+        }
+        const auto* start = std::get_if<agent::StartContainer>(&effect);
+        if (start == nullptr || start->id.slot.job != kPreStartJob) return;
+        for (const auto& other : cluster_.machines()) {
+            for (const auto& [id, container] : other->containers) {
+                if (id.slot != start->id.slot || id == start->id) continue;
+                oracles_.fail("S130", "a migration starts beside an earlier one");
+            }
         }
     }
 
@@ -129,6 +146,11 @@ public:
         crash_agent(any_host());
         await("good-2", ReleasePhase::Proven);
 
+        // The next release arrives while a migration runs.
+        write_hooks(6, "once", "once");
+        write_service(6, "good-6");
+        expect("L40", "the hook does not start", [&] { return !replicas(kPreStartJob).empty(); });
+        run_up_to(1'000);
         write_hooks(3, "once", "crash");
         write_service(3, "flawed");
         await("good-2", ReleasePhase::RolledBack);

@@ -43,7 +43,8 @@ public:
             &ReleaseRun::loses_a_node,      &ReleaseRun::fails_on_one_side,
             &ReleaseRun::opens_a_volume,    &ReleaseRun::stops_first,
             &ReleaseRun::loses_the_judge,   &ReleaseRun::waits_for_migration,
-            &ReleaseRun::promotes_canaries, &ReleaseRun::ends_canaries};
+            &ReleaseRun::promotes_canaries, &ReleaseRun::ends_canaries,
+            &ReleaseRun::never_gets_ready};
         (this->*kPlays.at(static_cast<std::size_t>(story)))();
         return finish();
     }
@@ -82,6 +83,26 @@ private:
         release("good-2");
         lose(host_of("good-2"));
         ends_with("good-2", ReleasePhase::Proven);
+    }
+
+    void never_gets_ready() {
+        spec_.replicas = 1 + static_cast<std::uint32_t>(random().below(3));
+        spec_.container.health.start_period_ms = 3'600'000;
+        begin();
+        release("sick");
+        const Host lost = host_of("good-1");
+        lose(lost);
+        const auto is_good = [&](const Replica& one) {
+            return cluster().machine(one.first).containers.at(one.second).image == "good-1";
+        };
+        await("the last good version is kept up", [&] {
+            return std::ranges::count_if(replicas(kReleasedJob), is_good) == spec_.replicas;
+        });
+        run_up_to(20'000);
+        const bool goes_back = random().below(2) == 0;
+        spec_.container.image = goes_back ? "good-1" : "good-2";
+        workload().submit((lost + 1) % kReleaseNodes, spec_);
+        ends_with(spec_.container.image, goes_back ? ReleasePhase::Reverted : ReleasePhase::Proven);
     }
 
     void fails_on_one_side() {

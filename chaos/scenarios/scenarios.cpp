@@ -42,6 +42,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"release-stop-first", run_release_story<ReleaseStory::StopsFirst>, 6},
         {"release-lost-coordinator", run_release_story<ReleaseStory::LosesTheJudge>, 6},
         {"release-migration", run_release_story<ReleaseStory::WaitsForMigration>, 6},
+        {"release-never-ready", run_release_story<ReleaseStory::NeverGetsReady>, 6},
         {"canary-promotion", run_release_story<ReleaseStory::PromotesCanaries>, 6},
         {"canary-end", run_release_story<ReleaseStory::EndsCanaries>, 6},
         {"schedule-agent-kills", run_schedule_story<ScheduleStory::AgentKills>, 2},

@@ -37,6 +37,7 @@ enum class ReleaseStory : std::uint8_t {
     WaitsForMigration,  // a node is lost while the new version waits for a job that has failed
     PromotesCanaries,   // canaries outlast an agent's restart and a lost or excluded node
     EndsCanaries,       // canaries are replaced, taken back, and fail
+    NeverGetsReady,     // a node is lost while no replica of the new version has been healthy
 };
 
 enum class ScheduleStory : std::uint8_t {

@@ -100,6 +100,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     const auto readable = check_comparable(context, *steps);
     if (!readable) return failed(readable.error());
     start_exited_servers(*steps, all_existing);
+    keep_running_hooks(context, *steps);
     plan_hook_runs(*steps, context.world.wall());
     if (!words.services.empty()) keep_unselected_jobs(*steps);
     const auto canaries = plan_canaries(context, project, canary, *steps);

@@ -97,6 +97,17 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now) {
     }
 }
 
+void keep_running_hooks(Context& context, std::vector<Step>& steps) {
+    std::erase_if(steps, [&](const Step& step) {
+        if (step.kind != Step::Kind::Remove || text_at(step.there.hooks, "kind") != "pre_start" ||
+            !api::any_in_state(step.there.slots, {"starting", "healthy", "unhealthy"})) {
+            return false;
+        }
+        warn(context, "a removed hook is left to finish; to end it: shoal rm " + step.name);
+        return true;
+    });
+}
+
 void skip_waiting_verify_jobs(std::vector<Job>& jobs) {
     for (Job& job : jobs) {
         if (text_at(job.hooks, "kind") != "verify") continue;

@@ -20,6 +20,9 @@ namespace shoal::cli {
 // the containers of the service or of a hook change, and after a hook has failed.
 void plan_hook_runs(std::vector<Step>& steps, WallTime now);
 
+// Leaves the removal of a running pre_start job to a later `up`, with a warning.
+void keep_running_hooks(Context& context, std::vector<Step>& steps);
+
 // Removes the replicas from each verify job that has not started while its service awaits a
 // verdict. The verdict includes its result, and a release that is held never starts it.
 void skip_waiting_verify_jobs(std::vector<Job>& jobs);

@@ -103,7 +103,7 @@ Progress::Line progress_line(const std::string& job, const api::Slot& slot,
         slot.detail.empty() && (state == "pending" || state == "outdated") ? why : slot.detail.text;
     if (state == "waiting" && !reason.empty()) {
         text = reason;  // It says so itself.
-    } else if (!reason.empty() && !is_well(slot)) {
+    } else if (!reason.empty() && (!is_well(slot) || slot.detail.code.cause == Cause::Probation)) {
         text += ": " + reason;
     }
     if (slot.restarts > 0) text += fmt::format(" ({})", counted(slot.restarts, "restart"));

@@ -32,6 +32,13 @@ constexpr milliseconds kExplainAfter{2'000};  // placing takes a moment, and tha
 constexpr milliseconds kHopeless{10'000};     // waiting that long while no node bids
 constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back by then
 
+// A first version gets no verdict, so only its replicas show this.
+bool is_on_probation(const Job& job) {
+    return std::ranges::any_of(job.slots, [](const api::Slot& slot) {
+        return slot.detail.code.cause == Cause::Probation;
+    });
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending)
@@ -85,7 +92,10 @@ private:
         return nullptr;
     }
 
-    [[nodiscard]] bool is_monitored() const { return std::ranges::any_of(ahead_, awaits_verdict); }
+    [[nodiscard]] bool is_monitored() const {
+        return std::ranges::any_of(ahead_, awaits_verdict) ||
+               std::ranges::any_of(ahead_, is_on_probation);
+    }
 
     // The cluster's verdict is waited for, because a rollback may follow it.
     [[nodiscard]] bool leaves_crashes_to_verdict() const {

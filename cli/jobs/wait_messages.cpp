@@ -92,6 +92,7 @@ std::string WaitMessages::removal() const {
 std::uint64_t WaitMessages::still_serving() const {
     std::uint64_t count = 0;
     for (const auto& job : jobs_) {
+        if (!service_of_hook(job).empty()) continue;
         for (const auto& slot : job.slots) {
             if (slot.outdated && slot.state == "healthy") ++count;
         }
@@ -104,6 +105,10 @@ std::string WaitMessages::hint() const {
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
         if (awaited_[i].name != name || count_well(ahead_[i]) == 0) continue;
         return hint_beside_healthy_replicas(name, ahead_[i]);
+    }
+    const auto is_update = [&](const Job& job) { return job.name == name && awaits_verdict(job); };
+    if (!awaited_.front().any_version && std::ranges::any_of(jobs_, is_update)) {
+        return fmt::format("shoal explain {0}; to roll back, run 'shoal rollback {0}'", name);
     }
     // `scale` and `start` did not create the job, so they do not suggest deleting it.
     return fmt::format("shoal explain {}; shoal keeps trying until you run '{}'", name,

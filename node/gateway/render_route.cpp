@@ -12,6 +12,9 @@ namespace {
 
 constexpr const char* kDefaultMaintenancePage =
     "<!doctype html><title>Maintenance</title><h1>This site is down for maintenance.</h1>\n";
+// A replica gets its stop signal when no gateway is connected, so idle connections must end soon.
+constexpr const char* kPoolOptions = " pool-purge-delay 250ms";
+
 constexpr const char* kBreakerOptions =
     " check inter 60s fastinter 1s downinter 1s rise 2 observe layer7 error-limit 5 on-error "
     "mark-down";
@@ -31,9 +34,9 @@ std::string shard_sample(const std::string& shard) {
 std::map<std::string, ServerLine> server_lines(const Servers& servers, bool breaker) {
     std::map<std::string, ServerLine> out;
     for (const auto& [name, server] : servers) {
-        out[name] = {
-            server.address + (server.h2c ? " proto h2" : "") + (breaker ? kBreakerOptions : ""),
-            server.weight};
+        out[name] = {server.address + (server.h2c ? " proto h2" : "") + kPoolOptions +
+                         (breaker ? kBreakerOptions : ""),
+                     server.weight};
     }
     return out;
 }
@@ -279,7 +282,7 @@ private:
         rules.request("set-dst var(txn.to),field(1,:) unless { var(txn.to) -m beg [ }");
         rules.request("set-dst-port var(txn.to),field(-1,:)");
         const bool h2c = route_.protocol == job::RouteProtocol::H2c;
-        rules.add("server replica 0.0.0.0:0", h2c ? " proto h2" : "");
+        rules.add("server replica 0.0.0.0:0", h2c ? " proto h2" : "", kPoolOptions);
         out_.backends[name] = {.rules = rules.text(),
                                .picks = replica_picks(in_.servers.replicas, in_.entry.job)};
     }

@@ -1,6 +1,7 @@
 #include "placement/coordinator/coordinator.h"
 
 #include "node/base/mutant.h"
+#include "placement/rules/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
 #include "placement/rules/reload_rules.h"
@@ -46,12 +47,14 @@ void Coordinator::wake(const std::string& job) {
     changed.look_at = Instant{};
     changed.stood_down = std::min(changed.stood_down, 1U);
     if (SHOAL_MUTANT(MissDependents)) return;
-    const auto dependents = view_.dependents.find(job);
-    if (dependents == view_.dependents.end()) return;
-    for (const auto& name : dependents->second) {
+    const auto wake_if_waiting = [&](const std::string& name) {
         const Job* other = jobs_.find(name);
         if (other != nullptr && other->waits) jobs_.change(name).look_at = Instant{};
-    }
+    };
+    std::ranges::for_each(sibling_hooks(view_, job), wake_if_waiting);
+    const auto dependents = view_.dependents.find(job);
+    if (dependents == view_.dependents.end()) return;
+    std::ranges::for_each(dependents->second, wake_if_waiting);
 }
 
 void Coordinator::wake_all() {

@@ -11,6 +11,7 @@
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 #include "placement/rules/waiting.h"
 
 #include <algorithm>
@@ -60,6 +61,26 @@ Instant replica_lost_at(const View& view, const Delays& delays, const NodeId& no
 bool can_stop_first(const View& view, const Held& old) {
     return view.is_present(old.node) && !old.claim.waits_for_stop &&
            !is_being_vacated(view, old.claim.slot);
+}
+
+// A canary does not fill its slot. For the upkeep, neither does a new replica that is not healthy.
+bool is_additional(const View& view, const job::Spec& spec, const RolloutRules& rules,
+                   const NodeId& node, const Claim& claim) {
+    return (claim.canary && spec.hold.canary != 0) ||
+           (rules.upkeep && view.is_present(node) && is_untried(view, claim));
+}
+
+std::vector<WantedSlot> slots_to_keep_up(const View& view, const job::Spec& spec,
+                                         std::vector<WantedSlot> slots) {
+    std::erase_if(slots, [&](const auto& slot) { return !is_kept_up(view, spec, slot.index); });
+    return slots;
+}
+
+// If the last good version finds no place, it takes turns with the release.
+std::vector<Need> upkeep_first(std::vector<Need> upkeep, std::vector<Need> release,
+                               std::uint32_t rounds_in_vain) {
+    if (upkeep.empty() || (!release.empty() && rounds_in_vain % 2 == 1)) return release;
+    return upkeep;
 }
 
 }  // namespace
@@ -119,7 +140,7 @@ Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey
     std::tuple<bool, bool, Epoch> most{};  // is held, is current, epoch
     for (const auto& [key, claim] : view_.claims_at({spec.name, index})) {
         const NodeId& node = key.first;
-        if (claim.canary && spec.hold.canary != 0) {  // It does not fill the slot.
+        if (is_additional(view_, spec, survey.rules, node, claim)) {
             note_failure(now, node, claim, spec);
             continue;
         }
@@ -241,7 +262,8 @@ void Coordinator::tell_unseen(const Holding& holding, Survey& survey) const {
 void Coordinator::look_at(const Holding& holding, Survey& survey) const {
     const Claim& claim = *holding.claim;
     const bool moves = is_to_move(holding, survey) || move_target(view_, *holding.node, claim);
-    if (is_reloading(claim)) {
+    // The successor of a replica that is preparing would start beside that one's predecessor.
+    if (is_reloading(claim) || claim.detail_code.cause == Cause::Preparing) {
         ++survey.starting;
     } else if (!holding.is_current || moves) {
         const auto facts = view_.facts.find(*holding.node);
@@ -302,7 +324,7 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
     }
     const auto wanted = wanted_slots(view_, spec);
     const auto admitted = admitted_slots(view_, spec, wanted);
-    const auto needs_under = [&](const RolloutRules& rules) {
+    const auto needs_under = [&](const RolloutRules& rules, const std::vector<WantedSlot>& slots) {
         Survey survey{.now = now,
                       .spec = spec,
                       .job = job,
@@ -311,7 +333,7 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
                       .first_unready = first_unready_slot(view_, spec)};
         job.waiting.clear();
         job.staying.clear();
-        for (const WantedSlot& slot : admitted) {
+        for (const WantedSlot& slot : slots) {
             if (!open.contains(slot.index)) look_at(slot, survey);
         }
         if (survey.missing.empty()) job.not_placed.clear();
@@ -324,14 +346,23 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
     };
     const RolloutRules usual = rollout_rules(view_, spec);
     if (!usual.held && waits_with_fallback(view_, spec)) {
-        auto upkeep = needs_under(RolloutRules{.pace = usual.pace, .held = true});
+        auto upkeep = needs_under(RolloutRules{.pace = usual.pace, .held = true}, admitted);
         if (!upkeep.empty()) return upkeep;
     }
-    return needs_under(usual);
+    if (usual.held || !needs_upkeep(view_, spec)) return needs_under(usual, admitted);
+    // The second survey decides which explanations remain.
+    const auto explanations = std::pair{job.not_placed, job.not_changed};
+    auto upkeep = needs_under({.pace = usual.pace, .held = true, .upkeep = true},
+                              slots_to_keep_up(view_, spec, admitted));
+    std::tie(job.not_placed, job.not_changed) = explanations;
+    return upkeep_first(std::move(upkeep), needs_under(usual, admitted), job.failures);
 }
 
 std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) const {
     if (survey.rules.halted) return {};
+    std::erase_if(survey.due, [&](const Due& due) {
+        return survey.rules.upkeep && !is_being_drained(view_, due.old.node);
+    });
     const Progress progress{.slots = slots,
                             .under_way = survey.starting > 0,
                             .slowed = survey.slowed,

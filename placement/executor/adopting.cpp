@@ -2,6 +2,7 @@
 // the other promised ones again once it has heard from another node.
 #include "node/base/mutant.h"
 #include "placement/executor/executor.h"
+#include "placement/executor/handover.h"
 #include "placement/executor/pod_orphans.h"
 #include "placement/executor/supervisor.h"
 #include "placement/model/copy_index.h"
@@ -35,6 +36,9 @@ bool may_be_taken_over(const View& view, const job::Spec& spec, std::uint32_t in
 
 void Executor::listed(Instant now, const std::vector<ContainerReport>& containers, Effects& out) {
     listed_ = true;
+    for (const ContainerId& id : idle()) {
+        Handover{*this, now, id, out}.restored();
+    }
     Supervisor::adopt_pods(*this, now, containers, out);
     for (const ContainerReport& report : containers) {
         if (!report.id.name.empty()) continue;

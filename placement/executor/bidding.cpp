@@ -4,6 +4,7 @@
 #include "node/job/pod.h"
 #include "node/job/text.h"
 #include "placement/executor/executor.h"
+#include "placement/executor/handover.h"
 #include "placement/model/share_permits.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/cordon.h"
@@ -13,6 +14,7 @@
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 #include <utility>
@@ -243,9 +245,10 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     for (auto at = ledger_.all().lower_bound({slot, 0});
          at != ledger_.all().end() && at->first.slot == slot; ++at) {
         const Promise& promise = at->second;
-        const bool stands = !promise.draining &&
-                            promise.spec.template_gen >= award.spec.template_gen &&
-                            is_canary(view_, promise) == as_canary;
+        const bool stands =
+            !promise.draining && promise.spec.template_gen >= award.spec.template_gen &&
+            is_canary(view_, promise) == as_canary &&
+            !runs_beside(view_, award.spec, wanted, claim_of(promise, *runs_.find(at->first)));
         if (stands && !replaced(promise.epoch)) return because(Refusal::Taken);
     }
     for (const Held& held : view_.claims_of(slot)) {
@@ -259,7 +262,9 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         // A release that is held moves a replica of its new template back to the last good one.
         const bool moves_back = replaced(held.claim.epoch) && view_.release(slot.job).fallback;
         if (newer_runs && !moves_back) return because(Refusal::StaleSpec);
-        if (replaced(held.claim.epoch)) continue;
+        if (replaced(held.claim.epoch) || runs_beside(view_, award.spec, wanted, held.claim)) {
+            continue;
+        }
         const auto peer = view_.peers.find(held.node);
         const bool gone = peer != view_.peers.end() && (peer->second.standing == Standing::Dead ||
                                                         peer->second.standing == Standing::Left);
@@ -336,6 +341,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
                                               .after = predecessor(award, wanted),
                                               .stop_first = waits_elsewhere});
         runs_.change(id).since = wall_;
+        Handover{*this, now, id, out}.awarded();
         pending.accepted.push_back({wanted.index, wanted.epoch, promise.token});
         rows.push_back(ledger_.row(promise));
         take_volumes(promise, rows);

@@ -1,6 +1,7 @@
 // The executor and the health of what it runs: when its check is due, and what follows from it.
 #include "node/base/mutant.h"
 #include "placement/executor/executor.h"
+#include "placement/executor/handover.h"
 #include "placement/executor/supervisor.h"
 #include "placement/rules/batch.h"
 
@@ -26,6 +27,7 @@ bool was_well_before(const Claim* told) {
 void Executor::got_well(Instant now, const ContainerId& id, const StatusText& detail,
                         Effects& out) {
     if (Supervisor{*this, now, id, out}.is_held_back()) return;
+    if (Handover{*this, now, id, out}.waits_for_ports()) return;
     Run& run = runs_.change(id);
     // A time without readiness does not make a later exit count as an early one.
     if (run.readiness != Health::NotReady || run.well_since == Instant{}) run.well_since = now;
@@ -37,7 +39,10 @@ void Executor::got_well(Instant now, const ContainerId& id, const StatusText& de
     }
     run.trial_ends = trial > Duration{} ? now + trial : kNever;
     run.monitor.begin(now, view_, spec);
-    set_state(now, id, ClaimState::Healthy, detail, out);
+    if (!run.monitor.is_on_probation()) return set_state(now, id, ClaimState::Healthy, detail, out);
+    if (trial > Duration{}) run.trial_ends = std::max(run.trial_ends, run.monitor.probation_ends());
+    set_state(now, id, ClaimState::Healthy,
+              own_words("has crashed, and must now run for 60 seconds", Cause::Probation), out);
 }
 
 void Executor::runs_now(Instant now, const ContainerReport& report, const StatusText& detail,
@@ -75,6 +80,7 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const Status
 
 void Executor::ask_if_well(Instant now, const ContainerId& id, Effects& out) {
     Run& run = runs_.change(id);
+    Handover{*this, now, id, out}.probe_port();
     if (!run.running || run.stopping || run.restarting) return;
     run.hooks.step(now, id, last_check_, grace_max_ms_, out);
     run.probes.step(now, id, last_check_, out);
@@ -84,7 +90,7 @@ void Executor::ask_if_well(Instant now, const ContainerId& id, Effects& out) {
 
 void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
     const Run* run = runs_.find(replica_id(report.id));
-    if (run == nullptr) return;
+    if (run == nullptr || Handover{*this, now, report.id, out}.checked(report)) return;
     if (run->hooks.awaits(report)) return hook_ended(now, report, out);
     if (Supervisor{*this, now, report.id, out}.probed(report) || !report.id.name.empty()) return;
     HealthWatch& watch = runs_.change(report.id).watch;

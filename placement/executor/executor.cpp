@@ -3,6 +3,7 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
+#include "placement/executor/handover.h"
 #include "placement/executor/pod_orphans.h"
 #include "placement/executor/supervisor.h"
 #include "placement/model/share_permits.h"
@@ -59,7 +60,7 @@ bool Executor::is_synced(const ContainerId& id) const {
 
 Instant Executor::Run::due() const {
     return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(), probes.due(),
-                     pod ? pod->due() : kNever,
+                     pod ? pod->due() : kNever, handover->probe_at,
                      stopping ? kNever : std::min(yields_at, times_out)});
 }
 
@@ -306,11 +307,12 @@ void Executor::replica_reported(Instant now, const ContainerReport& report, Effe
 void Executor::pulls(Instant now, const ContainerReport& report, Effects& out) {
     Run& run = runs_.change(report.id);
     if (run.running) return;
+    StatusText detail = status_of(report);
+    if (run.handover->wait == HandoverState::Wait::Images) detail.code.cause = Cause::Preparing;
     if (run.state == ClaimState::Starting) {
-        set_state(now, report.id, ClaimState::Pulling, status_of(report), out);
-    } else if (run.state == ClaimState::Pulling &&
-               run.detail != status_of(report)) {  // How far it is.
-        run.detail = status_of(report);
+        set_state(now, report.id, ClaimState::Pulling, std::move(detail), out);
+    } else if (run.state == ClaimState::Pulling && run.detail != detail) {  // How far it is.
+        run.detail = std::move(detail);
         say(report.id, out);
     }
 }
@@ -351,13 +353,14 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     Run& run = runs_.change(id);
     const bool stable = run.well_since != Instant{} && now - run.well_since >= config_.stable_after;
     run.fast_failures = stable ? 1 : run.fast_failures + 1;
-    run.well_since = Instant{};
     const bool has_own_limit = job::is_batch(ledger_.find(id)->spec);
     if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit)) {
         give_up(now, id, ClaimState::Failed, hopeless, out);
         return;
     }
     if (trouble_.empty()) run.monitor.fail(view_, ledger_.find(id)->spec, run.detail, false);
+    Handover{*this, now, id, out}.crashed(run.detail);
+    run.well_since = Instant{};
     ++run.restarts;
     Duration wait = config_.backoff_min;
     for (std::uint32_t i = 1; i < run.fast_failures && wait < config_.backoff_max; ++i) {

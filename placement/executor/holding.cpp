@@ -3,6 +3,7 @@
 // beside one another.
 #include "node/base/mutant.h"
 #include "placement/executor/executor.h"
+#include "placement/executor/handover.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/implied.h"
@@ -258,6 +259,8 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
         set_state(now, id, ClaimState::Awarded, {}, out);
         return true;
     }
+    Handover handover{*this, now, id, out};
+    if (handover.waits_for_hook() || handover.waits_for_images()) return true;
     const bool waits_for_stop = predecessor_runs(view_, *promise);
     runs_.change(id).waits_for_stop = waits_for_stop;
     if (waits_for_stop) {

@@ -77,7 +77,10 @@ void Pod::launch(std::size_t index, PodStep& step) {
     }
     Promise own = step.promise;
     own.spec.container = job::container_template(step.promise.spec.container, member.name);
-    step.out.push_back(StartContainer{id, container_to_start(own), own.host_ports, true});
+    // This is the order of continue_shutdown(): 0 for the companions, and 1 for the main container.
+    const auto stop_order = static_cast<std::uint32_t>(main_ + 1 - std::min(index, main_ + 1));
+    step.out.push_back(
+        StartContainer{id, container_to_start(own), own.host_ports, true, stop_order});
 }
 
 void Pod::now_runs(std::size_t index, Health before, PodStep& step) {

@@ -12,6 +12,7 @@ namespace shoal::placement {
 namespace {
 
 constexpr std::size_t kStumbleTextMax = 250;
+constexpr Duration kProbation = std::chrono::seconds{60};
 constexpr Duration kUncheckedMoveTrial = std::chrono::seconds{2};
 
 struct OtherReplicas {
@@ -64,6 +65,7 @@ Duration unchecked_trial_length(const View& view, const Promise& promise) {
 }
 
 void ReplicaMonitor::begin(Instant now, const View& view, const job::Spec& running) {
+    if (is_on_probation_) probation_ends_ = now + kProbation;
     const auto pace = monitored_pace(view, running);
     if (pace && pace->monitor > Duration{}) {
         ends_ = now + pace->monitor;
@@ -73,7 +75,12 @@ void ReplicaMonitor::begin(Instant now, const View& view, const job::Spec& runni
 }
 
 bool ReplicaMonitor::expire(Instant now) {
-    if (ends_ > now) return false;
+    const bool ends_probation = probation_ends_ <= now;
+    if (ends_probation) {
+        probation_ends_ = kNever;
+        is_on_probation_ = false;
+    }
+    if (ends_ > now) return ends_probation;
     ends_ = kNever;
     has_passed_ = true;
     return true;
@@ -84,7 +91,8 @@ void ReplicaMonitor::fail(const View& view, const job::Spec& running, const Stat
     const auto pace = monitored_pace(view, running);
     if (!pace || !stumble_.empty()) return;
     // After its own period, a replica is monitored until the last old replica is replaced.
-    if (has_passed_ && !other_replicas(view, running).of_other_template) return;
+    const bool is_over = has_passed_ && !is_on_probation_;
+    if (is_over && !other_replicas(view, running).of_other_template) return;
     // Without update settings, a new replica may restart a few times before it is healthy.
     if (!pace->is_configured && !has_passed_ && !is_final) return;
     stumble_ = why.empty() ? own_words("it exited")

@@ -1,10 +1,12 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
 #include "node/base/mutant.h"
 #include "placement/executor/executor.h"
+#include "placement/executor/handover.h"
 #include "placement/executor/supervisor.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
@@ -22,6 +24,11 @@ std::optional<StopReason> reason_to_yield(bool has_lost, bool is_on_stale_copy) 
     return std::nullopt;
 }
 
+// A migration that is interrupted may leave its data half changed.
+bool is_left_to_finish(const View& view, const Claim& ours) {
+    return is_at_work(ours) && view.is_outdated(ours) && !SHOAL_MUTANT(StopOutdatedHooks);
+}
+
 }  // namespace
 
 void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effects& out) {
@@ -29,10 +36,11 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     Promise* promise = ledger_.find(id);
     // A replica that serves leaves the catalog of every node before it gets its stop signal. A node
     // that leaves the cluster has a deadline of its own, and a single replica whose volume moves
-    // has nobody to hand over to.
-    const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
-                            (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
-                            can_hand_over_traffic(view_, *promise);
+    // has nobody to hand over to, unless gateways hold its requests.
+    const bool has_successor = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
+                               (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
+                               can_hand_over_traffic(view_, *promise);
+    const bool hands_over = Handover{*this, now, id, out}.begin_stop(reason) || has_successor;
     run.hooks =
         Supervisor{*this, now, id, out}.pre_stop_hooks(hands_over ? now + config_.handover : now);
     run.stopping = true;
@@ -82,6 +90,11 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
         return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;
     if (is_evicted(facts_.availability, spec)) return StopReason::DrainDeadline;
+    if (promise.spec.hooks.kind == job::HookKind::PreStart &&
+        is_left_to_finish(view_, claim_of(promise, run))) {
+        run.yields_at = kNever;
+        return std::nullopt;
+    }
     return outdone(now, promise, spec, run);
 }
 
@@ -145,6 +158,7 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
 void Executor::reconsider(Instant now, const ContainerId& id, Effects& out) {
     const Run* run = runs_.find(id);
     if (run == nullptr || !run->synced || run->stopping || !listed_) return;
+    Handover{*this, now, id, out}.refresh_routes();
     if (const auto reason = evidence(now, id, runs_.change(id))) {
         stop(now, id, *reason, out);
     } else if ((run->waits_for_stop && !predecessor_runs(view_, *ledger_.find(id))) ||
@@ -191,12 +205,15 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
 // Whether a healthy replica of the job's present template has made up for a failed one.
 bool Executor::is_done_better(const Claim& failed) const {
     const auto& claims = view_.claims_at(failed.slot);
+    // The coordinator has yet to count the failure.
+    const bool awaits_verdict =
+        !failed.stumbled.empty() && view_.release(failed.slot.job).phase == ReleasePhase::Unproven;
     return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
         const auto& [node, epoch] = item.first;
         const bool there = node == view_.self ? runs_.find({failed.slot, epoch}) != nullptr
                                               : view_.is_present(node);
-        const bool fills_in =
-            !failed.canary && epoch > failed.epoch && view_.is_fallback(item.second);
+        const bool fills_in = !failed.canary && !awaits_verdict && epoch > failed.epoch &&
+                              view_.is_fallback(item.second);
         return there && stands(item.second) && (fills_in || !view_.is_outdated(item.second));
     });
 }
@@ -288,14 +305,14 @@ void Executor::tick(Instant now, Effects& out) {
         if (run.stopping) {
             run.hooks.step(now, id, last_check_, grace_max_ms_, out);
             run.act_at = kNever;
-            if (run.hooks.is_active()) continue;
+            if (run.hooks.is_active() || Handover{*this, now, id, out}.waits_for_requests()) {
+                continue;
+            }
             run.act_at = now + config_.stop_retry;
             ask_to_stop(now, id, out);
             continue;
         }
-        const bool has_passed_trial = run.trial_ends <= now;
-        if (has_passed_trial) run.trial_ends = kNever;
-        if (run.monitor.expire(now) || has_passed_trial) say(id, out);
+        Handover{*this, now, id, out}.end_periods();
         if (run.times_out <= now) {
             Promise& promise = *ledger_.find(id);
             promise.attempts.phase = AttemptPhase::TimedOut;

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
+#include "placement/executor/handover.h"
 #include "placement/executor/pod_orphans.h"
 
 #include <algorithm>
@@ -11,9 +12,8 @@
 
 namespace shoal::placement {
 
-struct HandoverState {};
+Executor::Run::Run() : handover(std::make_unique<HandoverState>()) {}
 
-Executor::Run::Run() = default;
 Executor::Run::~Run() = default;
 
 Executor::Supervisor::Supervisor(Executor& executor, Instant now, const ContainerId& id,
@@ -50,6 +50,7 @@ void Executor::Supervisor::step_pod(const std::function<void(Pod&, PodStep&)>& e
     run.pod->advance(step);
     for (const StatusText& why : step.restarts) {
         if (executor_.trouble_.empty()) run.monitor.fail(executor_.view_, promise.spec, why, false);
+        Handover{executor_, now_, id_, out_}.crashed(why);
         ++run.restarts;
         executor_.tell(id_, "starts a container again", why, out_);
     }
@@ -157,6 +158,7 @@ bool Executor::Supervisor::is_held_back() {
 void Executor::Supervisor::review_readiness() {
     const Run* run = executor_.runs_.find(id_);
     if (run == nullptr || run->stopping || run->restarting) return;
+    if (run->handover->wait == HandoverState::Wait::Images) return;
     const bool starts = run->state == ClaimState::Starting || run->state == ClaimState::Pulling;
     if (run->pod && starts && !run->running) {
         const auto state = run->pod->is_pulling() ? ClaimState::Pulling : ClaimState::Starting;

@@ -3,8 +3,10 @@
 #include "node/base/ascii.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/occupancy.h"
+#include "placement/rules/release_report.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/standby_choice.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 #include <array>
@@ -56,16 +58,37 @@ private:
         return other != node_ && view_.is_present(other);
     }
 
+    // Names the release if `awaited` is one of its replicas that has yet to be healthy.
+    [[nodiscard]] std::string release_remark(const Claim& awaited) const {
+        if (!is_untried(view_, awaited)) return {};
+        const job::Spec& wish = *view_.wish(awaited.slot.job);
+        return "; it waits for release " +
+               std::to_string(release_number(wish.release, wish.template_gen)) +
+               " to be healthy, or for 'shoal rollback " + wish.name + "'";
+    }
+
+    // Describes the latest replacement on another node. Returns an empty text if there is none.
+    [[nodiscard]] std::string of_replacement(const Claim& claim) const {
+        std::string out;
+        Epoch latest = 0;
+        for (const auto& [owner, other] : view_.claims_at(claim.slot)) {
+            if (!is_elsewhere(owner.first) || other.state > ClaimState::Healthy ||
+                other.canary != claim.canary || other.epoch < latest) {
+                continue;
+            }
+            latest = other.epoch;
+            out = "its replacement is starting on " + view_.name_of(owner.first) +
+                  release_remark(is_untried(view_, claim) ? claim : other);
+        }
+        return out;
+    }
+
     [[nodiscard]] Finding of_replica(const job::Spec& spec, const Claim& claim) {
         if (spec.global && job::is_batch(spec))
             return {DrainState::Running, "it runs to completion"};
         if (spec.global) return {DrainState::Global, "it runs on every node"};
-        for (const auto& [owner, other] : view_.claims_at(claim.slot)) {
-            if (is_elsewhere(owner.first) && other.state <= ClaimState::Healthy &&
-                other.canary == claim.canary) {
-                return {DrainState::Moving,
-                        "its replacement is starting on " + view_.name_of(owner.first)};
-            }
+        if (auto detail = of_replacement(claim); !detail.empty()) {
+            return {DrainState::Moving, std::move(detail)};
         }
         if (!is_movable(view_, spec)) return {DrainState::Running, "it runs to completion"};
         const auto volumes = job::volumes_of(spec.container.mounts, claim.slot.index);
@@ -101,10 +124,12 @@ private:
                 if (!is_elsewhere(owner.first) || !is_live(claim.state) || stands(claim)) continue;
                 if (claim.canary) continue;  // Moves do not wait for it.
                 if (claim.state <= ClaimState::Healthy) {
-                    return {DrainState::Moving, "other replicas of the job are starting first"};
+                    return {DrainState::Moving,
+                            "other replicas of the job are starting first" + release_remark(claim)};
                 }
                 out.second = to_string(claim.slot);
                 out.second.append(" is not healthy on ").append(view_.name_of(owner.first));
+                out.second += release_remark(claim);
             }
         }
         return out;

@@ -45,7 +45,44 @@ bool is_current_hook(const job::Spec& hook, const job::Spec& service) {
            hook.hooks.revision == service.hooks.revision;
 }
 
+// The containers of a node keep running while only its agent is down.
+bool may_run_containers(const View& view, const NodeId& node) {
+    const auto peer = view.peers.find(node);
+    return view.is_present(node) ||
+           (peer != view.peers.end() && peer->second.standing == Standing::AgentDown);
+}
+
+// `spec` is a pre_start job of the same service as the claim. The claim's job may be deleted.
+bool is_of_earlier_hook(const View& view, const job::Spec& spec, const Claim& claim) {
+    if (claim.slot.job == spec.name) return !is_of(claim, spec);
+    const job::Spec* other = view.spec(claim.slot.job);
+    if (other == nullptr) return claim.state == ClaimState::Draining;
+    return other->hooks.kind == job::HookKind::PreStart &&
+           (other->hooks.revision != spec.hooks.revision || view.is_outdated(claim));
+}
+
 }  // namespace
+
+bool is_at_work(const Claim& claim) {
+    return claim.state == ClaimState::Starting || claim.state == ClaimState::Healthy ||
+           claim.state == ClaimState::Unhealthy || claim.state == ClaimState::Draining;
+}
+
+std::optional<std::string> waits_for_earlier_hook(const View& view, const job::Spec& spec) {
+    if (spec.hooks.kind != job::HookKind::PreStart) return std::nullopt;
+    const std::string prefix = job::service_of_hook(spec) + "/";
+    for (auto at = view.claims.lower_bound({prefix, 0});
+         at != view.claims.end() && at->first.job.starts_with(prefix); ++at) {
+        for (const auto& [owner, claim] : at->second) {
+            if (is_at_work(claim) && may_run_containers(view, owner.first) &&
+                is_of_earlier_hook(view, spec, claim)) {
+                return "waiting for the hook of an earlier release to finish on " +
+                       view.name_of(owner.first) + "; to end it: shoal rm " + claim.slot.job;
+            }
+        }
+    }
+    return std::nullopt;
+}
 
 std::optional<std::string> waits_for_service(const View& view, const job::Spec& spec) {
     if (!job::is_hook(spec)) return std::nullopt;
@@ -57,7 +94,17 @@ std::optional<std::string> waits_for_service(const View& view, const job::Spec& 
     if (spec.hooks.kind == job::HookKind::Verify && !is_rolled_out(view, *service)) {
         return "waiting for all replicas of " + name + " to be updated";
     }
-    return std::nullopt;
+    return waits_for_earlier_hook(view, spec);
+}
+
+std::vector<std::string> sibling_hooks(const View& view, const std::string& name) {
+    const auto slash = name.rfind('/');
+    if (slash == std::string::npos) return {};
+    const auto dependents = view.dependents.find(name.substr(0, slash));
+    if (dependents == view.dependents.end()) return {};
+    std::vector<std::string> out{dependents->second.begin(), dependents->second.end()};
+    std::erase_if(out, [&](const std::string& other) { return !job::is_hook(*view.spec(other)); });
+    return out;
 }
 
 bool is_other_revision(const View& view, const job::Spec& spec, const After& after) {

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 #include "placement/rules/waiting.h"
 
 #include <algorithm>
@@ -48,7 +49,8 @@ bool is_withdrawn(const View& view, const Claim& ours) {
     if (has_failed && has_newer_data(view, good, ours.slot.index)) return false;
     if (!ours.stumbled.empty()) return true;
     return !stands(ours) && has_present_claim(view, ours.slot, [&](const Claim& other) {
-        return is_live(other.state) && is_of(other, good) && other.epoch < ours.epoch;
+        return is_live(other.state) && is_of(other, good) &&
+               (other.epoch < ours.epoch || stands(other));
     });
 }
 
@@ -119,7 +121,11 @@ bool predecessor_runs(const View& view, const Promise& promise) {
 }
 
 std::optional<StopReason> release_stop_reason(const View& view, const Claim& ours) {
-    if (is_withdrawn(view, ours)) return StopReason::Cancelled;
+    if (is_withdrawn(view, ours) || only_delays_drain(view, ours)) return StopReason::Cancelled;
+    // Its predecessor still runs, and the next version replaces that one.
+    if (ours.detail_code.cause == Cause::Preparing && view.is_obsolete(ours)) {
+        return StopReason::Cancelled;
+    }
     if (const auto reason = canary_stop_reason(view, ours)) return reason;
     // Only the coordinator decides when the replica of an absent node counts as lost.
     if (ours.waits_for_stop && ours.replaces && !view.is_present(ours.replaces->node)) {

@@ -190,7 +190,7 @@ void add_hook_steps(const View& view, const RollbackStep& service, std::vector<R
         if (job::service_of_hook(hook) != service.job) continue;
         RollbackStep step{.job = name, .action = RollbackAction::Remove};
         step.reason = is_removed ? "its service is removed" : "its release is rolled back";
-        if (!is_removed && is_running_migration(view, hook)) {
+        if (is_running_migration(view, hook)) {
             step.action = RollbackAction::Keep;
             step.reason = "warning: this hook is still running; to stop it: shoal rm " + name;
         }

@@ -22,7 +22,7 @@ bool has_started(const Claim& claim) {
         case ClaimState::Complete:
             return true;
         case ClaimState::Starting:
-            return claim.health != Health::None;
+            return claim.health != Health::None || claim.detail_code.cause == Cause::NotListening;
         case ClaimState::Backoff:
         case ClaimState::Failed:
             return claim.exit_code != 0;
@@ -107,6 +107,10 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
                ": there is no such job";
     }
     const auto [wanted, met, given_up] = progress_of(view, *spec, after.condition);
+    // Stopping a migration must not start the version that needs it.
+    if (wanted == 0 && spec->hooks.kind == job::HookKind::PreStart) {
+        return "waiting for " + after.job + " to complete: it is stopped";
+    }
     if (met == wanted) return std::nullopt;
     if (!after.required && given_up > 0) return std::nullopt;
     auto text = "waiting for " + after.job + std::string{aim_of(after.condition)};

@@ -84,6 +84,38 @@ class Gateway(Wired):
                                  input=b"x\n", env={**os.environ, **environment}, capture_output=True, check=False))
         self.assertEqual((ran.code, ran.out), (0, "é x\n"), ran)
 
+    def check_requests_in_progress(self, home, other):
+        """The server has a volume and dies of its stop signal. It responds when the whole body has arrived."""
+        script = ("mkdir /tmp/cgi-bin; printf '#!/bin/sh\\ntouch /tmp/begun; a=$$(head -c 2); echo; echo $$V$$a' "
+                  f"> /tmp/cgi-bin/slow; chmod +x /tmp/cgi-bin/slow; exec httpd -f -p {EXPOSED} -h /tmp")
+
+        def release(version):
+            web = server(home, command=["sh", "-c", script], environment={"V": str(version)}, init=True,
+                         volumes=["/data"], stop_grace_period="1h")
+            web["x-shoal"] = {"routes": [{"host": "slow.test", "tls": "off"}]}
+            home.shoal("up", "-y", "-d", "-", stdin=compose("slow", web=web))
+
+        def connect(member):
+            return contextlib.closing(http.client.HTTPConnection(member.host.address, timeout=60))
+
+        def post(member):
+            with connect(member) as connection:
+                connection.request("POST", "/cgi-bin/slow", b"ab", {"host": "slow.test"})
+                return connection.getresponse().read().decode().strip()
+
+        release(0)
+        for version, member in enumerate((home, other)):
+            self.until(lambda: post(member) == f"{version}ab", f"version {version} serves")
+            home.shoal("exec", "slow/web", "--", "rm", "/tmp/begun")
+            with connect(member) as connection:
+                connection.request("POST", "/cgi-bin/slow", b"a", {"host": "slow.test", "content-length": "2"})
+                self.until(lambda: "begun" in home.shoal("exec", "slow/web", "--", "ls", "/tmp").out, "it has arrived")
+                release(version + 1)
+                self.until(lambda: "requests in progress" in home.shoal("ps", "slow/web").out, "the stop waits")
+                connection.send(b"b")
+                self.assertEqual(connection.getresponse().read().decode().strip(), f"{version}ab")
+            self.until(lambda: home.ask("ps", "slow/web")[0]["state"] == "healthy", "the successor runs")
+
     def test_release_drain_and_power_cut(self):
         self.boot()
         n1, n2, n3 = self.members
@@ -102,6 +134,7 @@ class Gateway(Wired):
             self.await_replicas([n1, n3])
         n1.shoal("node", "undrain", "n2")
         self.check_exec_over_https(n2)
+        self.check_requests_in_progress(n1, n2)
         self.assertIn("n3", [one["node"] for one in n1.ask("ps", "shop/web")])
         with self.without_loss([n1, n2]):
             n3.cut_power()

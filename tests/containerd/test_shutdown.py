@@ -53,6 +53,26 @@ class Shutdown(OneNode):
                             ("deaf", ["deaf", "deaf"]), ("done", ["once"])):
             until(lambda: self.said(name) == words, f"{name} said {words}, not {self.said(name)}", self.agent)
 
+    def test_the_containers_of_a_pod_stop_in_their_order(self):
+        def program(name, last_words):
+            return ["sh", "-c", f"trap '{last_words}; echo {name} >> /data/ends; exit' INT; "
+                                f"echo {name}-runs $(cat /data/ends); while :; do sleep 0.1; done"]
+
+        others = [{"name": name, "role": name, "image": "test/busybox:1", "command": program(name, last_words)}
+                  for name, last_words in (("sidecar", ":"), ("companion", "sleep 1"))]
+        mounts = [{"type": "volume", "source": "ends", "target": "/data", **more}
+                  for more in ({}, {"container": "sidecar"}, {"container": "companion"})]
+        self.run_job("pod", program("main", "sleep 0.5"), containers=others, mounts=mounts, stop_grace_ms=120_000)
+        self.healthy("pod")
+        for name in ("sidecar", "companion"):
+            until(lambda: "-runs" in self.agent.cli("logs", "-c", name, "pod").out, f"{name} has begun", self.agent)
+        until(lambda: "main-runs" in self.said("pod"), "the main container has begun", self.agent)
+        self.assertEqual(self.agent.terminate(), 0)
+        self.assertEqual(self.end_containers().code, 0)
+        self.agent.start()
+        until(lambda: self.said("pod").count("main-runs") == 2, "the pod runs again", self.agent)
+        self.assertIn("main-runs companion main sidecar", " ".join(self.said("pod")))
+
     def test_a_running_agent_is_in_the_way(self):
         self.run_job("store", STORE)
         self.healthy("store")

@@ -131,6 +131,9 @@ public:
         machine_->images().weighed({digest, bytes});
     }
 
+    // takes() no longer answers the request for the images.
+    void lacks_images() { has_images_ = false; }
+
     void is_troubled(const std::string& why) { machine_->troubled(why); }
 
     Effects drains(bool stop_containers = true) {
@@ -176,6 +179,9 @@ public:
                           .slots = std::move(slots)};
         Effects out = awarded(award);
         append(out, synced(out));
+        for (const CheckContainer& check : all<CheckContainer>(out)) {
+            if (has_images_) append(out, checks({check.id, check.number, CheckOutcome::Passed}));
+        }
         return out;
     }
 
@@ -219,6 +225,7 @@ private:
     tests::Disk disk_;
     std::unique_ptr<Executor> machine_;
     Instant now_ = kMorning;
+    bool has_images_ = true;
 };
 
 inline std::vector<RefusedSlot> refused(const Effects& effects) {

@@ -246,7 +246,10 @@ private:
 
     void carry(std::size_t /*i*/, const SlotDecided& /*decided*/) {}
 
-    void carry(std::size_t /*i*/, const CheckContainer& /*check*/) {}
+    void carry(std::size_t i, const CheckContainer& check) {
+        if (check.images.empty()) return;
+        queue_.push_back({i, CheckReport{check.id, check.number, CheckOutcome::Passed}});
+    }
 
     void carry(std::size_t /*i*/, const Drained& /*drained*/) {}
 

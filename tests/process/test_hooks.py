@@ -1,7 +1,7 @@
 """Lifecycle hooks on real agents with the fake runtime."""
 import json
 
-from harness import ProcessTest, main
+from harness import ProcessTest, main, until
 
 PASSES = {"image": "fake/exit:0"}
 FAILS = {"image": "fake/exit:3"}
@@ -65,6 +65,34 @@ class Hooks(ProcessTest):
 
         self.assertEqual(a.cli("down", "-y", "-p", "shop").code, 0)
         self.assertEqual(self.names(a), [])
+
+    def test_a_running_hook_outlasts_releases_until_a_person_ends_it(self):
+        a, = self.cluster("a")
+
+        def slot(name):
+            return self.job(a, name.replace("/", "%2F"))["slots"][0]
+
+        def release(version, *hooks):
+            ran = a.cli("up", "-y", "-d", "-", stdin=shop(version, pre_start=hooks))
+            self.assertEqual(ran.code, 0, ran)
+            return ran
+
+        release(1, PASSES, {"image": "example/endless"})
+        until(lambda: slot("shop/web/pre-2")["state"] == "healthy", "the second hook runs", a)
+        release(2, PASSES, PASSES)
+        until(lambda: a.cli("ps").out.count("waiting for the hook of an earlier release") == 2, "both hooks wait", a)
+        self.assertIn("shoal rm shop/web/pre-2", release(3, PASSES).err)
+        self.assertEqual((slot("shop/web/pre-2")["state"], slot("shop/web/pre-2")["epoch"]), ("healthy", 1))
+        self.assertEqual(a.cli("rm", "-y", "shop/web/pre-2").code, 0)
+        until(lambda: slot("shop/web")["state"] == "healthy", "the release continues", a)
+
+        release(4, {"image": "example/endless"})
+        until(lambda: slot("shop/web/pre-1")["state"] == "healthy", "the hook runs", a)
+        release(5, PASSES)
+        self.assertEqual(a.cli("stop", "shop/web/pre-1").code, 0)
+        until(lambda: "it is stopped" in a.cli("explain", "shop/web").out, "the release waits", a)
+        release(5, PASSES)
+        until(lambda: not slot("shop/web").get("outdated"), "the release continues", a)
 
     def test_rm_deletes_the_hook_jobs_of_a_service(self):
         a, = self.cluster("a")

@@ -3,6 +3,7 @@
 #include "node/api/containerd_version.h"
 #include "node/host/containerd/client/guarded.h"
 #include "node/host/containerd/client/tasks.h"
+#include "node/host/containerd/common/gateway_connections.h"
 #include "node/host/containerd/common/labels.h"
 #include "node/host/containerd/containerd_images.h"
 #include "node/host/containerd/exec/check.h"
@@ -94,6 +95,7 @@ public:
     void stop(const placement::StopContainer& request) { lane(request.id).stop(request); }
 
     void check(placement::CheckContainer request, Checked done) {
+        if (!request.images.empty()) return lane(request.id).prepare(request, std::move(done));
         asio::co_spawn(
             site_->executor,
             [site = site_, request = std::move(request), done = std::move(done)]() mutable {
@@ -442,6 +444,7 @@ std::shared_ptr<void> ContainerdRuntime::hold(const Selector& selects, const Hel
 
 void ContainerdRuntime::serve(const ServiceTable& services) {
     keeper_->site()->node_address = services.self;
+    keeper_->site()->gateway_addresses = gateway_addresses(services);
 }
 
 void ContainerdRuntime::on_trouble(Trouble tell) {

@@ -41,6 +41,10 @@ void Lane::start(placement::StartContainer request) {
     ask(std::move(request));
 }
 
+void Lane::prepare(placement::CheckContainer request, Runtime::Checked done) {
+    ask(Prepare{std::move(request), std::move(done)});
+}
+
 void Lane::reload(placement::ReloadContainer request, Runtime::Checked done) {
     ask(Reload{std::move(request), std::move(done)});
 }
@@ -103,6 +107,10 @@ Awaitable<bool> Lane::carry_out(const Work& next) {
         co_await run(*request);  // It excludes pauses only once it has its image.
         co_return true;
     }
+    if (const auto* preparing = std::get_if<Prepare>(&next)) {
+        co_await run(*preparing);
+        co_return true;
+    }
     const auto began = steady_clock::now();
     const auto unpaused = co_await site_->holds.enter(id_);
     // A pause does not use up the grace period.
@@ -127,6 +135,8 @@ void Lane::answer_unfinished(const Work& unfinished) {
     } else if (is_start) {
         failed_to_start(unexpected_failure("starting the container").detail);
         sweep_next();
+    } else if (const auto* preparing = std::get_if<Prepare>(&unfinished)) {
+        preparing->done({.id = id_, .number = preparing->request.number});
     } else if (std::holds_alternative<Ended>(unfinished) && end_) {
         const auto report = exit_report();
         end_.reset();
@@ -185,6 +195,20 @@ Awaitable<void> Lane::run(const placement::StartContainer& request) {
     }
     failed_to_start(oci::describe_start_failure(last), cause);
     sweep_next();
+}
+
+Awaitable<void> Lane::run(const Prepare& preparing) {
+    using placement::CheckOutcome;
+    placement::CheckReport report{id_, preparing.request.number, CheckOutcome::Passed, ""};
+    for (const std::string& image : preparing.request.images) {
+        auto done = co_await fetch_image(image);
+        if (done) done = co_await prepare_image(*site_, image);
+        if (done) continue;
+        report.outcome = site_->trouble.empty() ? CheckOutcome::Failed : CheckOutcome::Unknown;
+        report.output = done.error().detail.substr(0, job::kCheckOutputMax);
+        break;
+    }
+    if (!site_->closed) preparing.done(std::move(report));
 }
 
 // Reports a running container, with the check of its image, which containerd has kept.

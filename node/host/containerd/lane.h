@@ -26,6 +26,8 @@ public:
     Lane(std::shared_ptr<Site> site, placement::ContainerId id, std::function<void()> finished);
 
     void start(placement::StartContainer request);
+    // Fetches and unpacks the images of the request.
+    void prepare(placement::CheckContainer request, Runtime::Checked done);
     void reload(placement::ReloadContainer request, Runtime::Checked done);
     void stop(const placement::StopContainer& request);
     // The container runs already.
@@ -52,7 +54,12 @@ private:
         Runtime::Checked done;
     };
 
-    using Work = std::variant<placement::StartContainer, Stop, Ended, Sweep, Reload>;
+    struct Prepare {
+        placement::CheckContainer request;
+        Runtime::Checked done;
+    };
+
+    using Work = std::variant<placement::StartContainer, Stop, Ended, Sweep, Reload, Prepare>;
 
     struct End {
         std::int32_t code = 0;
@@ -69,6 +76,7 @@ private:
     Awaitable<void> run(const Ended& ended);
     Awaitable<void> run(const Sweep& sweep);
     Awaitable<void> run(const Reload& reloading);
+    Awaitable<void> run(const Prepare& preparing);
 
     Awaitable<Result<void>> fetch_image(std::string name);
     Awaitable<Result<void>> try_start(const placement::StartContainer& request, bool again);

@@ -220,7 +220,10 @@ Awaitable<Result<RootOf>> create(Site& site, const placement::StartContainer& re
         .snapshot_key = wish.id,
         .spec = std::move(*spec),
         .runc_root = site.settings.runc_root};
-    if (request.in_pod) record.labels[kPodLabel] = "true";
+    if (request.in_pod) {
+        record.labels[kPodLabel] = "true";
+        record.labels[kStopOrderLabel] = std::to_string(request.stop_order);
+    }
     record.labels[kHomeLabel] = site.settings.log_root;
     record.labels[kGraceLabel] = std::to_string(request.container.stop_grace_ms);
     if (wish.image.stop_signal != 0)
@@ -328,6 +331,12 @@ Awaitable<Result<Image>> unpacked_image(Site& site, std::string name) {
     const auto done = co_await unpack_image(site.client, image->manifest);
     if (!done) co_return fail(done.error());
     co_return image;
+}
+
+Awaitable<Result<void>> prepare_image(Site& site, std::string name) {
+    const auto image = co_await unpacked_image(site, name);
+    if (!image) co_return fail(unless_removed(site, name, image.error()));
+    co_return Result<void>{};
 }
 
 Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {

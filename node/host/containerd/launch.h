@@ -18,6 +18,9 @@ namespace shoal::host::ctrd {
 // Finds an image that is on this node, and unpacks it if necessary.
 [[nodiscard]] Awaitable<Result<Image>> unpacked_image(Site& site, std::string name);
 
+// The same ahead of a start. If the image was removed meanwhile, the next attempt fetches it again.
+[[nodiscard]] Awaitable<Result<void>> prepare_image(Site& site, std::string name);
+
 // From nothing to a started program. An error leaves remains, which remove() takes away.
 [[nodiscard]] Awaitable<Result<void>> launch(Site& site, placement::StartContainer request);
 

@@ -21,7 +21,9 @@
 #include <cstring>
 #include <exception>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <set>
 #include <sys/un.h>
 #include <utility>
 #include <vector>
@@ -35,6 +37,9 @@ constexpr std::chrono::milliseconds kRetry{200};
 // The grace of a container whose record names none because an older version made it: what systemd
 // gives to all that is left.
 constexpr std::chrono::milliseconds kGraceUnknown{90'000};
+
+constexpr std::chrono::milliseconds kLeastGraceInPod{2'000};
+constexpr std::uint32_t kMainStopOrder = 1;
 
 using Tell = std::function<void(const std::string&)>;
 
@@ -80,6 +85,17 @@ std::string signal_word(int number) {
     return name == nullptr ? "signal " + std::to_string(number) : "SIG" + std::string{name};
 }
 
+// Without a label, as in pods that release 0.3.0 has started, the main container stops first.
+std::uint32_t stop_order_of(const ContainerRecord& record, bool is_main) {
+    if (is_main) return kMainStopOrder;
+    const auto told = record.labels.find(kStopOrderLabel);
+    return parse_number<std::uint32_t>(told == record.labels.end() ? "" : told->second)
+        .value_or(kMainStopOrder + 1);
+}
+
+// The running containers of one replica, by their order. Those of one stage stop together.
+using StopStages = std::map<std::uint32_t, std::vector<ContainerRecord>>;
+
 class Ending {
 public:
     Ending(const asio::any_io_executor& executor, const Parting& parting, const Tell& tell)
@@ -109,13 +125,13 @@ public:
         if (tasks->empty()) co_return Result<void>{};
         tell_("stopping " + std::to_string(tasks->size()) +
               (tasks->size() == 1 ? " container" : " containers"));
-        left_ = tasks->size();
-        for (const Task& task : *tasks) {
+        const auto replicas = co_await group_by_replica(*tasks);
+        for (const auto& replica : replicas) {
             asio::co_spawn(
-                site_.executor, [this, id = task.id] { return end(id); },
-                LogsException{"stopping a container"});
+                site_.executor, [this, stages = replica.second] { return end_replica(stages); },
+                LogsException{"stopping a replica"});
         }
-        while (left_ > 0) {
+        while (ended_.size() < tasks->size()) {
             co_await one_less_.wait();
         }
         if (!stays_.empty())
@@ -143,30 +159,77 @@ private:
         }
     }
 
-    Awaitable<void> end(std::string id) {
-        auto ending = guarded("stopping a container", end_it(id), false);
+    Awaitable<std::map<std::string, StopStages>> group_by_replica(std::vector<Task> tasks) const {
+        std::map<std::string, StopStages> out;
+        for (const Task& task : tasks) {
+            auto record = co_await site_.client.container(task.id);
+            if (!record) record = ContainerRecord{.id = task.id};
+            const auto identity = read_labels(record->labels);
+            const bool is_main = !identity || identity->id.name.empty();
+            const auto main =
+                is_main ? task.id : containerd_id({identity->node, replica_id(identity->id)});
+            out[main][stop_order_of(*record, is_main)].push_back(*record);
+        }
+        co_return out;
+    }
+
+    // As in placement::Pod, all hooks run first, and the containers share one grace period.
+    Awaitable<void> end_replica(StopStages stages) {
+        for (const auto& stage : stages) {
+            for (const ContainerRecord& record : stage.second) {
+                auto hooks = guarded("a pre_stop hook", run_pre_stop_hooks(record), false);
+                (void)co_await std::move(hooks);
+            }
+        }
+        const auto whole = grace_of(stages.begin()->second.front());
+        const auto deadline = steady_clock::now() + whole;
+        for (const auto& stage : stages) {
+            auto left =
+                std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
+            if (stage.first < kMainStopOrder && stages.contains(kMainStopOrder)) left /= 2;
+            const auto grace = std::max(left, std::min(whole, kLeastGraceInPod));
+            co_await end_together(stage.second, grace);
+        }
+    }
+
+    Awaitable<void> end_together(std::vector<ContainerRecord> records,
+                                 std::chrono::milliseconds grace) {
+        for (const ContainerRecord& record : records) {
+            asio::co_spawn(
+                site_.executor, [this, record, grace] { return end(record, grace); },
+                LogsException{"stopping a container"});
+        }
+        for (const ContainerRecord& record : records) {
+            while (!ended_.contains(record.id)) {
+                co_await one_less_.wait();
+            }
+        }
+    }
+
+    Awaitable<void> end(ContainerRecord record, std::chrono::milliseconds grace) {
+        const std::string& id = record.id;
+        auto ending = guarded("stopping a container", end_it(record, grace), false);
         const bool gone = co_await std::move(ending);
         if (!gone) stays_ += (stays_.empty() ? "" : ", ") + id;
-        --left_;
+        ended_.insert(id);
         one_less_.open();
     }
 
-    Awaitable<void> run_pre_stop_hooks(ContainerRecord record) {
+    // Returns false if one has failed.
+    Awaitable<bool> run_pre_stop_hooks(ContainerRecord record) {
         const auto hooks = oci::pre_stop_in_spec(record.spec);
         for (const auto& hook : hooks) {
             const auto report = co_await run_hook(site_, record, hook);
             if (report.outcome == placement::CheckOutcome::Passed) continue;
             tell_(name_of(record).append(": a pre_stop hook failed: ").append(report.output));
-            break;
+            co_return false;
         }
+        co_return true;
     }
 
     // True if it is over.
-    Awaitable<bool> end_it(std::string id) {
-        auto record = co_await site_.client.container(id);
-        if (!record) record = ContainerRecord{.id = id};
-        co_await run_pre_stop_hooks(*record);
-        const auto grace = grace_of(*record);
+    Awaitable<bool> end_it(ContainerRecord record, std::chrono::milliseconds grace) {
+        const std::string& id = record.id;
         const auto end = steady_clock::now() + grace;
         const int polite = co_await stop_signal(site_, id);
         const auto asked = co_await ask(id, polite, end);
@@ -174,7 +237,7 @@ private:
         if (!asked && asked.error().code == Errc::NotFound) co_return true;
         bool over = co_await ends_by(id, end);
         if (!over) {
-            tell_(name_of(*record) + " did not exit within " + in_seconds(grace) + " of " +
+            tell_(name_of(record) + " did not exit within " + in_seconds(grace) + " of " +
                   signal_word(polite) + " and is killed");
             (void)co_await site_.client.kill_task(id, SIGKILL, true);
             over = co_await ends_by(id, steady_clock::now() + kDeath);
@@ -206,7 +269,7 @@ private:
     Site site_;
     std::chrono::milliseconds patience_;
     const Tell& tell_;
-    std::size_t left_ = 0;  // still to end
+    std::set<std::string> ended_{};  // including those that could not be stopped
     Gate one_less_;
     std::string stays_{};
 };

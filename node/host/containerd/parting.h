@@ -23,10 +23,11 @@ struct Parting {
     std::chrono::milliseconds patience{10'000};  // with a containerd that does not answer
 };
 
-// Each container runs its pre_stop hooks, and then gets its own stop signal and its own grace, all
-// at once, and is killed after that; blocks until the last is gone. `tell` gets lines for a log:
-// among them the containers that had to be killed. Conflict: the agent runs. Unavailable:
-// containerd does not answer, and something may run.
+// Each container runs its pre_stop hooks, and then gets its own stop signal and its own grace, and
+// is killed after that. Replicas stop at once, and the containers of a pod in their usual order. It
+// blocks until the last is gone. `tell` gets lines for a log: among them the containers that had to
+// be killed. Conflict: the agent runs. Unavailable: containerd does not answer, and something may
+// run.
 [[nodiscard]] Result<void> end_containers(const Parting& parting,
                                           const std::function<void(const std::string&)>& tell);
 

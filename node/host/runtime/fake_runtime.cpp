@@ -26,6 +26,7 @@ using placement::ContainerState;
 
 namespace {
 
+constexpr const char* kImageMissing = "image fake/missing is nowhere to be found";
 constexpr std::string_view kTalks = "fake/talk";
 constexpr std::string_view kChecked = "fake/checked:";
 
@@ -48,7 +49,7 @@ std::vector<std::string> words_of(const job::HealthCheck& check) {
     return {std::istream_iterator<std::string>{line}, {}};
 }
 
-placement::CheckReport play(const placement::CheckContainer& request) {
+placement::CheckReport play(const placement::CheckContainer& request, std::string_view image = {}) {
     using placement::CheckOutcome;
     placement::CheckReport out{.id = request.id, .number = request.number};
     const auto words = words_of(request.check);
@@ -57,7 +58,13 @@ placement::CheckReport play(const placement::CheckContainer& request) {
         out.output = std::move(why);
         return out;
     };
+    if (std::ranges::count(request.images, "fake/missing") != 0) return fails(kImageMissing);
+    if (!request.images.empty() || !request.idle_ports.empty()) {
+        out.outcome = CheckOutcome::Passed;
+        return out;
+    }
     if (job::uses_network(request.check)) {
+        if (image == "fake/mute") return fails("connection refused");
         constexpr std::string_view kNeedsFile = "/fake/";
         const auto path =
             job::parse_probe_request(request.check).value_or(job::ProbeRequest{}).path;
@@ -133,7 +140,7 @@ void FakeRuntime::start(const placement::StartContainer& request) {
     if (image == "fake/missing") {
         say({.id = request.id,
              .state = ContainerState::StartFailed,
-             .detail = "image fake/missing is nowhere to be found",
+             .detail = kImageMissing,
              .code = {Cause::ImageUnavailable}});
         return;
     }
@@ -178,7 +185,8 @@ void FakeRuntime::start(const placement::StartContainer& request) {
 }
 
 void FakeRuntime::check(const placement::CheckContainer& request, Checked done) {
-    if (!running_.contains(request.id)) {
+    const auto running = running_.find(request.id);
+    if (running == running_.end() && request.images.empty()) {
         asio::post(loop_, [done = std::move(done), id = request.id, number = request.number] {
             done({.id = id, .number = number});
         });
@@ -186,7 +194,8 @@ void FakeRuntime::check(const placement::CheckContainer& request, Checked done) 
     }
     const auto words = words_of(request.check);
     if (words.empty() || words.front() != "sleep") {
-        asio::post(loop_, [done = std::move(done), answer = play(request)] { done(answer); });
+        const auto answer = play(request, running == running_.end() ? "" : running->second);
+        asio::post(loop_, [done = std::move(done), answer] { done(answer); });
         return;
     }
     const std::chrono::milliseconds timeout{request.check.timeout_ms};

@@ -24,6 +24,9 @@ inline constexpr const char* kGraceLabel = "shoal.stop-grace";
 // Marks a container whose network belongs to its pod, and remains when the container exits.
 inline constexpr const char* kPodLabel = "shoal.pod";
 
+// StartContainer::stop_order of a container in a pod.
+inline constexpr const char* kStopOrderLabel = "shoal.stop-order";
+
 struct Identity {
     NodeId node{};
     placement::ContainerId id{};

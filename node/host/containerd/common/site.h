@@ -112,6 +112,7 @@ struct Site {
     std::multiset<std::string> to_run;  // a digest for each replica that waits for its image
     std::string storage;                // where containerd keeps snapshots, once one was seen
     std::string node_address;
+    std::set<std::string> gateway_addresses;  // see gateway_connections.h
     ProbeClient probes;
     std::set<std::string> on_host_network;  // probed containers that are known to be, by ID
 };

@@ -1,5 +1,6 @@
 #include "node/host/containerd/exec/check.h"
 
+#include "node/host/containerd/common/gateway_connections.h"
 #include "node/host/containerd/common/labels.h"
 #include "node/host/containerd/common/replica_address.h"
 #include "node/host/containerd/exec/check_output.h"
@@ -143,6 +144,10 @@ Awaitable<CheckReport> run_hook(Site& site, ContainerRecord record, job::ExecHoo
 Awaitable<CheckReport> run_check(std::shared_ptr<Site> site, placement::CheckContainer request) {
     if (request.hook) {
         auto report = co_await answer_hook(*site, std::move(request));
+        co_return report;
+    }
+    if (!request.idle_ports.empty()) {
+        auto report = co_await run_idle_check(*site, std::move(request));
         co_return report;
     }
     if (job::uses_network(request.check)) {

@@ -10,6 +10,7 @@
 #include "node/host/sys/clock.h"
 #include "node/job/port_range.h"
 #include "placement/model/claim.h"
+#include "placement/rules/hook_jobs.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/slots.h"
@@ -117,6 +118,8 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
         if (next->claim.on_trial && !next->claim.canary)
             detail += " and must stay so for a short time";
         reason = status_of(next->claim);
+    } else if (const auto hook = placement::waits_for_earlier_hook(view, spec)) {
+        detail = "the next run is " + *hook;
     } else if (const auto waits =
                    update_obstacle(view, spec, static_cast<std::uint32_t>(slot.index));
                !waits.empty()) {
@@ -126,6 +129,15 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
     if (slot.detail.empty() || slot.detail.code.cause == Cause::Adopted) {
         slot.detail = with_reason(own_words(detail), reason);
     }
+}
+
+// A replica that waits for its predecessor hides that one, which may be waiting too.
+void describe_predecessor(const std::vector<Held>& claims, api::Slot& slot) {
+    const auto old = std::ranges::find_if(
+        claims, [](const Held& held) { return held.claim.state == ClaimState::Draining; });
+    if (slot.state != to_string(ClaimState::Awarded) || slot.detail.empty() || old == claims.end())
+        return;
+    slot.detail = with_reason(slot.detail, api::with_code(status_of(old->claim)));
 }
 
 void describe_reload(const placement::Claim& claim, const job::Spec& spec, api::Slot& slot) {
@@ -208,6 +220,7 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
         return out;
     }
     out = {view_claim(agent, spec, *held), index};
+    describe_predecessor(claims, out);
     if (spec != nullptr && view.is_outdated(claim)) tell_successor(agent, *spec, claims, out);
     if (spec != nullptr) describe_reload(claim, *spec, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
