@@ -26,6 +26,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kDrainPollEvery{200};
+constexpr milliseconds kDrainExplainEvery{30'000};
 // How long a drain waits for a replica that no node takes, and for one that no node has room for.
 constexpr milliseconds kPendingPatience{10'000};
 constexpr milliseconds kNoPlacePatience{2'000};
@@ -55,6 +56,23 @@ void print_drain_changes(Context& context, const Drain& before, const Drain& sta
         if (known || replica.state != "running") continue;
         print_drain_line(context, fmt::format("waiting for {} to finish", replica_label(replica)));
     }
+}
+
+// Has a line for each replica that is on its way, each after a line break.
+std::string moving_lines(const Drain& status) {
+    std::string out;
+    for (const auto& replica : status.replicas) {
+        if (replica.state != "moving") continue;
+        out += fmt::format("\n{}: {}", replica_label(replica), printable(replica.detail));
+    }
+    return out;
+}
+
+void explain_slow_drain(Context& context, const Drain& status, milliseconds& due) {
+    if (context.world.now() < due || !context.talkative()) return;
+    due = context.world.now() + kDrainExplainEvery;
+    const auto lines = moving_lines(status);
+    if (!lines.empty()) context.world.err << "still waiting for" << lines << std::endl;
 }
 
 std::string staying_line(const api::RemainingReplica& replica) {
@@ -216,14 +234,17 @@ Outcome<Drain> await_node(Context& context, const std::string& wanted, const std
     const Request request{.wanted = wanted, .path = "/v1/nodes/" + url_escaped(node) + "/drain"};
     const auto began = context.world.now();
     context.world.heed_interrupt();
+    auto explain_at = began + kDrainExplainEvery;
     for (;;) {
         auto status = received<Drain>(context.client.call(request));
         if (!status) return failed(status.error());
         if (is_over(*status)) return status;
+        explain_slow_drain(context, *status, explain_at);
         const auto hint = "shoal node inspect " + status->name;
         if (limit && context.world.now() - began >= *limit) {
             return failed({Exit::TimedOut, wanted,
-                           "the change has not finished in time, and continues in the background",
+                           "the change has not finished in time, and continues in the background" +
+                               moving_lines(*status),
                            hint});
         }
         if (!context.world.pause(kDrainPollEvery)) {
