@@ -11,6 +11,9 @@ def shop(image, order="start-first"):
 
 
 class Handover(ProcessTest):
+    def node(self, name, **options):
+        return super().node(name, flags=["--gateway", "off"], **options)
+
     def slot(self, node):
         return self.job(node, "shop%2Fweb")["slots"][0]
 
