@@ -1,5 +1,5 @@
 // A run in which a service with hooks gets several releases, under the invariants S99 to S101,
-// S130, L40 and all others. Its hook is written late, its verify job fails, and it loses a node
+// S140, L40 and all others. Its hook is written late, its verify job fails, and it loses a node
 // while a hook does not end.
 #include "chaos/scenarios/release_oracle.h"
 #include "chaos/scenarios/scenario_run.h"
@@ -89,14 +89,14 @@ private:
         const auto* stop = std::get_if<agent::StopContainer>(&effect);
         if (stop != nullptr && stop->id.slot.job == kPreStartJob &&
             machine.containers.contains(stop->id)) {
-            oracles_.fail("S130", "a release interrupts a migration");
+            oracles_.fail("S140", "a release interrupts a migration");
         }
         const auto* start = std::get_if<agent::StartContainer>(&effect);
         if (start == nullptr || start->id.slot.job != kPreStartJob) return;
         for (const auto& other : cluster_.machines()) {
             for (const auto& [id, container] : other->containers) {
                 if (id.slot != start->id.slot || id == start->id) continue;
-                oracles_.fail("S130", "a migration starts beside an earlier one");
+                oracles_.fail("S140", "a migration starts beside an earlier one");
             }
         }
     }

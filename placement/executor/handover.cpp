@@ -98,8 +98,10 @@ bool Executor::Handover::checked(const CheckReport& report) {
 // The coordinator waits too, but it may be of an older release or have an older view.
 bool Executor::Handover::waits_for_hook() {
     if (promise_.spec.hooks.kind != job::HookKind::PreStart) return false;
-    if (view_.is_outdated(executor_.claim_of(promise_, run_))) {
-        executor_.stop(now_, id_, StopReason::Superseded, out_);
+    const bool is_deleted = view_.is_deleted(promise_.spec);
+    if (is_deleted || view_.is_outdated(executor_.claim_of(promise_, run_))) {
+        executor_.stop(now_, id_, is_deleted ? StopReason::JobDeleted : StopReason::Superseded,
+                       out_);
         return true;
     }
     const auto reason = waits_for_earlier_hook(view_, promise_.spec);

@@ -26,7 +26,8 @@ std::optional<StopReason> reason_to_yield(bool has_lost, bool is_on_stale_copy) 
 
 // A migration that is interrupted may leave its data half changed.
 bool is_left_to_finish(const View& view, const Claim& ours) {
-    return is_at_work(ours) && view.is_outdated(ours) && !SHOAL_MUTANT(StopOutdatedHooks);
+    return is_at_work(ours) && (view.is_outdated(ours) || view.is_retired(ours.slot.job)) &&
+           !SHOAL_MUTANT(StopOutdatedHooks);
 }
 
 }  // namespace
@@ -75,7 +76,10 @@ void Executor::ask_to_stop(Instant now, const ContainerId& id, Effects& out) {
 // The evidence for stopping this replica now, if there is any. That nobody is heard is none.
 std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id, Run& run) const {
     const Promise& promise = ledger_.all().at(id);
-    if (view_.is_deleted(promise.spec)) return StopReason::JobDeleted;
+    const bool finishes = promise.spec.hooks.kind == job::HookKind::PreStart &&
+                          is_left_to_finish(view_, claim_of(promise, run));
+    if (finishes) run.yields_at = kNever;
+    if (view_.is_deleted(promise.spec) && !finishes) return StopReason::JobDeleted;
     if (mounts_locked_volume(view_, promise.spec, id.slot.index)) return StopReason::VolumeMoved;
     const job::Spec* job = view_.spec(id.slot.job);
     if (job == nullptr) {
@@ -90,12 +94,7 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
         return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;
     if (is_evicted(facts_.availability, spec)) return StopReason::DrainDeadline;
-    if (promise.spec.hooks.kind == job::HookKind::PreStart &&
-        is_left_to_finish(view_, claim_of(promise, run))) {
-        run.yields_at = kNever;
-        return std::nullopt;
-    }
-    return outdone(now, promise, spec, run);
+    return finishes ? std::nullopt : outdone(now, promise, spec, run);
 }
 
 // Whether the slot has run to its end with the job's present template, on any node.

@@ -55,7 +55,7 @@ bool may_run_containers(const View& view, const NodeId& node) {
 // `spec` is a pre_start job of the same service as the claim. The claim's job may be deleted.
 bool is_of_earlier_hook(const View& view, const job::Spec& spec, const Claim& claim) {
     if (claim.slot.job == spec.name) return !is_of(claim, spec);
-    const job::Spec* other = view.spec(claim.slot.job);
+    const job::Spec* other = view.stored(claim.slot.job);
     if (other == nullptr) return claim.state == ClaimState::Draining;
     return other->hooks.kind == job::HookKind::PreStart &&
            (other->hooks.revision != spec.hooks.revision || view.is_outdated(claim));

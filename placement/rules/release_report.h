@@ -29,7 +29,8 @@ struct ReleaseReport {
     std::optional<ReleaseVerdict> failure{};
     // "release 8 failed: web.0 on n2: its health check failed 2 times"
     StatusText reason{};
-    std::optional<CanaryReport> canary{};  // until the promotion, also during a pause
+    std::optional<CanaryReport> canary{};       // until the promotion, also during a pause
+    std::vector<std::string> removed_guards{};  // of its routes, by a rollback
 };
 
 // The number by which messages name a release. Without one, the generation takes its place.
@@ -45,5 +46,8 @@ struct ReleaseReport {
 // How much longer a release and its rollback may take because of the job's delays and monitor
 // periods.
 [[nodiscard]] Duration configured_wait(const job::Spec& spec, std::uint64_t replicas);
+
+// A sentence if the release of its project has made no progress with the job; otherwise empty.
+[[nodiscard]] std::string stall_report(const View& view, const job::Spec& spec);
 
 }  // namespace shoal::placement

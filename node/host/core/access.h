@@ -68,6 +68,8 @@ struct AccessObject {
 // The key in the cluster state whose value is the project that owns the volume.
 [[nodiscard]] std::string volume_owner_key(const std::string& volume);
 
-[[nodiscard]] access::Inventory inventory_of(const ClusterView& cluster);
+// `view` takes the place of the cluster's own.
+[[nodiscard]] access::Inventory inventory_of(const ClusterView& cluster,
+                                             const placement::View* view = nullptr);
 
 }  // namespace shoal::host

@@ -109,11 +109,12 @@ public:
 
     [[nodiscard]] api::Warnings warnings() const { return reporter_.warnings(cluster()); }
 
-    // Only features call these four, after allow() has accepted the caller. The first two set the
+    // Only features call these, after allow() has accepted the caller. The first three set the
     // field `request`. write() can delete a job, but refuses to store one.
     using Written = std::function<void(const store::WriteDone&)>;
     void write(agent::ClientWrite write, Written done);
     void submit(AdmissionPass pass, agent::ClientJob job, Written done);
+    void submit(AdmissionPass pass, agent::ClientRelease release, Written done);
     // Publishes facts of the host in this node's log.
     void publish(agent::HostFacts facts);
     void set_volume(agent::SetVolume change);

@@ -25,6 +25,7 @@ struct MessageLimits {
     // A PUT whose target begins with `large_prefix` may have a body of `large_body_max` instead.
     std::string_view large_prefix{};
     std::size_t large_body_max = 0;
+    std::string_view large_post_prefix{};  // the same for a POST, unless it is empty
 };
 
 enum class MessageKind : std::uint8_t { Request, Answer, AnswerWithoutBody };

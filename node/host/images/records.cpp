@@ -260,6 +260,8 @@ std::set<std::string> images_of_jobs(const ClusterView& cluster) {
         out.insert(images.begin(), images.end());
     };
     for (const auto& [name, job] : cluster.view().jobs) {
+        if (job.marked) add(job::pod_images(job.marked->container));
+        if (const auto& other = job.release.alternative) add(job::pod_images(other->container));
         if (!job.spec) continue;
         add(job::pod_images(job.spec->container));
         add(images_before(cluster, *job.spec));

@@ -6,6 +6,8 @@
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/release_routes.h"
+#include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
@@ -21,6 +23,9 @@ namespace {
 
 constexpr auto kJobShapes = std::to_array<Shape>({
     {"RollbackWrite", "Written name:text action:text"},
+    {"NewSecret", "name:text value_base64:text project?:text"},
+    {"NewRelease", "jobs?:[NewJob] restart?:[text] remove?:[text] keep?:[text] secrets?:[NewSecret] restart_users?:flag rollback?:flag deadline_ms?:number based_on?:number dry_run?:flag"},
+    {"ReleaseWrite", "Written name:text unkept?:[text] volumes?:[text] release?:number"},
 });
 
 constexpr auto kJobRoutes = std::to_array<Route>({
@@ -40,9 +45,12 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/promote", Who::Member, kOfWrite, "{}", "Written name:text", "promotes the canaries of a job, so that its release continues", promote_job},
     {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null}", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
     {"GET", "/v1/releases/{name}", Who::Member, "", "", "[PastRelease]", "lists the releases of a job or a project", list_releases},
+    {"POST", "/v1/releases/{name}/abort", Who::Member, "acks:number submission:text id:text", "{}", "Written id:text", "makes the release of a project fail", abort_release},
+    {"POST", "/v1/releases/{name}", Who::Member, "acks:number submission:text user:text message:text", "NewRelease", "Written name:text jobs:[ReleaseWrite] secrets:[text]", "releases jobs, secrets and removals of a project together", post_release},
+    {"GET", "/v1/rollouts/{name}", Who::Member, "id:text", "", "Rollout", "returns the progress of a project's release", show_rollout},
     {"GET", "/v1/diffs/{name}", Who::Member, "from:text to:text show_values:flag", "", "ReleaseDiff", "compares two releases", diff_releases},
-    {"GET", "/v1/rollbacks/{name}", Who::Member, "to:text show_values:flag", "", "RollbackPlan", "returns the plan of a rollback", show_rollback},
-    {"POST", "/v1/rollbacks/{name}", Who::Member, "acks:number submission:text release:text user:text message:text", "to:text", "[RollbackWrite]", "returns a job or a project to an earlier release", roll_back},
+    {"GET", "/v1/rollbacks/{name}", Who::Member, "to:text show_values:flag secrets:flag", "", "RollbackPlan", "returns the plan of a rollback", show_rollback},
+    {"POST", "/v1/rollbacks/{name}", Who::Member, "acks:number submission:text release:text user:text message:text", "to:text secrets?:flag", "[RollbackWrite]", "returns a job or a project to an earlier release", roll_back},
     {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
     {"GET", "/v1/timezones/{name}", Who::Member, "", "", "name:text now:text", "returns the time in a time zone, if this node knows the zone", show_time_zone},
 });
@@ -58,6 +66,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     auto out = upgrade_warnings(sight);
     append(out, time_zone_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, unknown_job_warnings(sight.cluster.view(), member.clock().wall()));
+    append(out, release_warnings(sight.cluster.view()));
     append(out, jobs::conflict_warnings(sight.cluster));
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {

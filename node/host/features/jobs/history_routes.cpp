@@ -39,17 +39,6 @@ Result<std::optional<job::ReleaseInfo>> release_parameter(const Call& call, cons
     return std::optional<job::ReleaseInfo>{std::move(*release)};
 }
 
-OperationResult<placement::RollbackPlan> checked_plan(const Call& call,
-                                                      const ReleaseHistory& history,
-                                                      const std::optional<job::ReleaseInfo>& to) {
-    auto plan = placement::plan_rollback(call.member().cluster().view(), history.jobs, to);
-    if (!plan) {
-        return reject(plan.error().code, plan.error().detail,
-                      "'shoal history' lists the releases for --to; or deploy the earlier file");
-    }
-    return jobs::prepare_rollback(call.member(), std::move(*plan));
-}
-
 }  // namespace
 
 Result<job::ReleaseInfo> requested_release(const Call& call, const WriteOptions& options) {
@@ -103,9 +92,15 @@ void show_rollback(const Call& call) {
     if (!show_values) return call.respond(error(show_values.error()));
     const auto to = release_parameter(call, "to", *history);
     if (!to) return call.respond(error(to.error()));
-    const auto plan = checked_plan(call, *history, *to);
-    if (!plan) return call.respond(error(plan.error()));
-    call.respond(typed_answer(view_rollback(cluster, *history, *plan, *show_values)));
+    const auto secrets = flag_of(call.request, "secrets");
+    if (!secrets) return call.respond(error(secrets.error()));
+    const auto prepared = jobs::prepare_rollback(call.member(), *history, *to, *secrets);
+    if (!prepared) return call.respond(error(prepared.error()));
+    auto out = view_rollback(cluster, *history, prepared->plan, *show_values);
+    for (const auto& [name, record] : prepared->secrets) {
+        out.secrets.push_back(name);
+    }
+    call.respond(typed_answer(out));
 }
 
 void roll_back(const Call& call) {
@@ -120,26 +115,23 @@ void roll_back(const Call& call) {
     if (!release) return call.respond(error(release.error()));
     // The target is required, so that a repeated request does not go further back.
     const auto label = call.body.find("to");
-    if (call.body.size() != 1 || label == call.body.end() || !label->is_string()) {
+    const json secrets = call.body.value("secrets", json(false));
+    if (call.body.size() != 1 + call.body.count("secrets") || !secrets.is_boolean() ||
+        label == call.body.end() || !label->is_string()) {
         return call.respond(error(Errc::Malformed, R"(expected a release, as in {"to": "7"})"));
     }
     const auto target = label->get<std::string>();
     const auto to = placement::find_release(history->releases, target);
     if (!to) return call.respond(error(to.error()));
-    auto plan = checked_plan(call, *history, *to);
+    auto plan = jobs::prepare_rollback(call.member(), *history, *to, secrets.get<bool>());
     if (!plan) return call.respond(error(plan.error()));
     if (release->message.empty()) release->message = "rollback to release " + target;
     const auto done = [respond = call.respond](const OperationResult<jobs::RolledBackJobs>& all) {
         if (!all) return respond(error(all.error()));
         auto out = json::array();
         for (const jobs::RolledBackJob& one : *all) {
-            out.push_back({{"name", one.name},
-                           {"action", std::string{to_string(one.action)}},
-                           {"generation", one.receipt.generation},
-                           {"acked", one.receipt.acked},
-                           {"wanted", one.receipt.wanted},
-                           {"missing", one.receipt.missing},
-                           {"submission", to_hex(one.receipt.submission)}});
+            out.push_back(receipt_json(one.receipt, "name", one.name));
+            out.back()["action"] = std::string{to_string(one.action)};
         }
         respond(answer(out));
     };

@@ -1,0 +1,221 @@
+#include "node/host/features/jobs/release_routes.h"
+
+#include "node/agent/release_records.h"
+#include "node/api/job_json.h"
+#include "node/host/features/jobs/admission.h"
+#include "node/host/features/jobs/history_routes.h"
+#include "node/host/features/jobs/job_ownership.h"
+#include "node/host/features/jobs/job_routes.h"
+#include "node/host/features/jobs/meant_job.h"
+#include "node/host/features/jobs/preparation.h"
+#include "node/host/features/jobs/release_operation.h"
+#include "node/host/features/secrets/secret_requests.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "placement/rules/rollback.h"
+
+#include <algorithm>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+class ReleaseReader {
+public:
+    ReleaseReader(const Call& call, const WriteOptions& options, agent::ClientRelease release)
+        : call_(call), options_(options), out_{call.caller, std::move(release)} {}
+
+    OperationResult<jobs::ReleaseRequest> read() {
+        std::string wrong;
+        FieldReader body{call_.body, wrong};
+        auto& release = out_.release;
+        release.removals = body.texts("remove");
+        release.kept = body.texts("keep");
+        release.rollback = body.flag("rollback");
+        release.deadline_ms = body.number("deadline_ms", job::kReleaseSpanMax);
+        out_.dry_run = body.flag("dry_run");
+        if (out_.dry_run) out_.caller.audit.reset();  // It changes no job and no secret.
+        if (!body.value("based_on").is_null()) out_.based_on = body.number("based_on", job::kUnset);
+        const auto restarts = body.texts("restart");
+        const bool restarts_users = body.flag("restart_users");
+        const json& specs = list_in(body, "jobs");
+        const json& secrets = list_in(body, "secrets");
+        body.refuse_unread();
+        if (!wrong.empty()) return reject(Errc::Malformed, wrong);
+        OperationResult<void> good;
+        const auto each = [&](const auto& items, auto add) {
+            for (auto item = items.begin(); good && item != items.end(); ++item) {
+                good = (this->*add)(*item);
+            }
+        };
+        each(release.removals, &ReleaseReader::add_name);
+        each(release.kept, &ReleaseReader::add_name);
+        each(secrets, &ReleaseReader::add_secret);
+        each(specs, &ReleaseReader::add_job);
+        each(restarts, &ReleaseReader::add_restart);
+        if (good && restarts_users) good = restart_users();
+        if (!good) return reject(good.error());
+        return std::move(out_);
+    }
+
+private:
+    static const json& list_in(FieldReader& body, std::string_view name) {
+        const json& list = body.value(name);
+        if (!list.is_null() && (!list.is_array() || list.size() > job::kReleaseMembersMax)) {
+            body.refuse(name, "expected a list of at most 500 objects");
+        }
+        return list;
+    }
+
+    OperationResult<void> add_name(const std::string& name) {
+        const auto& project = out_.release.project;
+        if (!job::is_name(name) || job::project_of(name) != project) {
+            return reject(Errc::Malformed, "'" + name.substr(0, 128) +
+                                               "' is not the name of a job in project " + project);
+        }
+        if (!names_.insert(name).second)
+            return reject(Errc::Malformed, "job '" + name + "' is listed twice");
+        if (names_.size() <= job::kReleaseMembersMax) return {};
+        return reject(Errc::TooLarge, "a release can have at most 500 jobs");
+    }
+
+    OperationResult<void> add_job(const json& body) {
+        auto spec = api::parse_job(body);
+        if (!spec) {
+            return reject(spec.error().code, "jobs[" + std::to_string(out_.submitted.size()) +
+                                                 "]: " + spec.error().detail);
+        }
+        if (auto good = add_name(spec->name); !good) return good;
+        out_.submitted.insert(spec->name);
+        jobs::limit_docker_sockets(call_.caller, *spec);
+        auto prepared =
+            jobs::prepare_submission(call_.member(), *spec, options_, out_.release.info);
+        if (!prepared) return reject(jobs::about_job(spec->name, prepared.error()));
+        out_.release.jobs.push_back(std::move(*prepared));
+        return {};
+    }
+
+    OperationResult<void> add_restart(const std::string& name) {
+        if (auto good = add_name(name); !good) return good;
+        const auto& cluster = call_.member().cluster();
+        const job::Spec* current = cluster.view().spec(name);
+        if (current == nullptr) return reject(no_such_job(cluster, name, Guess::Sure));
+        job::Spec spec = *current;
+        job::request_restart(spec, *current);
+        spec.release = agent::release_of(cluster.store(), spec);
+        out_.release.jobs.push_back(jobs::client_job(call_.member(), std::move(spec), options_));
+        return {};
+    }
+
+    OperationResult<void> add_secret(const json& item) {
+        std::string wrong;
+        FieldReader reader{item, wrong, "secrets."};
+        Call single = call_;
+        single.name = reader.text("name");
+        const auto project = reader.text("project");
+        if (const auto why = job::secret_name_error(single.name); !why.empty())
+            reader.refuse("name", why);
+        if (!project.empty() && project != out_.release.project)
+            reader.refuse("project", "expected the project of the release");
+        single.body = json{{"value_base64", reader.text("value_base64")}};
+        reader.refuse_unread();
+        if (!wrong.empty()) return reject(Errc::Malformed, wrong);
+        auto record =
+            allow(out_.caller, "PUT", {.path = "/v1/secrets/" + single.name, .project = project})
+                .and_then([&] { return requested_secret(single, project); });
+        if (!record) return reject(record.error());
+        out_.release.secrets[single.name] = std::move(*record);
+        return {};
+    }
+
+    // Jobs that run once are left out, because a restart would run them again.
+    OperationResult<void> restart_users() {
+        const auto& view = call_.member().cluster().view();
+        auto& release = out_.release;
+        const auto is_written = [&](const job::SecretMount& mount) {
+            return release.secrets.contains(mount.source);
+        };
+        for (const auto& name : view.jobs_of(release.project)) {
+            const job::Spec* spec = view.spec(name);
+            if (spec == nullptr || job::is_batch(*spec) ||
+                std::ranges::none_of(spec->container.secrets, is_written) ||
+                placement::is_one_off_task(view, placement::record_release(view, *spec)))
+                continue;
+            if (auto good = add_restart(name); !good) return good;
+            release.jobs.back().release.emplace(release.info).changes_secrets = true;
+        }
+        if (!release.jobs.empty()) return {};
+        return reject(Errc::Conflict,
+                      "no service of project " + release.project + " mounts the secret",
+                      "store it without a release");
+    }
+
+    const Call& call_;
+    WriteOptions options_;
+    jobs::ReleaseRequest out_;
+    std::set<std::string> names_;
+};
+
+OperationResult<jobs::ReleaseRequest> release_of_call(const Call& call) {
+    const auto project = deployable_project(call);
+    if (!project) return reject(project.error());
+    const auto options = write_options_of(call.request);
+    if (!options) return reject(options.error());
+    const auto info = requested_release(call, *options);
+    if (!info) return reject(info.error());
+    if (options->if_absent || info->id != options->submission) {
+        return reject(Errc::Malformed,
+                      "a release takes neither if_absent nor release; its ID is the submission");
+    }
+    return ReleaseReader{
+        call, *options, {.project = *project, .info = *info, .acks = options->acks}}
+        .read();
+}
+
+// Each job is answered as if it had been written alone.
+json release_json(const ClusterView& cluster, const std::string& project,
+                  const jobs::ReleaseReceipt& receipt) {
+    const SubmissionId& id = receipt.written.submission;
+    json out{{"jobs", json::array()}, {"secrets", json::array()}};
+    const auto* record = cluster.view().project_release(placement::release_name(project, id));
+    if (record == nullptr) return out;
+    out["secrets"] = record->secrets;
+    for (const auto& member : record->members) {
+        if (member.gen == 0) continue;
+        json one = receipt_json(receipt.of_job(cluster, member.job), "name", member.job);
+        const auto unkept = receipt.unkept.find(member.job);
+        if (unkept != receipt.unkept.end())
+            one.update(submission_json(cluster, member.job, id, unkept->second));
+        out["jobs"].push_back(std::move(one));
+    }
+    return out;
+}
+
+}  // namespace
+
+OperationResult<std::string> deployable_project(const Call& call) {
+    const auto project = call.name.substr(0, call.name.find_last_not_of('/') + 1);
+    if (!job::is_name(project) || project.find('/') != std::string::npos) {
+        return reject(Errc::Malformed, "name: expected the name of a project, such as shop");
+    }
+    const auto allowed =
+        access::check_job_name(call.caller.grant, call.member().cluster().view(), project + "/");
+    if (!allowed) return reject(allowed.error());
+    return project;
+}
+
+void post_release(const Call& call) {
+    auto request = release_of_call(call);
+    if (!request) return call.respond(error(request.error()));
+    const auto done =
+        [respond = call.respond, cluster = call.member().cluster(),
+         project = request->release.project](const OperationResult<jobs::ReleaseReceipt>& receipt) {
+            if (!receipt) return respond(error(receipt.error()));
+            respond(answer_write(receipt->written, "name", project,
+                                 release_json(cluster, project, *receipt)));
+        };
+    jobs::release_project(call.member(), std::move(*request), done);
+}
+
+}  // namespace shoal::host
