@@ -106,7 +106,7 @@ class Gateway(Wired):
         release(0)
         for version, member in enumerate((home, other)):
             self.until(lambda: post(member) == f"{version}ab", f"version {version} serves")
-            home.shoal("exec", "slow/web", "--", "rm", "/tmp/begun")
+            home.shoal("exec", "slow/web", "--", "busybox", "rm", "/tmp/begun")
             with connect(member) as connection:
                 connection.request("POST", "/cgi-bin/slow", b"a", {"host": "slow.test", "content-length": "2"})
                 self.until(lambda: "begun" in home.shoal("exec", "slow/web", "--", "ls", "/tmp").out, "it has arrived")

@@ -156,6 +156,29 @@ class Pulls(PullTest):
         self.assertEqual(ran.code, 0, ran)
         self.assertIn("using the image that is already known", ran.err)
 
+    def test_the_old_replica_runs_until_the_new_image_is_there(self):
+        a, = self.cluster("a")
+        self.assertEqual(a.cli("image", "load", IMAGE).code, 0)
+        registry = self.registry()
+        noise = random.Random(0).randbytes(1 << 20)
+        name = self.made_image(registry, "test/next", lambda tar: make_image.add(tar, "noise", noise))
+        slow = SlowWay(registry.host, pause=0, hold_after=100_000)
+        self.addCleanup(slow.close)
+        job = {"name": "db", "command": ["sleep", "1000"], "stop_grace_ms": 100,
+               "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
+
+        def slot():
+            return self.job(a, "db")["slots"][0]
+
+        self.apply(a, image=NAME + ":1", **job)
+        until(lambda: slot()["state"] == "healthy", "the first version runs", a)
+        before = self.stores["a"].pids()
+        self.apply(a, image=f"{slow.host}/{name}", **job)
+        until(lambda: slow.passed >= 100_000 and "is pulling" in slot()["detail"], "the download hangs", a)
+        self.assertEqual((slot()["state"], self.stores["a"].pids()), ("healthy", before))
+        slow.released.set()
+        until(lambda: (slot()["state"], slot()["epoch"]) == ("healthy", 2), "the second version runs", a)
+
     def test_nginx_by_its_name_alone(self):
         """Docker Hub is elsewhere: this machine has a mirror of it, as companies do."""
         registry = self.registry()

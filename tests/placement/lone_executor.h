@@ -131,7 +131,7 @@ public:
         machine_->images().weighed({digest, bytes});
     }
 
-    // takes() no longer answers the request for the images.
+    // synced() no longer answers the request for the images.
     void lacks_images() { has_images_ = false; }
 
     void is_troubled(const std::string& why) { machine_->troubled(why); }
@@ -148,6 +148,9 @@ public:
         for (const Persist& persist : all<Persist>(effects)) {
             disk_.write(persist.batch);
             append(out, persisted(persist.token));
+        }
+        for (const CheckContainer& check : all<CheckContainer>(out)) {
+            if (has_images_) append(out, checks({check.id, check.number, CheckOutcome::Passed}));
         }
         return out;
     }
@@ -179,9 +182,6 @@ public:
                           .slots = std::move(slots)};
         Effects out = awarded(award);
         append(out, synced(out));
-        for (const CheckContainer& check : all<CheckContainer>(out)) {
-            if (has_images_) append(out, checks({check.id, check.number, CheckOutcome::Passed}));
-        }
         return out;
     }
 

@@ -52,7 +52,7 @@ TEST_F(Trial, BeginsAnewForWhatFellOver) {
     EXPECT_FALSE(fell->on_trial);
     (void)lone.waits(seconds{1});
     EXPECT_TRUE(said(lone.reports(kNew, ContainerState::Running))->on_trial);
-    EXPECT_FALSE(said(lone.waits(seconds{4})));
+    EXPECT_FALSE(said(lone.waits(seconds{59})));
     EXPECT_TRUE(stands(*said(lone.waits(seconds{1}))));
 }
 
