@@ -33,6 +33,13 @@ constexpr milliseconds kExplainAfter{2'000};  // placing takes a moment, and tha
 constexpr milliseconds kHopeless{10'000};     // waiting that long while no node bids
 constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back by then
 
+// A first version gets no verdict, so only its replicas show this.
+bool is_on_probation(const Job& job) {
+    return std::ranges::any_of(job.slots, [](const api::Slot& slot) {
+        return slot.detail.code.cause == Cause::Probation;
+    });
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending,
@@ -94,7 +101,8 @@ private:
     }
 
     [[nodiscard]] bool is_monitored() const {
-        return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict);
+        return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict) ||
+               std::ranges::any_of(ahead_, is_on_probation);
     }
 
     // Returns the failure if the cluster has ended the release.

@@ -131,6 +131,9 @@ public:
         machine_->images().weighed({digest, bytes});
     }
 
+    // synced() no longer answers the request for the images.
+    void lacks_images() { has_images_ = false; }
+
     void is_troubled(const std::string& why) { machine_->troubled(why); }
 
     Effects drains(bool stop_containers = true) {
@@ -145,6 +148,9 @@ public:
         for (const Persist& persist : all<Persist>(effects)) {
             disk_.write(persist.batch);
             append(out, persisted(persist.token));
+        }
+        for (const CheckContainer& check : all<CheckContainer>(out)) {
+            if (has_images_) append(out, checks({check.id, check.number, CheckOutcome::Passed}));
         }
         return out;
     }
@@ -219,6 +225,7 @@ private:
     tests::Disk disk_;
     std::unique_ptr<Executor> machine_;
     Instant now_ = kMorning;
+    bool has_images_ = true;
 };
 
 inline std::vector<RefusedSlot> refused(const Effects& effects) {
