@@ -26,6 +26,7 @@ struct RouteArguments {
     std::string mode{};
     std::string page{};
     bool follow = false;
+    bool moves_sticky = false;
 };
 
 std::string services_text(const Json& route) {
@@ -158,8 +159,8 @@ Outcome<std::map<std::string, Json>> weight_requests(const std::vector<std::stri
     return out;
 }
 
-Outcome<Exit> run_route_weight(Context& context, const std::vector<std::string>& words) {
-    const auto requests = weight_requests(words);
+Outcome<Exit> run_route_weight(Context& context, const RouteArguments& arguments) {
+    const auto requests = weight_requests(arguments.weights);
     if (!requests) return failed(requests.error());
     // A misspelled job must not leave the others with their new weights.
     for (const auto& [name, body] : *requests) {
@@ -173,6 +174,7 @@ Outcome<Exit> run_route_weight(Context& context, const std::vector<std::string>&
                         .method = "POST",
                         .path = job_path(name) + "/weights"};
         request.body.emplace(body);
+        if (arguments.moves_sticky) (*request.body)["move_sticky"] = true;
         const auto answer = write(context, std::move(request));
         if (!answer) return failed(naming_older_agent(answer.error()));
         view.document.push_back(*answer);
@@ -181,6 +183,12 @@ Outcome<Exit> run_route_weight(Context& context, const std::vector<std::string>&
             printable(fmt::format("weights of '{}' saved: {}", name, written(*answer))) + "\n";
     }
     print(view, context.flags.shape, context.world.out);
+    const auto is_zero = [](const std::string& word) { return word.ends_with("=0"); };
+    if (context.talkative() && !arguments.moves_sticky &&
+        std::ranges::any_of(arguments.weights, is_zero)) {
+        context.world.err
+            << "clients of a sticky route stay at their replica; to move them, add --move-sticky\n";
+    }
     return Exit::Ok;
 }
 
@@ -229,11 +237,13 @@ void add_route_commands(Program& program) {
                         });
     logs.add_option("HOST", arguments->subject, "print only the requests for this host");
     logs.add_flag("-f,--follow", arguments->follow, "keep printing new requests");
-    program
-        .command(
-            group, "weight", "set the share of requests that a job or a replica gets",
-            [arguments](Context& context) { return run_route_weight(context, arguments->weights); },
-            {.acks = true})
+    auto weight = program.command(
+        group, "weight", "set the share of requests that a job or a replica gets",
+        [arguments](Context& context) { return run_route_weight(context, *arguments); },
+        {.acks = true});
+    weight.add_flag("--move-sticky", arguments->moves_sticky,
+                    "also move sticky clients away from replicas with the weight 0");
+    weight
         .add_option("WEIGHT", arguments->weights,
                     "JOB=N or JOB.SLOT=N; N is from 0 to 10000, or 'default'")
         .required();

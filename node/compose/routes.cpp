@@ -55,6 +55,8 @@ private:
             {"exact", flag(out_.exact)},
             {"prefix", flag(out_.prefix)},
             {"strip_path", flag(out_.strip_path)},
+            {"rewrite_redirects", flag(out_.rewrite_redirects)},
+            {"compress", flag(out_.compress)},
             {"port", number(out_.port, 1)},
             {"protocol", [this](const Member& key) { read_protocol(key); }},
             {"tls", [this](const Member& key) { read_tls(key); }},
@@ -171,10 +173,12 @@ private:
     }
 
     void read_protocol(const Member& key) {
-        if (key.value.text == "h2c") {
+        const auto& name = key.value.text;
+        out_.replica_tls = name == "https" || name == "h2";
+        if (name == "h2c" || name == "h2") {
             out_.protocol = job::RouteProtocol::H2c;
-        } else if (key.value.text != "http") {
-            problems_.unfit(key.value, key.key, "http, or h2c for gRPC");
+        } else if (name != "http" && name != "https") {
+            problems_.unfit(key.value, key.key, "http, or h2c for gRPC; with TLS, https or h2");
         }
     }
 
@@ -202,6 +206,7 @@ private:
         read_keys(key,
                   {{"basic", secret(auth.basic)},
                    {"bearer", secret(auth.bearer)},
+                   {"allow_preflight", flag(auth.allow_preflight)},
                    {"jwt", section({{"keys", keys},
                                     {"issuer", text(auth.jwt_issuer)},
                                     {"audience", text(auth.jwt_audience)}})},
@@ -209,6 +214,7 @@ private:
                     section({{"service", [this](const Member& one) { read_forward_service(one); }},
                              {"port", number(auth.forward_port, 1)},
                              {"path", text(auth.forward_path)},
+                             {"cookies", flag(auth.forward_cookies)},
                              {"headers", texts(auth.forward_headers)}})}});
         if (job::has_auth(out_) || problems_.size() != before) return;
         problems_.add(key.mark,

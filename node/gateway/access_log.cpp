@@ -15,6 +15,11 @@ std::string_view route_of_backend(std::string_view backend) {
     return backend.size() < kIdSize ? std::string_view{} : backend.substr(0, kIdSize);
 }
 
+std::string logged_client(std::string_view field) {
+    const auto addresses = split(field, '/');
+    return std::string{addresses.back() == "-" ? addresses.front() : addresses.back()};
+}
+
 std::string from_hex(std::string_view digits) {
     std::string out;
     for (; digits.size() >= 2; digits.remove_prefix(2)) {
@@ -69,7 +74,7 @@ std::vector<LoggedRequest> AccessLog::after(std::uint64_t number) const {
                        .duration_ms = parse_number(fields[2]).value_or(0),
                        .bytes = parse_number(fields[3]).value_or(0),
                        .server = std::string{fields[4]},
-                       .client = std::string{fields[5]},
+                       .client = logged_client(fields[5]),
                        .method = from_hex(fields[6]),
                        .host = from_hex(fields[7]),
                        .path = from_hex(fields[8])});

@@ -17,8 +17,9 @@
 namespace shoal::gateway {
 
 // The client's text is in hex, and the query is left out because it may contain credentials.
+// A request that HAProxy cannot parse has only the address of its connection, before the slash.
 inline constexpr const char* kLogFormat =
-    "%b %ST %Ta %B %s %[var(txn.client)] %[capture.req.method,hex] %[var(txn.host),hex] "
+    "%b %ST %Ta %B %s %ci/%[var(txn.client)] %[capture.req.method,hex] %[var(txn.host),hex] "
     "%[var(txn.path),hex]";
 
 struct LoggedRequest {

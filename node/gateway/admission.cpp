@@ -44,6 +44,11 @@ bool is_of_same_file(const job::Spec& spec, const std::string& other) {
                                   job::project_of(other) == job::project_of(spec.name));
 }
 
+bool is_retiring_sibling(const Cluster& cluster, const job::Spec& spec, const std::string& other) {
+    return cluster.view.release(other).retires &&
+           job::project_of(other) == job::project_of(spec.name);
+}
+
 struct JobWrite {
     const job::Spec& spec;
     const job::Spec* before = nullptr;  // null if the job is new, or has expired
@@ -58,6 +63,7 @@ Result<void> admit_published_ports(const Cluster& cluster, const JobWrite& write
     if (!cluster.settings.ui.empty()) return port_conflict(port, spec.name, "shoal's API");
     for (const auto& name : cluster.view.routed) {
         if (write.is_change ? name == spec.name : is_of_same_file(spec, name)) continue;
+        if (is_retiring_sibling(cluster, spec, name)) continue;
         return port_conflict(port, spec.name, "the routes of " + name);
     }
     return {};
@@ -79,7 +85,7 @@ Result<void> admit_first_route(const Cluster& cluster, const job::Spec& spec) {
     for (const auto& [name, port] : port_rivals(cluster)) {
         // A job that only waits for a port of the gateway does not get it.
         if (is_in_use(cluster) && !has_replica_at(cluster.view, name, port)) continue;
-        if (is_of_same_file(spec, name)) continue;
+        if (is_of_same_file(spec, name) || is_retiring_sibling(cluster, spec, name)) continue;
         return port_conflict(port, name, "the routes of " + spec.name);
     }
     return {};

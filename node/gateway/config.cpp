@@ -81,6 +81,10 @@ Files files_of(const Config& config) {
         }
     }
     out[kConfigFile] = std::move(text);
+    auto& gaps = out[kGapFile];
+    for (const auto& [backend, end] : config.gaps) {
+        gaps += words({backend, end + "\n"});
+    }
     auto& blocks = out[kBlockFile];
     for (const auto& range : config.blocks) {
         blocks.append(range).append("\n");
@@ -90,11 +94,15 @@ Files files_of(const Config& config) {
 
 Config without_reload(Config running, const Config& wanted) {
     running.blocks = wanted.blocks;
+    const bool can_hold = running.head.find(kGapFile) != std::string::npos;
     for (auto& [name, backend] : running.backends) {
         const auto next = wanted.backends.find(name);
         if (next != wanted.backends.end() && next->second.rules == backend.rules) {
             backend = next->second;
+            running.gaps.erase(name);
         }
+        const auto gap = wanted.gaps.find(name);
+        if (can_hold && gap != wanted.gaps.end()) running.gaps.insert(*gap);
     }
     return running;
 }
@@ -102,9 +110,14 @@ Config without_reload(Config running, const Config& wanted) {
 std::vector<Command> commands_for(const Config& running, const Config& wanted,
                                   std::set<std::string>& retired) {
     std::vector<Command> out;
+    // Requests are held before the last server goes, and until the next one is there.
+    Picks all_gaps = wanted.gaps;
+    all_gaps.insert(running.gaps.begin(), running.gaps.end());
+    change_picks(kGapFile, running.gaps, all_gaps, out);
     for (const auto& [name, backend] : wanted.backends) {
         change_backend(name, running.backends.at(name), backend, retired, out);
     }
+    change_picks(kGapFile, all_gaps, wanted.gaps, out);
     for (const auto& range : wanted.blocks) {
         if (!running.blocks.contains(range)) out.push_back({words({"add acl", kBlockFile, range})});
     }

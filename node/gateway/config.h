@@ -13,6 +13,9 @@ namespace shoal::gateway {
 
 inline constexpr const char* kConfigFile = "haproxy.cfg";
 inline constexpr const char* kBlockFile = "block.acl";
+inline constexpr const char* kGapFile = "gaps.map";
+// It has a line "FILE NAME..." for each certificate.
+inline constexpr const char* kCertificateList = "certificates.list";
 // It has a line "ADDRESS PORT" for each listener, and is only for the agent.
 inline constexpr const char* kListenerFile = "listeners";
 
@@ -36,6 +39,7 @@ struct Config {
     std::map<std::string, Backend> backends{};
     Files files{};  // those that the socket does not change
     std::set<std::string> blocks{};
+    Picks gaps{};  // for each backend whose requests are held: until when, in seconds since 1970
     friend bool operator==(const Config&, const Config&) = default;
 };
 

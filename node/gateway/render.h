@@ -27,10 +27,11 @@ struct VerificationKey {
 
 // What the secret or the key set of a route's authentication contains.
 struct Credentials {
-    std::string error{};  // If this is set, the route responds with 503.
+    std::string error{};  // If this is set, the route responds with 503, unless `is_partial`.
     std::string users{};  // the content of the htpasswd file, which only the agent reads
     std::vector<std::string> token_digests{};  // SHA-256, as bytes
     std::vector<VerificationKey> keys{};
+    bool is_partial = false;  // These are what the faulty secret has kept of its last usable value.
 };
 
 struct ServedCertificate {
@@ -65,7 +66,10 @@ struct Materials {
     std::string acme_thumbprint{};
 };
 
+// Until when, at the latest, the requests of a route are held, by the ID of its entry.
+using Gaps = std::map<std::string, WallTime>;
+
 [[nodiscard]] Config render(const Wanted& wanted, const Materials& materials,
-                            const NodeSetup& setup);
+                            const NodeSetup& setup, const Gaps& gaps = {});
 
 }  // namespace shoal::gateway

@@ -1,6 +1,7 @@
 #include "node/gateway/render_route.h"
 
 #include "node/gateway/lines.h"
+#include "node/gateway/render_rewriting.h"
 #include "node/gateway/text.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
@@ -15,13 +16,22 @@ constexpr const char* kDefaultMaintenancePage =
 constexpr const char* kBreakerOptions =
     " check inter 60s fastinter 1s downinter 1s rise 2 observe layer7 error-limit 5 on-error "
     "mark-down";
+// Event streams and gRPC are left out, because their messages must arrive at once.
+constexpr const char* kCompressedTypes =
+    "text/html text/css text/plain text/javascript text/xml text/csv text/markdown image/svg+xml "
+    "application/javascript application/json application/xml application/xhtml+xml "
+    "application/rss+xml application/atom+xml application/ld+json application/manifest+json "
+    "application/wasm";
 
-std::string literal(std::string_view text) {
-    return "%[bin(" + hex(text) + ")]";
+// A container's certificate is rarely issued for its address, so it is not verified.
+std::string protocol_options(bool is_http2, bool has_tls) {
+    if (!has_tls) return is_http2 ? " proto h2" : "";
+    return std::string{" ssl verify none sni var(txn.host)"} + (is_http2 ? " alpn h2" : "");
 }
 
 std::string shard_sample(const std::string& shard) {
-    if (shard == "client") return "var(txn.client)";
+    // HAProxy cannot hash an address, and `concat` turns it into text.
+    if (shard == "client") return "var(txn.client),concat(.)";
     if (shard == "path") return "var(txn.path)";
     const auto name = "(" + shard.substr(shard.find(':') + 1) + ")";
     if (shard.starts_with("header:")) return "req.fhdr" + name;
@@ -31,9 +41,9 @@ std::string shard_sample(const std::string& shard) {
 std::map<std::string, ServerLine> server_lines(const Servers& servers, bool breaker) {
     std::map<std::string, ServerLine> out;
     for (const auto& [name, server] : servers) {
-        out[name] = {
-            server.address + (server.h2c ? " proto h2" : "") + (breaker ? kBreakerOptions : ""),
-            server.weight};
+        out[name] = {server.address + protocol_options(server.h2c, server.tls) +
+                         (breaker ? kBreakerOptions : ""),
+                     server.weight};
     }
     return out;
 }
@@ -52,12 +62,15 @@ public:
         authenticate();
         limit_body();
         use_cache();
-        rewrite();
-        respond();
+        compress();
+        set_timeout();
         if (route_.replica_hosts) add_replica_backend();
         Backend& backend = out_.backends[id_];
         backend.servers = server_lines(in_.servers.replicas, route_.breaker);
         backend.picks = choose_server();
+        render_rewriting(in_.entry, rules_);
+        respond();
+        if (has_picks()) rules_.add("use-server %[var(txn.pick)] if { var(txn.pick) -m found }");
         if (in_.entry.job.empty()) add_api();
         backend.rules = rules_.text();
     }
@@ -121,9 +134,10 @@ private:
 
     void authenticate() {
         const job::RouteAuth& auth = route_.auth;
-        if (!in_.credentials.error.empty()) {
+        if (!in_.credentials.error.empty() && !in_.credentials.is_partial) {
             return rules_.refuse(503, "authentication is not available", "if TRUE");
         }
+        if (job::has_auth(route_)) exempt_preflights();
         if (!auth.basic.empty()) check_login();
         if (!auth.jwt_keys.empty()) check_jwt();
         if (!auth.forward_job.empty()) ask_service();
@@ -132,12 +146,24 @@ private:
         for (const auto& digest : in_.credentials.token_digests) {
             digests.append(hex(digest)).append("\n");
         }
-        unauthorized("unless { http_auth_bearer,sha2(256),hex -m str -f ",
-                     add_file(digests, ".tokens"), " }");
+        unauthorized("!{ http_auth_bearer,sha2(256),hex -m str -f ", add_file(digests, ".tokens"),
+                     " }");
+    }
+
+    // Defines the condition `checked`, which holds for each request that needs authentication.
+    void exempt_preflights() {
+        rules_.add("acl checked var(txn.preflight,0) -m int 0");
+        if (!route_.auth.allow_preflight) return;
+        rules_.request(
+            "set-var(txn.preflight) int(1) if METH_OPTIONS { req.hdr(origin) -m found } "
+            "{ req.hdr(access-control-request-method) -m found } "
+            "!{ req.hdr_val(content-length) gt 0 } !{ req.hdr(transfer-encoding) -m found }");
+        // The replica may rely on the gateway having checked this header.
+        rules_.request("del-header authorization if !checked");
     }
 
     void unauthorized(const auto&... condition) {
-        rules_.refuse(401, "unauthorized", "hdr www-authenticate Bearer ", condition...);
+        rules_.refuse(401, "unauthorized", "hdr www-authenticate Bearer if checked ", condition...);
     }
 
     // The agent checks the hash, and HAProxy remembers a success until the users change.
@@ -145,7 +171,8 @@ private:
         rules_.request("set-var(txn.login) req.fhdr(authorization),concat(:", id_, ":",
                        hash_text(in_.credentials.users), "),sha2(256)");
         rules_.add("acl known var(txn.login),table_gpt0(self/logins) eq 1");
-        rules_.request("auth realm shoal unless { var(txn.login) -m found }");
+        rules_.add("acl known var(txn.preflight) -m found");
+        rules_.request("auth realm shoal if checked !{ var(txn.login) -m found }");
         rules_.request("lua.login ", id_, " unless known");
         rules_.refuse(503, "authentication is not available",
                       "if !known !{ var(txn.asked) -m int 200 401 }");
@@ -164,19 +191,18 @@ private:
             rules_.add("acl signed var(txn.jwt),jwt_verify(", key.algorithm, ",",
                        add_file(key.pem, ".pub"), ") -m int 1");
         }
-        unauthorized("unless signed");
-        unauthorized("unless { ", kClaim, "exp','int'),sub(txn.now) -m int gt 0 }");
-        unauthorized("if { ", kClaim, "nbf','int'),sub(txn.now) -m int gt 0 }");
+        unauthorized("!signed");
+        unauthorized("!{ ", kClaim, "exp','int'),sub(txn.now) -m int gt 0 }");
+        unauthorized("{ ", kClaim, "nbf','int'),sub(txn.now) -m int gt 0 }");
         if (!route_.auth.jwt_issuer.empty()) {
-            unauthorized("unless { ", kClaim, "iss'),hex -m str ", hex(route_.auth.jwt_issuer),
-                         " }");
+            unauthorized("!{ ", kClaim, "iss'),hex -m str ", hex(route_.auth.jwt_issuer), " }");
         }
         if (route_.auth.jwt_audience.empty()) return;
         for (const auto* place : {"", "[0]", "[1]", "[2]", "[3]", "[4]", "[5]", "[6]", "[7]"}) {
             rules_.add("acl addressed ", kClaim, "aud", place, "'),hex -m str ",
                        hex(route_.auth.jwt_audience));
         }
-        unauthorized("unless addressed");
+        unauthorized("!addressed");
     }
 
     void ask_service() {
@@ -188,19 +214,21 @@ private:
                        hex(auth.forward_path.empty() ? "/" : auth.forward_path), " ",
                        hex("," + lower(join(auth.forward_headers, ","))));
         rules_.refuse(503, "authentication is not available",
-                      "unless { var(txn.asked) -m int 200:299 }");
+                      "if checked !{ var(txn.asked) -m found }");
+        rules_.add("acl admitted var(txn.asked) -m int 200:299");
+        rules_.request("use-service lua.refusal if checked !admitted");
+        rules_.refuse(431, "the headers of the authentication service are too large",
+                      "if { var(txn.overflow) -m found }");
+        if (auth.forward_cookies) rules_.add("http-response lua.cookies if admitted");
     }
 
-    // HAProxy cannot count a stream, so a body must have a length.
     void limit_body() {
         if (route_.max_body == 0) return;
-        constexpr const char* kUnsized = "the request needs a Content-Length";
-        rules_.add("acl sized req.hdr(content-length) -m found");
         rules_.refuse(413, "the request is too large", "if { req.hdr_val(content-length) gt ",
                       route_.max_body, " }");
-        rules_.request("wait-for-body time 10s at-least 1 if !sized");
-        rules_.refuse(411, kUnsized, "if !sized { req.body_len gt 0 }");
-        rules_.refuse(411, kUnsized, "if !sized { req.hdr(transfer-encoding) -m found }");
+        rules_.add("filter lua.body_limit");
+        rules_.request("set-var(txn.body_limit) int(", route_.max_body,
+                       ") unless { req.hdr(content-length) -m found }");
     }
 
     // HAProxy itself caches no request that has an Authorization header.
@@ -211,51 +239,40 @@ private:
         rules_.request(
             "set-var(txn.private) bool(1) if { req.hdr(cookie) -m found } || "
             "{ req.hdr(upgrade) -m found } || { req.hdr(authorization) -m found }");
+        // A proxy may pass on a client's headers, and the cache's key includes neither of these.
+        rules_.request("set-var(req.host) req.fhdr(host)");
+        rules_.request(
+            "set-var(txn.private) bool(1) if !{ req.fhdr(x-forwarded-host),strcmp(req.host) eq 0 "
+            "}");
+        rules_.request("del-header x-forwarded-port unless { var(txn.private) -m found }");
+        rules_.add("filter cache responses");
         rules_.request("cache-use responses unless { var(txn.private) -m found }");
         rules_.add("http-response set-header cache-control max-age=", route_.cache_ms / 1000,
                    " if { status 200 } !{ res.hdr(cache-control) -m found } ", kPublic);
         rules_.add("http-response cache-store responses if ", kPublic);
     }
 
-    void rewrite() {
-        const auto prefix = route_.path.substr(0, route_.path.find_last_not_of('/') + 1);
-        if (route_.strip_path && !prefix.empty()) {
-            const auto segments = static_cast<std::uint64_t>(std::ranges::count(prefix, '/'));
-            if (route_.prefix) {
-                rules_.request("set-path /%[path,regsub(^/+,/),bytes(",
-                               url_escaped(prefix, "-._~/!$&'()+,=:@").size(), "),ltrim(/)]");
-            } else {
-                rules_.request("set-path '/%[path,regsub(\"^(/+[^/]+){", segments, "}/*\",)]'");
-            }
-            rules_.request("set-header x-forwarded-prefix ", literal(prefix));
-        }
-        set_headers("http-request", route_.request_headers);
-        set_headers("http-after-response", route_.response_headers);
+    // The filter follows that of the cache, which so stores one response for all clients.
+    void compress() {
+        if (!route_.compress) return;
+        rules_.add("filter compression");
+        rules_.add("compression algo gzip");
+        rules_.add("compression type ", kCompressedTypes);
+    }
+
+    void set_timeout() {
         const auto is_h2c = [](const Target& one) {
             return one.protocol == job::RouteProtocol::H2c;
         };
         if (route_.timeout_ms != 0) {
             rules_.add("timeout server ", route_.timeout_ms);
+            if (route_.timeout_ms > 3'600'000) rules_.add("timeout tunnel ", route_.timeout_ms);
         } else if (std::ranges::any_of(in_.entry.targets, is_h2c)) {
             rules_.add("timeout server 1h");
         }
     }
 
-    void set_headers(const char* phase, const std::map<std::string, std::string>& headers) {
-        for (const auto& [name, value] : headers) {
-            if (value.empty()) {
-                rules_.add(phase, " del-header ", name);
-            } else {
-                rules_.add(phase, " set-header ", name, " ", literal(value));
-            }
-        }
-    }
-
     void respond() {
-        if (!route_.redirect.empty()) {
-            const auto url = route_.redirect.substr(0, route_.redirect.find_last_not_of('/') + 1);
-            rules_.request("redirect prefix ", literal(url), " code 308");
-        }
         const job::FixedResponse& response = route_.respond;
         if (response.status == 0) return;
         if (response.body.empty()) return rules_.request("return status ", response.status);
@@ -278,28 +295,61 @@ private:
             "}");
         rules.request("set-dst var(txn.to),field(1,:) unless { var(txn.to) -m beg [ }");
         rules.request("set-dst-port var(txn.to),field(-1,:)");
-        const bool h2c = route_.protocol == job::RouteProtocol::H2c;
-        rules.add("server replica 0.0.0.0:0", h2c ? " proto h2" : "");
-        out_.backends[name] = {.rules = rules.text(),
-                               .picks = replica_picks(in_.servers.replicas, in_.entry.job)};
+        Picks picks = replica_picks(in_.servers.replicas, in_.entry.job);
+        if (rewrites_by_version(in_.entry)) {
+            rules.request("set-var(txn.earlier) var(txn.to),map(", name, ".map)");
+            for (const auto& [key, server] : in_.servers.replicas) {
+                if (server.is_fallback) picks[server.address] = server.address;
+            }
+        }
+        render_rewriting(in_.entry, rules);
+        rules.add("server replica 0.0.0.0:0",
+                  protocol_options(route_.protocol == job::RouteProtocol::H2c, route_.replica_tls));
+        out_.backends[name] = {.rules = rules.text(), .picks = std::move(picks)};
     }
 
+    [[nodiscard]] bool has_picks() const {
+        return route_.sticky || !route_.shard.empty() || rewrites_by_version(in_.entry);
+    }
+
+    // Sets txn.pick to the name of a server, unless HAProxy may take the next one.
     Picks choose_server() {
+        const Servers& servers = in_.servers.replicas;
+        const auto map = "map(" + id_ + ".map)";
+        Picks out;
         if (!route_.shard.empty()) {
-            const auto key = shard_sample(route_.shard);
-            rules_.add("use-server %[", key, ",crc32(1),mod(", kShardBuckets, "),map(", id_,
-                       ".map)] if { ", key, " -m found }");
-            return shard_picks(in_.servers.replicas);
+            rules_.request("set-var(txn.pick) ", shard_sample(route_.shard), ",crc32(1),mod(",
+                           kShardBuckets, "),", map);
+            out = shard_picks(servers);
+        } else if (route_.sticky) {
+            follow_cookie(map);
+            out = sticky_picks(servers);
         }
-        if (!route_.sticky) return {};
+        if (!rewrites_by_version(in_.entry)) return out;
+        // HAProxy's own choice would come after the rewriting, which depends on it.
+        rules_.request("set-var(txn.pick) rand(", kShardBuckets, "),", map,
+                       " unless { var(txn.pick) -m found }");
+        rules_.request("set-var(txn.earlier) var(txn.pick),", map);
+        out.merge(shard_picks(servers));
+        for (const auto& [name, server] : servers) {
+            if (server.is_fallback) out[name] = name;
+        }
+        return out;
+    }
+
+    // The cookie is the key of sticky_picks() that leads to the server which has responded.
+    void follow_cookie(const std::string& map) {
         rules_.request("set-var(txn.had) req.cook(shoal-", id_, ")");
-        rules_.add("use-server %[var(txn.had),map(", id_, ".map)] if { var(txn.had) -m found }");
+        rules_.request("set-var(txn.pick) var(txn.had),", map);
+        rules_.add("http-response set-var(txn.server) srv_name");
         rules_.add("http-response set-var(txn.has) srv_name,field(1,_)");
+        rules_.add("http-response set-var(txn.has) var(txn.has),concat(c) if !{ var(txn.has),", map,
+                   ",strcmp(txn.server) eq 0 } { var(txn.has),concat(c),", map,
+                   ",strcmp(txn.server) eq 0 }");
         rules_.add(
             "http-response add-header set-cookie \"shoal-", id_,
             "=%[var(txn.has)]; Path=/; HttpOnly; SameSite=Lax\" if { var(txn.has) -m found } "
             "!{ var(txn.had),strcmp(txn.has) eq 0 }");
-        return sticky_picks(in_.servers.replicas);
     }
 
     void add_api() {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 namespace shoal::gateway {
@@ -20,6 +21,11 @@ struct Server {
     bool h2c = false;
     bool canary = false;
     bool stands = false;  // It is past its trial, so it is preferred to another of its slot.
+    bool tls = false;
+    bool is_stopping = false;
+    bool is_fallback = false;   // It runs the last good version during a release.
+    bool is_vacated = false;    // Its sticky clients must move.
+    std::uint64_t version = 0;  // the generation of its template
     friend bool operator==(const Server&, const Server&) = default;
 };
 
@@ -31,7 +37,10 @@ using AddressOf = std::function<std::string(const catalog::Candidate&, std::uint
 
 struct RouteServers {
     Servers replicas{};
-    Servers forward{};  // of the job that authenticates the requests
+    Servers forward{};                        // of the job that authenticates the requests
+    std::set<std::string> cached_versions{};  // of a route with a cache: the versions that respond
+    bool has_volume = false;                  // One of its jobs cannot be replaced without a gap.
+    bool expects_replica = false;             // That job is neither stopped nor failing.
 };
 
 [[nodiscard]] RouteServers servers_of(const placement::View& view, const Entry& entry,
@@ -47,9 +56,10 @@ using Picks = std::map<std::string, std::string>;
 
 inline constexpr std::uint32_t kShardBuckets = 256;
 
-// The server for each slot_key().
+// The server for each slot_key(). With a final "c", it is the canary of the slot, or else its
+// newest replica, so that a promotion moves no client.
 [[nodiscard]] Picks sticky_picks(const Servers& servers);
-// The server for each bucket. A new slot takes its share, and no other bucket moves.
+// The server for each bucket, by weight. A new slot takes its share, and no other bucket moves.
 [[nodiscard]] Picks shard_picks(const Servers& servers);
 // The address for each slot number of the job.
 [[nodiscard]] Picks replica_picks(const Servers& servers, const std::string& job);

@@ -41,6 +41,14 @@ bool read_ca_names(Settings& out, const std::string& value) {
     });
 }
 
+// Reads a number that is followed by its unit.
+bool read_amount(std::string_view value, char unit, std::uint32_t& out) {
+    if (!value.ends_with(unit)) return false;
+    const auto amount = parse_number<std::uint32_t>(value.substr(0, value.size() - 1));
+    out = amount.value_or(0);
+    return amount.has_value();
+}
+
 struct SettingRule {
     std::string_view name{};
     std::string_view expected{};
@@ -66,7 +74,20 @@ constexpr auto kSettingRules = std::to_array<SettingRule>({
          return value.empty() || (is_single_word(value) && split(value, '@').size() == 2);
      }},
     {"ca-names", "domain names, separated by commas", read_ca_names},
+    {"hold", "0s to 300s",
+     [](Settings& out, const std::string& value) {
+         return read_amount(value, 's', out.hold_seconds) && out.hold_seconds <= 300;
+     }},
+    {"max-headers", "16k to 256k",
+     [](Settings& out, const std::string& value) {
+         return read_amount(lower(value), 'k', out.max_headers_kib) && out.max_headers_kib >= 16 &&
+                out.max_headers_kib <= 256;
+     }},
     {"ports", "the ports of HTTP and HTTPS, such as 80,443", read_ports},
+    {"proxy-protocol", "the address ranges of the load balancers, separated by commas",
+     [](Settings& out, const std::string& value) {
+         return read_list(value, out.proxy_protocol, job::parse_cidr);
+     }},
     {"trusted", "address ranges, separated by commas, such as 10.0.0.0/8",
      [](Settings& out, const std::string& value) {
          return read_list(value, out.trusted, job::parse_cidr);
@@ -102,9 +123,19 @@ SettingTexts setting_texts(const Settings& settings) {
         {"acme-directory", settings.acme_directory},
         {"acme-email", settings.acme_email},
         {"ca-names", join(settings.ca_names, ",")},
+        {"hold", std::to_string(settings.hold_seconds) + "s"},
+        {"max-headers", std::to_string(settings.max_headers_kib) + "k"},
         {"ports", std::to_string(settings.http_port) + "," + std::to_string(settings.https_port)},
+        {"proxy-protocol", join(settings.proxy_protocol, ",")},
         {"trusted", join(settings.trusted, ",")},
         {"ui", settings.ui}};
+}
+
+std::string newer_setting(const Settings& settings) {
+    for (const auto* name : {"hold", "max-headers", "proxy-protocol"}) {
+        if (setting_texts(settings).at(name) != setting_texts({}).at(name)) return name;
+    }
+    return {};
 }
 
 std::vector<std::string> ca_suffixes(const Settings& settings) {

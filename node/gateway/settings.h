@@ -18,8 +18,11 @@ struct Settings {
     std::string acme_directory = "https://acme-v02.api.letsencrypt.org/directory";
     std::string acme_ca{};  // PEM; empty: the authorities of the system
     std::string acme_email{};
-    std::vector<std::string> ca_names{};  // suffixes in addition to the private ones
-    std::string ui{};                     // the host of the API
+    std::vector<std::string> ca_names{};        // suffixes in addition to the private ones
+    std::string ui{};                           // the host of the API
+    std::vector<std::string> proxy_protocol{};  // the load balancers that send the PROXY protocol
+    std::uint32_t max_headers_kib = 32;
+    std::uint32_t hold_seconds = 30;  // how long a request waits for a service with a volume
     friend bool operator==(const Settings&, const Settings&) = default;
 };
 
@@ -31,6 +34,9 @@ using SettingTexts = std::map<std::string, std::string>;
 
 // Returns every setting in the form that apply_setting() reads.
 [[nodiscard]] SettingTexts setting_texts(const Settings& settings);
+
+// The name of a setting in use that nodes below kProjectReleaseLevel ignore, or an empty string.
+[[nodiscard]] std::string newer_setting(const Settings& settings);
 
 // The suffixes for which the cluster's CA can issue certificates.
 [[nodiscard]] std::vector<std::string> ca_suffixes(const Settings& settings);

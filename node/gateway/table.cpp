@@ -1,5 +1,7 @@
 #include "node/gateway/table.h"
 
+#include "node/gateway/admission.h"
+#include "node/gateway/route_claims.h"
 #include "node/gateway/text.h"
 #include "node/job/route_rules.h"
 #include "node/job/served_names.h"
@@ -10,33 +12,27 @@
 namespace shoal::gateway {
 namespace {
 
-struct RouteClaim {
-    WallTime since{};
-    const job::Spec* spec = nullptr;
-    const job::Route* route = nullptr;
-};
-
 // The jobs that share a route may differ only in these settings.
 job::Route without_target(job::Route route) {
     route.port = 0;
     route.protocol = job::RouteProtocol::Http;
+    route.replica_tls = false;
     route.weight = job::kDefaultWeight;
     return route;
 }
 
-std::vector<RouteClaim> claims_by_age(const placement::View& view,
-                                      const std::set<std::string>& jobs) {
-    std::vector<RouteClaim> out;
-    for (const auto& name : jobs) {
-        const job::Spec* spec = view.spec(name);
-        if (spec == nullptr || view.is_expired(*spec)) continue;
-        for (const job::Route& route : spec->routes) {
-            const auto& known = spec->route_state.since;
-            const auto since = known.find(job::route_label(route));
-            out.push_back({since == known.end() ? WallTime{} : since->second, spec, &route});
-        }
+// Empty if the served route is the only version.
+std::vector<job::Route> versions_of(const RouteClaim& claim) {
+    std::vector<job::Route> out;
+    if (!claim.is_dropped && claim.route == *claim.later &&
+        (claim.earlier == nullptr || claim.route == *claim.earlier)) {
+        return out;
     }
-    std::ranges::stable_sort(out, {}, &RouteClaim::since);
+    for (const job::Route* version : {claim.earlier, claim.later}) {
+        const bool applies = version != nullptr && version->redirect == claim.route.redirect &&
+                             version->respond == claim.route.respond;
+        if (applies && job::validate(*version)) out.push_back(*version);
+    }
     return out;
 }
 
@@ -50,26 +46,28 @@ public:
         (void)entry_for(route, "");
     }
 
-    void add(const job::Spec& spec, const job::Route& written) {
-        const auto route = resolve_route(cluster_, spec, written);
-        if (!route) return reject(spec, written, route.error().detail);
+    void add(const RouteClaim& claim) {
+        const job::Spec& spec = *claim.spec;
+        const auto route = resolve_route(cluster_, spec, claim.route);
+        if (!route) return reject(spec, claim.route, route.error().detail);
         if (route->host == cluster_.settings.ui) {
             return reject(spec, *route, "the host belongs to shoal's API (the setting 'ui')");
         }
-        const auto port =
-            route->is_proxied() ? job::route_port(spec, route->port) : Result<std::uint16_t>{0};
-        if (!port) return reject(spec, *route, port.error().detail + "; set 'port'");
+        auto target = target_of(claim);
+        if (!target) return reject(spec, *route, target.error().detail + "; set 'port'");
         Entry* entry = entry_for(*route, spec.name);
         if (entry == nullptr) return reject(spec, *route, "its ID is taken; change its path");
-        if (auto why = sharing_obstacle(*entry, spec, *route); !why.empty()) {
+        if (auto why = sharing_obstacle(*entry, claim); !why.empty()) {
             return reject(spec, *route, std::move(why));
         }
-        const auto override = spec.route_state.weights.find("");
-        const auto weight =
-            override == spec.route_state.weights.end() ? route->weight : override->second;
-        entry->targets.push_back({spec.name, *port, route->protocol,
-                                  std::min(weight, job::kRouteWeightMax),
-                                  job::route_label(written)});
+        // A job can stand in for several successors that share the route.
+        if (std::ranges::count(entry->targets, spec.name, &Target::job) != 0) return;
+        entry->targets.push_back(std::move(*target));
+        // A shared route switches with the last of its jobs.
+        if (auto versions = versions_of(claim); !versions.empty() && entry->versions.empty()) {
+            entry->route = *route;
+            entry->versions = std::move(versions);
+        }
     }
 
     // A rejected route responds with 503. Otherwise a route for a shorter path would get its
@@ -89,15 +87,38 @@ public:
     }
 
 private:
+    [[nodiscard]] Result<Target> target_of(const RouteClaim& claim) const {
+        const job::Spec& spec = *claim.spec;
+        Target out{.job = spec.name, .weight = claim.weight(), .place = claim.route};
+        if (!claim.route.is_proxied()) return out;
+        out.only_fallback =
+            claim.later == nullptr || (claim.earlier != nullptr && !claim.later->is_proxied());
+        const job::Route& own = out.only_fallback ? *claim.earlier : *claim.later;
+        const auto port = job::route_port(
+            out.only_fallback ? *cluster_.view.release(spec.name).fallback : spec, own.port);
+        if (!port) return fail(port.error());
+        out.port = *port;
+        out.protocol = own.protocol;
+        out.replica_tls = own.replica_tls;
+        return out;
+    }
+
+    // The settings that the route has after the job's release.
+    [[nodiscard]] job::Route final_settings(const RouteClaim& claim) const {
+        const job::Route& route = claim.is_dropped ? claim.route : *claim.later;
+        return without_target(resolve_route(cluster_, *claim.spec, route).value_or(route));
+    }
+
     // A job is never served behind other guards than its own.
-    static std::string sharing_obstacle(const Entry& entry, const job::Spec& spec,
-                                        const job::Route& route) {
+    std::string sharing_obstacle(const Entry& entry, const RouteClaim& claim) {
+        const job::Spec& spec = *claim.spec;
+        const RouteClaim* owner = owners_.try_emplace(entry.id, &claim).first->second;
         if (entry.targets.empty()) return {};
         const auto project = job::project_of(spec.name);
         if (project.empty() || project != job::project_of(entry.job)) {
             return entry.job + " has had this route for longer";
         }
-        if (without_target(route) == without_target(entry.route)) return {};
+        if (final_settings(claim) == final_settings(*owner)) return {};
         return "its settings differ from those of " + entry.job + ", which has the same route";
     }
 
@@ -119,7 +140,16 @@ private:
     const Cluster& cluster_;
     Table table_;
     std::set<std::string> ids_;
+    std::map<std::string, const RouteClaim*> owners_;  // by the ID of the entry
 };
+
+Table table_of(const Cluster& cluster, const std::vector<RouteClaim>& claims) {
+    TableBuilder builder{cluster};
+    for (const RouteClaim& claim : claims) {
+        builder.add(claim);
+    }
+    return builder.take();
+}
 
 const Entry* longest_match(const Table& table, const std::string& host, const std::string& path) {
     const auto request = (host == job::kAnyHost ? "" : hex(host)) + "." + hex(path + "/") + ".";
@@ -165,15 +195,19 @@ Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec, 
 }
 
 Table make_table(const Cluster& cluster) {
-    return make_table(cluster, cluster.view.routed);
+    const auto& view = cluster.view;
+    auto jobs = view.routed;
+    // A job that replaces the gateway by a proxy of its own could never get the ports otherwise.
+    if (is_in_use(cluster) || port_rivals(cluster).empty()) {
+        for (const auto& [name, known] : view.jobs) {
+            if (known.release.fallback) jobs.insert(name);
+        }
+    }
+    return table_of(cluster, claims_to_serve(view, jobs));
 }
 
 Table make_table(const Cluster& cluster, const std::set<std::string>& jobs) {
-    TableBuilder builder{cluster};
-    for (const RouteClaim& claim : claims_by_age(cluster.view, jobs)) {
-        builder.add(*claim.spec, *claim.route);
-    }
-    return builder.take();
+    return table_of(cluster, claims_in_force(cluster.view, jobs));
 }
 
 std::string match_key(const std::string& host, const job::Route& route) {

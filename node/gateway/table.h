@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,7 +19,9 @@ struct Target {
     std::uint16_t port = 0;
     job::RouteProtocol protocol = job::RouteProtocol::Http;
     std::uint32_t weight = 0;
-    std::string label{};  // job::route_label() of the route as the job has it
+    bool replica_tls = false;
+    std::optional<job::Route> place{};  // the host and path, as the job would write them
+    bool only_fallback = false;         // The version in force does not serve them.
 };
 
 struct Entry {
@@ -26,6 +29,9 @@ struct Entry {
     std::string job{};   // the first target; empty for the route of shoal's own API
     job::Route route{};  // with its host, and with a `tls` that is Auto only for ACME
     std::vector<Target> targets{};  // none for the API, and in place of a rejected route
+    // During a release, these rewrite requests and responses instead of `route`: the first for
+    // replicas of the last good version, and the last for the others.
+    std::vector<job::Route> versions{};
 };
 
 // A route that is not served.
@@ -48,7 +54,7 @@ struct Cluster {
 };
 
 [[nodiscard]] Table make_table(const Cluster& cluster);
-// The table that the routes of only these jobs make.
+// The table that the routes of only these jobs make once their releases have succeeded.
 [[nodiscard]] Table make_table(const Cluster& cluster, const std::set<std::string>& jobs);
 
 // Returns the route with its host and its kind of certificate, or why it cannot have one.

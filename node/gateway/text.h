@@ -19,6 +19,11 @@ namespace shoal::gateway {
     return upper(hex_encode(bytes_of(text)));
 }
 
+// An expression of HAProxy's log format that yields the text.
+[[nodiscard]] inline std::string literal(std::string_view text) {
+    return "%[bin(" + hex(text) + ")]";
+}
+
 [[nodiscard]] inline std::uint64_t hash_of(std::string_view text) {
     return siphash({}, bytes_of(text));
 }

@@ -41,6 +41,25 @@ std::vector<Said> members_of(const Spec& spec) {
     return out;
 }
 
+void add_newer_routes(std::uint32_t level, const Spec& spec, std::vector<std::string>& out) {
+    if (level < kReservationLevel) return;  // Lower levels know no routes at all.
+    const auto members = [](const Route& route) {
+        std::vector<Said> all;
+        each_member(route, Collector{all, "routes."});
+        return all;
+    };
+    static const auto usual = members({});
+    for (const Route& route : spec.routes) {
+        const auto said = members(route);
+        for (std::size_t i = 0; i < said.size(); ++i) {
+            if (said[i].level > level && said[i].value != usual[i].value)
+                out.push_back(said[i].name);
+        }
+    }
+    if (level < kProjectReleaseLevel && spec.route_state.moves_sticky)
+        out.emplace_back("move_sticky");
+}
+
 void add_newer_mounts(const std::vector<Mount>& mounts, std::vector<std::string>& out) {
     const auto is_scratch = [](const Mount& mount) { return mount.kind == MountKind::Scratch; };
     const auto has_subpath = [](const Mount& mount) { return !mount.subpath.empty(); };
@@ -65,6 +84,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
     }
     if (level < kReservationLevel) add_newer_mounts(spec.container.mounts, out);
+    add_newer_routes(level, spec, out);
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
         out.emplace_back("port range");

@@ -128,6 +128,7 @@ void carry_route_state(Spec& spec, const Spec* before, WallTime now) {
     };
     if (before != nullptr && std::ranges::none_of(before->routes, has_new_weight)) {
         spec.route_state.weights = earlier.weights;
+        spec.route_state.moves_sticky = earlier.moves_sticky;
     }
 }
 

@@ -100,8 +100,8 @@ std::string jwt_fault(const RouteAuth& auth) {
 std::string forward_fault(const Route& route) {
     const RouteAuth& auth = route.auth;
     if (auth.forward_job.empty()) {
-        const bool is_unset =
-            auth.forward_port == 0 && auth.forward_path.empty() && auth.forward_headers.empty();
+        const bool is_unset = auth.forward_port == 0 && auth.forward_path.empty() &&
+                              auth.forward_headers.empty() && !auth.forward_cookies;
         return is_unset ? "" : "auth: forward needs a service";
     }
     if (!is_name(auth.forward_job)) {
@@ -124,6 +124,9 @@ std::string auth_fault(const Route& route) {
     const auto methods = {auth.basic, auth.bearer, auth.jwt_keys, auth.forward_job};
     if (std::ranges::count(methods, std::string{}) < 3) {
         return "auth: expected only one of basic, bearer, jwt and forward";
+    }
+    if (auth.allow_preflight && std::ranges::count(methods, std::string{}) == 4) {
+        return "auth: allow_preflight needs one of basic, bearer, jwt and forward";
     }
     for (const auto& name : route_secrets(route)) {
         if (auto why = secret_name_error(name); !why.empty()) return why;
@@ -190,7 +193,19 @@ std::string redirect_fault(const Route& route) {
     return "redirect: expected a URL without a query, such as https://example.com";
 }
 
+std::string rewriting_fault(const Route& route) {
+    const bool strips_directory = route.strip_path && route.path != "/" && !route.exact &&
+                                  !route.prefix && route.is_proxied();
+    if (!route.rewrite_redirects || strips_directory) return {};
+    return "rewrite_redirects: this needs a 'path' with 'strip_path', and excludes 'exact', "
+           "'prefix', 'respond' and 'redirect'";
+}
+
 std::string unused_setting_fault(const Route& route) {
+    if (!route.is_proxied() && (route.compress || route.auth.forward_cookies)) {
+        return "compress and forward cookies have no effect with 'respond' or 'redirect'; remove "
+               "them";
+    }
     const bool needs_replicas = route.sticky || !route.shard.empty() || route.breaker ||
                                 route.cache_ms != 0 || route.timeout_ms != 0 ||
                                 route.replica_hosts || !route.request_headers.empty();
@@ -204,7 +219,7 @@ std::string unused_setting_fault(const Route& route) {
 Result<void> validate(const Route& route) {
     for (const auto check :
          {host_fault, path_fault, balancing_fault, auth_fault, forward_fault, limit_fault,
-          header_fault, response_fault, redirect_fault, unused_setting_fault}) {
+          header_fault, response_fault, redirect_fault, rewriting_fault, unused_setting_fault}) {
         if (auto fault = check(route); !fault.empty()) return fail(Errc::Malformed, fault);
     }
     return {};

@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::manifests {
@@ -28,8 +29,18 @@ std::uint64_t read_body_size(const Field& annotation) {
 }
 
 bool read_backend_protocol(const std::string& protocol, job::Route& route) {
-    if (protocol == "GRPC") route.protocol = job::RouteProtocol::H2c;
-    return is_listed(protocol, "HTTP GRPC");
+    if (protocol.starts_with("GRPC")) route.protocol = job::RouteProtocol::H2c;
+    route.replica_tls = protocol.ends_with('S');
+    return is_listed(protocol, "HTTP HTTPS GRPC GRPCS");
+}
+
+// Like ingress-nginx, this accepts the Ingress whatever the value is.
+std::uint32_t read_timeout_ms(const Field& annotation) {
+    constexpr std::uint64_t kSecondsMax = 86'400;
+    const auto seconds = parse_number(trim(annotation.text(), "s")).value_or(0);
+    if (seconds == 0) annotation.warn("expected a number of seconds, so the default applies");
+    if (seconds > kSecondsMax) annotation.warn("the gateway waits for at most 24 hours");
+    return static_cast<std::uint32_t>(1000 * std::min(seconds, kSecondsMax));
 }
 
 // Returns false for an annotation that the gateway has no setting for.
@@ -42,6 +53,8 @@ bool read_nginx_annotation(const std::string& name, const Field& annotation, Ing
         }
     } else if (is_listed(name, "proxy-body-size")) {
         route.max_body = read_body_size(annotation);
+    } else if (name == "proxy-read-timeout") {
+        route.timeout_ms = read_timeout_ms(annotation);
     } else if (name == "force-ssl-redirect") {
         if (annotation.flag()) route.tls = job::RouteTls::Auto;
     } else if (name == "backend-protocol") {

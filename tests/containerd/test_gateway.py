@@ -4,6 +4,7 @@ It runs in a world of its own (scripts/lab), on three of the demo's hosts.
 """
 import contextlib
 import http.client
+import json
 import os
 import pathlib
 import subprocess
@@ -83,6 +84,29 @@ class Gateway(Wired):
                                   "echo é $(cat)"],
                                  input=b"x\n", env={**os.environ, **environment}, capture_output=True, check=False))
         self.assertEqual((ran.code, ran.out), (0, "é x\n"), ran)
+
+    def test_upgrade_and_move_of_a_server_with_a_volume(self):
+        def site(version):
+            web = server(command=["sh", "-c", "sleep 2; " + WEB], environment={"V": version}, volumes=["data:/data"],
+                         stop_grace_period="10s")
+            web["deploy"]["update_config"] = {"monitor": "1s"}
+            web["x-shoal"] = {"routes": [{"host": "shop.test", "tls": "off"}]}
+            return json.dumps({"name": "shop", "services": {"web": web}, "volumes": {"data": {}}}).encode()
+
+        def await_page(text):
+            self.until(lambda: all(page(member) == text for member in self.members), f"all gateways serve {text}")
+
+        self.boot()
+        n1 = self.members[0]
+        n1.shoal("up", "-y", "-", stdin=site("old"))
+        await_page("old")
+        with self.without_loss(self.members):
+            n1.shoal("up", "-y", "-", stdin=site("new"))
+            await_page("new")
+            holder = n1.ask("ps", "shop/web")[0]["node"]
+            n1.shoal("node", "drain", "-y", "--volumes", holder)
+            await_page("new")
+        self.assertNotEqual(n1.ask("ps", "shop/web")[0]["node"], holder)
 
     def test_release_drain_and_power_cut(self):
         self.boot()

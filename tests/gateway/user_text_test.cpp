@@ -29,6 +29,9 @@ constexpr auto kTextFields = std::to_array<Change>({
     [](job::Route& r, const std::string& t) { r.host = t + ".test"; },
     [](job::Route& r, const std::string& t) { r.path = "/" + t, r.strip_path = true; },
     [](job::Route& r, const std::string& t) { r.path = "/" + t, r.prefix = r.strip_path = true; },
+    [](job::Route& r, const std::string& t) {
+        r.path = "/" + t, r.rewrite_redirects = r.strip_path = true;
+    },
     [](job::Route& r, const std::string& t) { r.shard = "header:" + t; },
     [](job::Route& r, const std::string& t) { r.shard = "query:" + t; },
     [](job::Route& r, const std::string& t) { r.allow = {"10.0.0.0/8" + t}; },

@@ -92,6 +92,17 @@ TEST(Ingress, ACertificateComesFromItsSecretOrFromTheGateway) {
     EXPECT_EQ(first_job(issued).routes.at(0).tls, job::RouteTls::Auto);
 }
 
+TEST(Ingress, TheTimeoutAndTheProtocolOfTheBackendApply) {
+    const auto route = [](const std::string& annotation) {
+        return first_job(ingress_with("nginx.ingress.kubernetes.io/" + annotation, "path: /"))
+            .routes.at(0);
+    };
+    EXPECT_EQ(route("proxy-read-timeout: '3600'").timeout_ms, 3'600'000U);
+    EXPECT_EQ(route("proxy-read-timeout: '604800'").timeout_ms, 86'400'000U);
+    EXPECT_EQ(route("proxy-read-timeout: long").timeout_ms, 0U);
+    EXPECT_TRUE(route("backend-protocol: HTTPS").replica_tls);
+}
+
 TEST(Ingress, AnAnnotationThatMayGuardAppliesOrIsRefused) {
     const auto route =
         first_job(ingress_with(

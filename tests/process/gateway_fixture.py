@@ -5,9 +5,11 @@ Their runtime is the fake one. The jobs use the host's network, so the servers o
 import base64
 import collections
 import contextlib
+import gzip
 import http.client
 import http.server
 import json
+import os
 import random
 import socket
 import ssl
@@ -38,7 +40,7 @@ class EchoHandler(http.server.BaseHTTPRequestHandler):
 
     def respond(self):
         replica = self.server
-        self.rfile.read(int(self.headers.get("content-length", 0)))
+        size = self.read_body()
         replica.paths.append(self.path)
         if self.headers.get("upgrade"):
             return self.echo_bytes()
@@ -48,15 +50,30 @@ class EchoHandler(http.server.BaseHTTPRequestHandler):
         if self.path == "/slow":
             replica.release.wait(DEADLINE)
         status, headers = self.decide()
-        body = json.dumps({"name": replica.name, "url": self.path, "count": len(replica.paths),
+        body = json.dumps({"name": replica.name, "url": self.path, "count": len(replica.paths), "size": size,
                            "headers": {name.lower(): value for name, value in self.headers.items()}}).encode()
+        body += b" " * int(self.headers.get(self.wish("padding"), 0))
         self.send_response(status)
-        for name, value in {**headers, "content-length": len(body)}.items():
+        for name, value in [*headers.items(), *json.loads(self.headers.get(self.wish("headers"), "[]")),
+                            ("content-length", len(body))]:
             self.send_header(name, value)
         self.end_headers()
         return self.wfile.write(body)
 
-    do_GET = do_POST = respond
+    do_GET = do_POST = do_OPTIONS = respond
+
+    def wish(self, name):
+        """The request header with which a test asks the replica, or the forward service, for more in its response."""
+        return f"verify-{name}" if self.path == "/verify" else f"reply-{name}"
+
+    def read_body(self):
+        if "transfer-encoding" not in self.headers:
+            return len(self.rfile.read(int(self.headers.get("content-length", 0))))
+        total = 0
+        while size := int(self.rfile.readline(), 16):
+            total += len(self.rfile.read(size + 2)) - 2
+        self.rfile.readline()
+        return total
 
     def decide(self):
         if self.path == "/verify" and "in=1" in self.headers.get("cookie", ""):
@@ -79,8 +96,10 @@ class EchoHandler(http.server.BaseHTTPRequestHandler):
 class EchoServer(http.server.ThreadingHTTPServer):
     request_queue_size = 128
 
-    def __init__(self, name, address):
+    def __init__(self, name, address, tls=None):
         super().__init__(address, EchoHandler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.name, self.paths, self.status, self.drops, self.release = name, [], 200, False, threading.Event()
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
@@ -118,11 +137,20 @@ class GatewayTest(ProcessTest):
         self.shoal("gateway", "set", f"ports={self.http_port},{self.https_port}",
                    f"acme-directory=https://127.0.0.1:{free_port()}/dir")
 
-    def serve(self, node, port, name=None):
-        server = EchoServer(name or node.name, (node.ip, port))
+    def serve(self, node, port, name=None, tls=None):
+        server = EchoServer(name or node.name, (node.ip, port), tls)
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
         return server
+
+    def self_signed(self, name, days=90):
+        """Returns the certificate and the key, which are also in NAME.crt and NAME.key."""
+        base = os.path.join(self.root, name)
+        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", str(days),
+                "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name},IP:127.0.0.1", "-keyout", base + ".key",
+                "-out", base + ".crt")
+        with open(base + ".crt", encoding="ascii") as certificate, open(base + ".key", encoding="ascii") as key:
+            return certificate.read(), key.read()
 
     def shoal(self, *words, code=0, **options):
         ran = self.first.cli(*words, **options)
@@ -140,12 +168,13 @@ class GatewayTest(ProcessTest):
                 "deploy": {"replicas": len(self.nodes) if replicas is None else replicas,
                            "placement": {"max_replicas_per_node": 1}}, **keys}
 
-    def up(self, services, files=None, code=0, project="shop"):
+    def up(self, services, files=None, code=0, project="shop", flags=()):
         """`files` become the configs of the project."""
         configs = {name: {"content": content} for name, content in (files or {}).items()}
-        text = json.dumps({"name": project, "services": services, "configs": configs}).replace("$", "$$")
-        ran = self.shoal("up", "-y", "-", stdin=text.encode(), code=code)
-        if code == 0:
+        text = json.dumps({"name": project, "services": services, "configs": configs,
+                           "volumes": {"data": {}}}).replace("$", "$$")
+        ran = self.shoal("up", "-y", *flags, "-", stdin=text.encode(), code=code)
+        if code == 0 and not flags:
             self.await_replicas()
         return ran
 
@@ -171,13 +200,17 @@ class GatewayTest(ProcessTest):
             connection.sock = ssl.create_default_context(cadata=ca).wrap_socket(connection.sock, server_hostname=host)
         return connection
 
-    def get(self, host, path="/", headers=None, body=None, **where):
+    def get(self, host, path="/", headers=None, body=None, method=None, **where):
         """It is a POST if it has a body. `where` has the options of connect()."""
         with contextlib.closing(self.connect(host, **where)) as connection:
             certificate = connection.sock.getpeercert() if where.get("ca") else None
-            connection.request("GET" if body is None else "POST", path, body, {"host": host, **(headers or {})})
+            connection.request(method or ("GET" if body is None else "POST"), path, body,
+                               {"host": host, **(headers or {})})
             response = connection.getresponse()
-            return Response(response.status, response.headers, response.read().decode(), certificate)
+            content = response.read()
+            if response.headers["content-encoding"] == "gzip":
+                content = gzip.decompress(content)
+            return Response(response.status, response.headers, content.decode(), certificate)
 
     def status(self, *arguments, **options):
         return self.get(*arguments, **options).status

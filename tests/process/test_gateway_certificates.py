@@ -16,15 +16,6 @@ from webhook_receiver import Receiver
 
 
 class Certificates(GatewayTest):
-    def self_signed(self, name, days=90):
-        """Returns the certificate and the key, which are also in NAME.crt and NAME.key."""
-        base = os.path.join(self.root, name)
-        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", str(days),
-                "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name},IP:127.0.0.1", "-keyout", base + ".key",
-                "-out", base + ".crt")
-        with open(base + ".crt", encoding="ascii") as certificate, open(base + ".key", encoding="ascii") as key:
-            return certificate.read(), key.read()
-
     def start(self, program, *arguments):
         log = self.enterContext(open(os.path.join(self.root, program + ".log"), "wb"))
         process = subprocess.Popen([f"{GATEWAY_PROGRAMS}/usr/bin/{program}", *arguments], cwd=self.root, stdout=log,
@@ -125,8 +116,11 @@ class Certificates(GatewayTest):
         self.route(route, files={"cert": newer, "key": newer_key})
         self.everywhere(200, "shop.example.com", ca=newer)
         self.assertIn("has no certificate", self.route(route, files={"cert": newer, "key": key}, code=1).err)
-        self.everywhere(503, "shop.example.com")
-        self.shows(self.first, ["cert", "ls"], "shop.example.com has no certificate", "key")
+        self.first.kill()
+        self.first.start()
+        for node in self.nodes:
+            self.shows(node, ["cert", "ls"], "shop.example.com has no certificate", "key", "presents the previous one")
+        self.everywhere(200, "shop.example.com", ca=newer)
         self.until(lambda: receiver.alerts("certificate.expiring", 200), "the alert is sent")
         self.route(route, files={"cert": newer, "key": newer_key})
         self.until(lambda: receiver.alerts("certificate.ok", 200), "the alert is resolved")

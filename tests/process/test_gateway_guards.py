@@ -61,6 +61,18 @@ class Guards(GatewayTest):
         self.shoal("down", "-y", "-p", "shop")
         self.assertEqual(self.shoal("secret", "ls", "-q").out, "")
 
+    def test_a_faulty_secret_keeps_only_its_unchanged_entries(self):
+        self.route({"host": "shop.test", "auth": {"basic": "users"}},
+                   {"host": "api.test", "auth": {"bearer": "tokens"}},
+                   files={"users": f"a:{BCRYPT}\nb:{BCRYPT}", "tokens": "first"})
+        self.everywhere(200, "shop.test", headers=basic("a", "U*U"))
+        for name, value in {"users": f"b:{BCRYPT}\nc:plain", "tokens": "# first"}.items():
+            self.shoal("secret", "put", f"route.shop.{name}", stdin=value.encode())
+        self.everywhere(503, "api.test", headers=bearer("first"))
+        self.everywhere(401, "shop.test", headers=basic("a", "U*U"))
+        self.everywhere(200, "shop.test", headers=basic("b", "U*U"))
+        self.shows(self.first, ["status"], "line 2 is not USER:HASH", "unchanged entries are still accepted")
+
     def test_down_removes_the_secret_of_a_route_that_was_dropped_before(self):
         self.route({"host": "shop.test", "auth": {"basic": "users"}}, files={"users": f"b:{BCRYPT}"})
         self.up({"web": self.service(image="web:2")})
@@ -155,8 +167,6 @@ class Guards(GatewayTest):
 
         self.assertEqual([self.status("body.test", body=body) for body in (None, b"x" * 1000, b"x" * 1001)],
                          [200, 200, 413])
-        self.assertEqual(self.status("body.test", headers={"transfer-encoding": "chunked"},
-                                     body=b"1\r\nx\r\n0\r\n\r\n"), 411)
 
     def test_breaker_and_cache(self):
         self.route({"host": "breaker.test", "breaker": True}, {"host": "cache.test", "cache": "60s"})

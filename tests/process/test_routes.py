@@ -374,7 +374,7 @@ class Routes(DataRouteExamples, RouteTest):
                      lambda found: [one["state"] for one in found if one["replicas"]] == ["serving"] * 2)
         urllib.request.urlopen(f"http://127.0.0.1:{port}").close()
         self.settles(node, "GET /v1/routes/logs", lambda log: log["requests"])
-        self.ask(node, "POST /v1/jobs/{name}/weights", "web", body={"weights": {"job": 5}})
+        self.ask(node, "POST /v1/jobs/{name}/weights", "web", body={"weights": {"job": 5}, "move_sticky": True})
         self.ask(node, "POST /v1/certificates/{host}/renew", "a.example.com", body={})
         self.ask(node, "PUT /v1/routes/{host}/maintenance", "a.test", body={})
         self.ask(node, "PUT /v1/blocks/{range}", "192.0.2.0/24", body={"for_ms": "1h"})

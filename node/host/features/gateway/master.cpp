@@ -209,6 +209,20 @@ std::string holder_of_port(std::uint16_t port) {
     return parts.size() < 3 ? "another program" : std::string{parts[1]};
 }
 
+bool accepts_connections(const std::string& address) {
+    const auto colon = address.rfind(':');
+    asio::error_code error;
+    const asio::ip::tcp::endpoint endpoint{
+        asio::ip::make_address(std::string{trim(address.substr(0, colon), "[]")}, error),
+        parse_number<std::uint16_t>(address.substr(colon + 1)).value_or(0)};
+    const os::Descriptor probe{
+        ::socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    const timeval timeout{.tv_sec = 0, .tv_usec = 200'000};
+    ::setsockopt(probe.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+    return !error &&
+           ::connect(probe.get(), endpoint.data(), static_cast<socklen_t>(endpoint.size())) == 0;
+}
+
 void destroy_connections(const std::string& address) {
     (void)run_system_program({"ss", "--kill", "--tcp", "dst", address});
 }

@@ -42,6 +42,9 @@ private:
 // Returns the name of the program that listens on the TCP port, or "another program".
 [[nodiscard]] std::string holder_of_port(std::uint16_t port);
 
+// Waits for at most 200 ms.
+[[nodiscard]] bool accepts_connections(const std::string& address);
+
 // Ends this host's connections to the address, so that HAProxy repeats the requests that it can.
 void destroy_connections(const std::string& address);
 

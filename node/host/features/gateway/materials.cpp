@@ -4,6 +4,8 @@
 #include "node/base/ascii.h"
 #include "node/host/features/gateway/credentials.h"
 
+#include <algorithm>
+
 namespace shoal::host::gateway {
 namespace {
 
@@ -34,6 +36,26 @@ Credentials read_credentials(const job::RouteAuth& auth, const std::string& secr
                                       : read_jwt_keys(secret);
     if (out.error.empty()) return out;
     return {.error = "the secret '" + auth.basic + auth.bearer + auth.jwt_keys + "': " + out.error};
+}
+
+// HAProxy's files outlast a restart of the agent, so they are the record of what was last usable.
+std::string served_pem(const Directory& directory, const std::string& host) {
+    const auto list = directory.read(shoal::gateway::kCertificateList);
+    for (const auto line : split(list, '\n')) {
+        const auto words = split(line, ' ');
+        if (std::ranges::count(words, host) != 0) return directory.read(std::string{words.front()});
+    }
+    return {};
+}
+
+std::string common_lines(const std::string& earlier, const std::string& later) {
+    const auto lines = split(later, '\n');
+    const std::set<std::string_view> remaining{lines.begin(), lines.end()};
+    std::string out;
+    for (const auto line : split(earlier, '\n')) {
+        if (!line.empty() && remaining.contains(line)) out.append(line).append("\n");
+    }
+    return out;
 }
 
 }  // namespace
@@ -76,33 +98,52 @@ void MaterialCache::add_internal_certificates(const Snapshot& snapshot, Derived&
     }
 }
 
+const Result<Certificate>& MaterialCache::read(const std::string& pem, const std::string& host) {
+    return certificates_.get(host + "/" + pem,
+                             [&] { return read_certificate(api::plain_text(pem), host); });
+}
+
+const Credentials& MaterialCache::read(const job::RouteAuth& auth, const std::string& secret) {
+    return credentials_.get(auth.basic + "/" + auth.bearer + "/" + auth.jwt_keys + "/" + secret,
+                            [&] { return read_credentials(auth, secret); });
+}
+
 void MaterialCache::add_stored_certificates(const Snapshot& snapshot, Derived& out) {
-    for (const auto& item : snapshot.pems) {
-        const std::string& host = item.first;
-        const Result<std::string>& pem = item.second;
+    for (const auto& [host, pem] : snapshot.pems) {
         if (pem && pem->empty()) continue;
-        const auto read = [&] { return read_certificate(api::plain_text(*pem), host); };
-        auto certificate = pem ? certificates_.get(host + "/" + *pem, read) : fail(pem.error());
+        std::vector names{host};
+        if (snapshot.certificates.at(host).with_replicas) names.push_back("*." + host);
+        auto certificate = pem ? read(*pem, host) : fail(pem.error());
         if (certificate) {
-            std::vector names{host};
-            if (snapshot.certificates.at(host).with_replicas) names.push_back("*." + host);
             out.materials.certificates.push_back({std::exchange(certificate->pem, {}), names});
+        } else if (const auto& kept = read(served_pem(directory_, host), host); pem && kept) {
+            out.materials.certificates.push_back({kept->pem, names});
+            out.kept.insert(host);
         }
         out.certificates.insert_or_assign(host, std::move(certificate));
     }
 }
 
 void MaterialCache::add_credentials(const Snapshot& snapshot, Derived& out) {
+    auto earlier = std::exchange(usable_secrets_, {});
     for (const auto& [key, entry] : snapshot.wanted.table.entries) {
         const auto found = snapshot.auth_secrets.find(entry.id);
         if (found == snapshot.auth_secrets.end()) continue;
         const job::RouteAuth& auth = entry.route.auth;
         const Result<std::string>& secret = found->second;
-        out.materials.credentials[entry.id] =
-            secret ? credentials_.get(
-                         auth.basic + "/" + auth.bearer + "/" + auth.jwt_keys + "/" + *secret,
-                         [&] { return read_credentials(auth, *secret); })
-                   : Credentials{.error = secret.error().detail};
+        Credentials& credentials = out.materials.credentials[entry.id];
+        credentials = secret ? read(auth, *secret) : Credentials{.error = secret.error().detail};
+        if (!secret) continue;
+        auto& usable = usable_secrets_[entry.id] = *secret;
+        if (credentials.error.empty()) continue;
+        // What was removed from the secret must not stay valid, so only its unchanged lines count.
+        usable = common_lines(earlier[entry.id], *secret);
+        Credentials kept = read(auth, usable);
+        if (!kept.error.empty()) continue;
+        kept.error = credentials.error + "; its unchanged entries are still accepted";
+        kept.users = *secret;  // The agent checks logins against the stored secret.
+        kept.is_partial = true;
+        credentials = std::move(kept);
     }
 }
 

@@ -2,10 +2,12 @@
 // the last snapshot has needed, because reading or making a key takes milliseconds.
 #pragma once
 
+#include "node/host/features/gateway/directory.h"
 #include "node/host/features/gateway/snapshot.h"
 #include "node/host/features/gateway/x509.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -15,6 +17,7 @@ struct Derived {
     shoal::gateway::Materials materials{};
     // By host. A host whose certificate has yet to be issued is missing.
     std::map<std::string, Result<Certificate>> certificates{};
+    std::set<std::string> kept{};  // the hosts whose previous certificate replaces an unusable one
 };
 
 // Keeps the values that were asked for since the last call of forget_unused().
@@ -36,6 +39,8 @@ private:
 
 class MaterialCache {
 public:
+    explicit MaterialCache(Directory directory) : directory_(std::move(directory)) {}
+
     [[nodiscard]] Derived derive(const Snapshot& snapshot);
 
 private:
@@ -44,7 +49,11 @@ private:
     void add_internal_certificates(const Snapshot& snapshot, Derived& out);
     void add_stored_certificates(const Snapshot& snapshot, Derived& out);
     void add_credentials(const Snapshot& snapshot, Derived& out);
+    const Result<Certificate>& read(const std::string& pem, const std::string& host);
+    const shoal::gateway::Credentials& read(const job::RouteAuth& auth, const std::string& secret);
 
+    Directory directory_;
+    std::map<std::string, std::string> usable_secrets_;  // the last ones, by the ID of the entry
     Memo<Result<Certificate>> certificates_;
     Memo<shoal::gateway::Credentials> credentials_;
     Memo<std::string> thumbprints_;

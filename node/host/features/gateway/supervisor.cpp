@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/gateway/admission.h"
+#include "node/gateway/gaps.h"
 
 #include <spdlog/spdlog.h>
 
@@ -14,6 +15,7 @@ namespace {
 // Changes of claims, jobs and members often come together.
 constexpr std::chrono::milliseconds kRefreshDelay{10};
 constexpr std::chrono::milliseconds kTickInterval{500};
+constexpr std::chrono::milliseconds kGapInterval{200};
 
 // The keys that matter besides those of jobs and claims, which the view reports.
 Changes::Prefixes state_prefixes() {
@@ -46,7 +48,8 @@ Report failure_report(std::shared_ptr<const Snapshot> snapshot, const Error& err
 struct Supervisor::Worker {
     Directory directory;
     Proxy proxy{directory};
-    MaterialCache cache{};
+    MaterialCache cache{directory};
+    shoal::gateway::GapTracker gap_tracker{};
     std::mutex mutex{};  // It orders shut_down() with work that is in progress.
     bool has_ended = false;
 
@@ -59,10 +62,13 @@ struct Supervisor::Worker {
         const auto& wanted = out.snapshot->wanted;
         if (!wanted.table.empty()) out.derived = cache.derive(*out.snapshot);
         if (!setup || has_ended) {
+            gap_tracker = {};
             if (directory.exists()) proxy.stop();
             return out;
         }
-        out.status = proxy.apply(render(wanted, out.derived.materials, *setup));
+        const auto gaps = gap_tracker.update(wanted, out.snapshot->now, accepts_connections);
+        out.status = proxy.apply(render(wanted, out.derived.materials, *setup, gaps));
+        if (!gaps.empty()) out.status.retry_at = std::chrono::steady_clock::now() + kGapInterval;
         out.derived.materials.certificates.clear();
         std::ranges::for_each(lost, destroy_connections);
         proxy.delete_retired_servers();

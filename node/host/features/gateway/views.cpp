@@ -86,6 +86,9 @@ json GatewayView::route(const Entry& entry) const {
                                snapshot_.wanted.settings.acme_directory +
                                ", which accepts its terms of service");
     }
+    if (!entry.versions.empty()) {
+        out["notes"].push_back("it keeps its earlier settings while the previous version serves");
+    }
     for (const auto& target : entry.targets) {
         out["services"].push_back(
             {{"job", target.job}, {"port", target.port}, {"weight", target.weight}});
@@ -112,7 +115,9 @@ bool GatewayView::is_served(const Entry& entry) const {
     const auto& entries = served->wanted.table.entries;
     const auto same = entries.find(shoal::gateway::match_key(route.host, route));
     return same != entries.end() && same->second.route == route &&
-           has_same_targets(same->second, entry) &&
+           has_same_targets(same->second, entry) && same->second.versions == entry.versions &&
+           served->wanted.servers.at(entry.id).cached_versions ==
+               snapshot_.wanted.servers.at(entry.id).cached_versions &&
            served->wanted.settings == snapshot_.wanted.settings &&
            has_same_secret(served->auth_secrets, snapshot_.auth_secrets, entry.id) &&
            has_same_secret(served->pems, snapshot_.pems, route.host) &&
@@ -168,7 +173,9 @@ const Certificate* GatewayView::certificate_of(const std::string& host) const {
 std::string GatewayView::certificate_problem(const std::string& host) const {
     const auto& own = supervisor_.report().derived.certificates;
     if (const auto found = own.find(host); found != own.end() && !found->second) {
-        return host + " has no certificate: " + found->second.error().detail;
+        const bool is_kept = supervisor_.report().derived.kept.contains(host);
+        return host + " has no certificate: " + found->second.error().detail +
+               (is_kept ? "; this node still presents the previous one" : "");
     }
     const auto& shared = member_.cluster().view().certificates;
     const auto status = shared.find(host);

@@ -168,6 +168,13 @@ void put_settings(const Call& call) {
                                   "node " + name + " runs an older shoal, which has no gateway",
                                   "upgrade " + name + " first"));
     }
+    const auto newer = shoal::gateway::newer_setting(settings);
+    if (changes.contains(newer) && common.held_by && common.level < kProjectReleaseLevel) {
+        const auto name = display_name(cluster, *common.held_by);
+        return call.respond(error(
+            Errc::Conflict, newer + ": node " + name + " runs an older shoal, which ignores it",
+            "upgrade " + name + " first"));
+    }
     write_for_call(call, kSettingsKey, encode_settings(settings), "name", "settings");
 }
 

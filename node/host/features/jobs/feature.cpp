@@ -38,7 +38,7 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
     {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},
     {"POST", "/v1/jobs/{name}/promote", Who::Member, kOfWrite, "{}", "Written name:text", "promotes the canaries of a job, so that its release continues", promote_job},
-    {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null}", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
+    {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null} move_sticky?:flag", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
     {"GET", "/v1/releases/{name}", Who::Member, "", "", "[PastRelease]", "lists the releases of a job or a project", list_releases},
     {"GET", "/v1/diffs/{name}", Who::Member, "from:text to:text show_values:flag", "", "ReleaseDiff", "compares two releases", diff_releases},
     {"GET", "/v1/rollbacks/{name}", Who::Member, "to:text show_values:flag", "", "RollbackPlan", "returns the plan of a rollback", show_rollback},

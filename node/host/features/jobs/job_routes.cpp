@@ -129,7 +129,12 @@ void weigh_job(const Call& call) {
     if (!options) return call.respond(error(options.error()));
     jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Weigh};
     const auto weights = call.body.value("weights", json{});
-    bool is_valid = call.body.size() == 1 && weights.is_object();
+    const auto moves_sticky = call.body.value("move_sticky", json(false));
+    if (!moves_sticky.is_boolean()) {
+        return call.respond(error(Errc::Malformed, "move_sticky: expected true or false"));
+    }
+    request.moves_sticky = moves_sticky.get<bool>();
+    bool is_valid = call.body.size() == 1 + call.body.count("move_sticky") && weights.is_object();
     for (const auto& [slot, weight] : weights.items()) {
         const bool is_weight = weight.is_number_unsigned() && weight <= job::kRouteWeightMax;
         is_valid = is_valid && (is_weight || weight.is_null());

@@ -250,6 +250,7 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             spec.trigger.request.time_ms = now.ms;
             break;
         case Action::Weigh:
+            spec.route_state.moves_sticky = request.moves_sticky;
             return with_weights(std::move(spec), request.weights);
         case Action::Renew:
             if (spec.ttl_ms == 0) return reject(no_ttl_error(spec.name));
@@ -385,6 +386,9 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
                             : spec_to_change(member.sight(), *known, request.action);
     if (spec) spec = changed_spec(std::move(*spec), request, member.clock().wall());
     if (!spec) return done(reject(spec.error()));
+    if (auto refused = request.moves_sticky ? refuse_newer(member.sight(), *spec) : std::nullopt) {
+        return done(reject(std::move(*refused)));
+    }
     spec->release = agent::release_of(cluster.store(), *spec);
     Admission::write(member, caller.grant, client_job(member, std::move(*spec), options),
                      keeps_release(request.action) ? WriteKind::Renewal : WriteKind::Change, done);

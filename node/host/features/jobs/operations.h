@@ -56,6 +56,7 @@ struct ChangeRequest {
     std::optional<std::uint32_t> ttl_ms{};    // for Action::Renew; default: the job's
     job::RunRequest run{};                    // for Action::Run; its time is set here
     RouteWeights weights{};                   // for Action::Weigh
+    bool moves_sticky = false;                // for Action::Weigh
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:
