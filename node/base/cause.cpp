@@ -37,6 +37,9 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "preparing",
     "not-listening",
     "probation",
+    "deadline-exceeded",
+    "aborted",
+    "older-node",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

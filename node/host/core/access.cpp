@@ -117,7 +117,7 @@ std::string volume_owner_key(const std::string& volume) {
     return "owner/volume/" + volume;
 }
 
-access::Inventory inventory_of(const ClusterView& cluster) {
+access::Inventory inventory_of(const ClusterView& cluster, const placement::View* view) {
     const auto volume_owner = [cluster](const std::string& volume) {
         const auto* version = cluster.store().find(volume_owner_key(volume));
         return version == nullptr || version->tombstone ? std::string{}
@@ -126,7 +126,7 @@ access::Inventory inventory_of(const ClusterView& cluster) {
     const auto is_in_trash = [cluster](const std::string& volume) {
         return std::ranges::count(volumes_in_trash(cluster), volume, &job::VolumeId::name) != 0;
     };
-    return {cluster.view(), volume_owner, is_in_trash};
+    return {view != nullptr ? *view : cluster.view(), volume_owner, is_in_trash};
 }
 
 }  // namespace shoal::host

@@ -102,15 +102,19 @@ Response bad_method(const Request& request) {
                             {Cause::NoSuchRoute});
 }
 
+json receipt_json(const WriteReceipt& written, const std::string& label, const std::string& name) {
+    return {{label, name},
+            {"generation", written.generation},
+            {"acked", written.acked},
+            {"wanted", written.wanted},
+            {"missing", written.missing},
+            {"submission", to_hex(written.submission)}};
+}
+
 Response answer_write(const OperationResult<WriteReceipt>& written, const std::string& label,
                       const std::string& name, const json& more) {
     if (!written) return error(written.error());
-    json out{{label, name},
-             {"generation", written->generation},
-             {"acked", written->acked},
-             {"wanted", written->wanted},
-             {"missing", written->missing},
-             {"submission", to_hex(written->submission)}};
+    json out = receipt_json(*written, label, name);
     out.update(more);
     return answer(out);
 }

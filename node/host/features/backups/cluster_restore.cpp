@@ -127,7 +127,7 @@ private:
             const auto& [key, value] = entry;
             const auto* version = cluster.store().find(key);
             if (version == nullptr || version->tombstone || is_written_late(key)) return false;
-            if (version->body != value) {
+            if (portable_entry(cluster, key, version->body) != value) {
                 report_difference(describe_entry(key), std::ranges::count(selected, key) != 0);
             }
             return true;

@@ -24,7 +24,17 @@ public:
     // conflicts with the gateway (Conflict, Malformed).
     static void write(Member& member, const access::Grant& grant, agent::ClientJob job,
                       WriteKind kind, const WriteCallback& done);
+
+    // Applies the same rules to the project as the release leaves it.
+    [[nodiscard]] static OperationResult<void> check(const ClusterView& cluster,
+                                                     const access::Grant& grant,
+                                                     const agent::ClientRelease& release);
+    static void write(Member& member, const Caller& caller, agent::ClientRelease release,
+                      const WriteCallback& done);
 };
+
+// Names the job of a release that an error is about.
+[[nodiscard]] OperationError about_job(const std::string& name, OperationError error);
 
 // The conflicts among stored jobs, for the status.
 [[nodiscard]] api::Warnings conflict_warnings(const ClusterView& cluster);

@@ -1,7 +1,6 @@
 #include "node/host/features/jobs/operations.h"
 
 #include "node/agent/release_records.h"
-#include "node/api/image_name.h"
 #include "node/api/quantities.h"
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
@@ -9,24 +8,13 @@
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/job_ownership.h"
-#include "node/host/features/jobs/job_platforms.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/newer_job.h"
-#include "node/host/features/jobs/time_zones.h"
-#include "node/host/images/records.h"
-#include "node/host/images/unkept.h"
-#include "node/job/pod.h"
-#include "node/job/port_range.h"
+#include "node/host/features/jobs/preparation.h"
 #include "node/job/route_rules.h"
-#include "placement/model/level.h"
-#include "placement/model/share_permits.h"
 #include "placement/rules/hook_jobs.h"
-#include "placement/rules/implied.h"
-#include "placement/rules/older_nodes.h"
-#include "placement/rules/publishing.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_rules.h"
-#include "placement/rules/slots.h"
 #include "placement/rules/waiting.h"
 
 #include <algorithm>
@@ -35,84 +23,11 @@
 namespace shoal::host::jobs {
 namespace {
 
-// A time to live deletes data, so only a job that was created with one can have one.
-OperationError no_ttl_error(const std::string& name) {
-    return {Errc::Conflict, "ttl_ms: job '" + name + "' exists without a time to live",
-            "use another name, or remove the job first"};
-}
-
-agent::ClientJob client_job(const Member& member, job::Spec spec, const WriteOptions& options) {
-    return {.spec = std::move(spec),
-            .submission = options.submission,
-            .wall = member.clock().wall(),
-            .acks = options.acks,
-            .only_if_absent = options.if_absent};
-}
-
-// Who may use this node's socket is as good as root here: what the job reaches beyond its
-// containers it may reach on this node, unless agents take such jobs from everybody.
-void permit(Member& member, const job::Spec& spec) {
-    const auto reach = job::reach_of(spec.container);
-    const auto& nodes = member.cluster().view().facts;
-    const bool is_allowed = std::any_of(nodes.begin(), nodes.end(),
-                                        [](const auto& node) { return node.second.privileged; });
-    const auto key = std::string{agent::kPermitPrefix} + spec.name;
-    placement::Permit wanted;
-    if (!is_allowed) wanted.reach = reach;
-    placement::permit_shares(member.cluster().view(), spec, wanted);
-    placement::pin_templates(member.cluster().view(), spec, wanted);
-    if (wanted != placement::Permit{}) {
-        member.publish({{{key, Blob{placement::encode_permit(wanted)}}}});
-        return;
-    }
-    const auto& permits = member.cluster().view().permits;
-    if (reach.empty() && permits.find(spec.name, member.cluster().self()) != nullptr) {
-        member.publish({{{key, std::nullopt}}});  // It needs none any more.
-    }
-}
-
-// The job fits with its files, but its sealed form does not.
-void make_room_for_seal(agent::ClientJob& job, const Signer& signer) {
-    for (job::File& file : job.spec.container.files) {
-        const auto pieces = job::store_file(file, signer);
-        job.pieces.insert(job.pieces.end(), pieces.begin(), pieces.end());
-    }
-}
-
-// Call it once the job has its implied volumes and its shared ports.
-std::optional<OperationError> refuse_canary(const placement::View& view, const job::Spec& spec) {
-    if (spec.hold.canary == 0) return std::nullopt;
-    auto why = job::canary_obstacle(spec);
-    const auto& ports = spec.container.ports;
-    const bool has_own_port = std::any_of(ports.begin(), ports.end(), [](const auto& port) {
-        return job::names_host_port(port) && !port.shared;
-    });
-    if (why.empty() && has_own_port) {
-        why = "a canary runs beside the old replica, but the nodes cannot share its host port";
-    }
-    if (why.empty() && placement::runs_once(view, spec)) {
-        why = "a job that runs once cannot have canaries; a server needs a restart policy";
-    }
-    if (why.empty()) return std::nullopt;
-    return OperationError{Errc::Malformed, "hold.canary: " + why,
-                          "release this job without canaries"};
-}
-
 void write_job(Member& member, const Caller& caller, agent::ClientJob job, WriteKind kind,
                const WriteCallback& done) {
-    auto& spec = job.spec;
-    const auto& view = member.cluster().view();
-    // A job from the backup of another cluster brings its own weights.
-    const auto* before = view.spec(spec.name);
-    job::carry_route_state(spec, before != nullptr ? before : &spec, job.wall);
-    // The digest of its image or an implied volume may have made the job too large.
-    if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
-    if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
-    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
-        return done(reject(std::move(*refused)));
-    }
+    if (const auto good = prepare_storage(member, job); !good) return done(reject(good.error()));
     const auto finish = [&member, done, trusted = caller.is_trusted(),
-                         spec](const OperationResult<WriteReceipt>& written) {
+                         spec = job.spec](const OperationResult<WriteReceipt>& written) {
         // A write that too few other nodes have confirmed in time is still in effect.
         const bool stands = written || written.error().code == Errc::TimedOut;
         if (trusted && stands) permit(member, spec);
@@ -121,39 +36,13 @@ void write_job(Member& member, const Caller& caller, agent::ClientJob job, Write
     Admission::write(member, caller.grant, std::move(job), kind, finish);
 }
 
-// While the image is known: the node that runs a replica chooses ports of its host for it before it
-// has the image, and who submits the job can still be told what it would lose.
 void submit_pinned(Member& member, const Caller& caller, agent::ClientJob job,
                    const SubmitCallback& done) {
-    auto& spec = job.spec;
-    // From here on the job is compared with the stored one, so it must have the same form.
-    job.pieces = job::store_files(spec, member.sight().signer);
-    const auto image = images::told_of(member.cluster(), api::digest_in(spec.container.image));
-    const auto& view = member.cluster().view();
-    const auto* before = view.spec(spec.name);
-    if (before != nullptr && before->ttl_ms == 0 && spec.ttl_ms != 0) {
-        return done(reject(no_ttl_error(spec.name)), {});
-    }
-    if (auto refused = store_platforms(member.sight(), spec))
-        return done(reject(std::move(*refused)), {});
-    job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
-    spec.route_state = {};
-    if (before != nullptr) job::keep_port_notation(spec, *before);
-    if (image) job::imply_ports(spec, image->exposed);
-    const bool names_ports = !spec.routes.empty() || !spec.naming.services.empty();
-    if (!image && names_ports) job::imply_ports(spec, {});
-    placement::imply(spec, {.before = before,
-                            .folders = images::folders_to_keep(image, before, spec.container),
-                            .submission = job.submission});
-    if (placement::common_level(view, member.sight().now).level >= kReservationLevel)
-        images::choose_implied_kinds(spec.container, before);
-    placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
-    if (auto refused = refuse_canary(view, spec)) return done(reject(std::move(*refused)), {});
-    std::vector<std::string> unkept;
-    if (image) unkept = images::unkept(image->volumes, spec.container);
+    const auto unkept = apply_images(member, job);
+    if (!unkept) return done(reject(unkept.error()), {});
     write_job(
         member, caller, std::move(job), WriteKind::Whole,
-        [done, unkept](const OperationResult<WriteReceipt>& written) { done(written, unkept); });
+        [done, unkept](const OperationResult<WriteReceipt>& written) { done(written, *unkept); });
 }
 
 const char* path_suffix_of(Action action) {
@@ -234,9 +123,7 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             labels.erase(api::kStoppedLabel);
             break;
         case Action::Restart:
-            ++spec.template_gen;  // The replicas are replaced as in an update.
-            if (spec.on_change.reloads()) ++spec.on_change.min_generation;
-            spec.hold.paused = false;
+            job::request_restart(spec, spec);
             break;
         case Action::Pause:
         case Action::Resume:
@@ -305,6 +192,10 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
             return reject(Errc::Conflict, "job '" + name + "' has no paused or failed release");
         }
         job::Spec again = *view.wish(name);
+        if (again.marks) {
+            return reject(Errc::Conflict, "job '" + name + "' was rolled back with its project",
+                          "to try again: shoal up");
+        }
         if (const auto hook = placement::failed_hook(view, again)) {
             return reject(
                 OperationError{Errc::Conflict, "the hook '" + hook->claim.slot.job + "' has failed",
@@ -323,6 +214,21 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
     return paused;
 }
 
+// Nothing can be rolled back once the last job of a project is gone.
+void remove_retired_jobs(Member& member, const std::string& last, const WriteOptions& options) {
+    const auto& view = member.cluster().view();
+    auto others = view.jobs_of(job::project_of(last));
+    std::erase(others, last);
+    if (!std::ranges::all_of(others, [&](const auto& name) { return view.is_retired(name); }))
+        return;
+    for (const auto& name : others) {
+        member.write({.key = job::key_of(name),
+                      .submission = options.submission,
+                      .wall = member.clock().wall()},
+                     [](const store::WriteDone& /*written*/) {});
+    }
+}
+
 }  // namespace
 
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
@@ -333,27 +239,13 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
     const auto& view = member.cluster().view();
     const auto ordered = placement::check_order(view, spec);
     if (!ordered) return done(reject(ordered.error()), {});
-    // Older nodes do not know this value, and publish ports in no other way.
-    const auto common = placement::common_level(view, member.sight().now);
-    auto& publish = spec.container.publish;
-    if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
-        publish = job::Publish::Usual;
-    }
-    if (common.level < kReservationLevel) job::expand_port_ranges(spec);
-    if (auto refused = refuse_newer(member.sight(), spec)) {
-        return done(reject(std::move(*refused)), {});
-    }
-    if (const auto zoned = store_time_zones(spec, member.clock().wall()); !zoned) {
-        return done(reject(zoned.error()), {});
-    }
-    record_volume_owners(member, caller, spec);
-    auto unpinned = spec.container;
-    auto request = client_job(member, std::move(spec), options);
-    // A hook job, or a job that is removed after it has run, is no release of its project.
-    if (request.spec.remove_after_ms == 0 && !job::is_hook(request.spec)) request.release = release;
+    auto request = prepare_submission(member, std::move(spec), options, release);
+    if (!request) return done(reject(request.error()), {});
+    record_volume_owners(member, caller, request->spec);
+    auto unpinned = request->spec.container;
     pin_images(
         member, std::move(unpinned),
-        [&member, job = std::move(request), caller, done](Result<job::Template> pinned) mutable {
+        [&member, job = std::move(*request), caller, done](Result<job::Template> pinned) mutable {
             if (!pinned) return done(reject(pinned.error()), {});
             job.spec.container = std::move(*pinned);
             submit_pinned(member, caller, std::move(job), done);
@@ -411,6 +303,7 @@ void remove(Member& member, const Caller& caller, const std::string& name,
         if (written) gateway::end_orphaned_maintenance(member, removed);
         done(written);
     };
+    remove_retired_jobs(member, name, options);
     member.write({.key = key,
                   .submission = options.submission,
                   .wall = member.clock().wall(),

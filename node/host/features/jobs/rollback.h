@@ -3,6 +3,7 @@
 
 #include "node/host/core/access.h"
 #include "node/host/core/member.h"
+#include "node/host/features/jobs/history_views.h"
 #include "placement/rules/rollback.h"
 
 #include <functional>
@@ -11,10 +12,17 @@
 
 namespace shoal::host::jobs {
 
-// Gives the restored jobs their stored files and their time zones. Fails if a file or an image is
-// gone, or if the cluster would not accept a job.
-[[nodiscard]] OperationResult<placement::RollbackPlan> prepare_rollback(
-    const Member& member, placement::RollbackPlan plan);
+struct PreparedRollback {
+    placement::RollbackPlan plan{};
+    std::string project{};  // empty if only one job is rolled back
+    std::map<std::string, placement::SecretRecord> secrets{};  // the stored ones that it restores
+};
+
+// Makes the plan, and gives the restored jobs their stored files and their time zones. Fails if a
+// file, a secret or an image is gone, or if the cluster would not accept a job.
+[[nodiscard]] OperationResult<PreparedRollback> prepare_rollback(
+    const Member& member, const ReleaseHistory& history, const std::optional<job::ReleaseInfo>& to,
+    bool with_secrets);
 
 struct RolledBackJob {
     std::string name{};
@@ -31,8 +39,9 @@ struct RollbackRequest {
     job::ReleaseInfo release{};  // the release that the rollback makes
 };
 
-// Looks up all images of a prepared plan, and then writes one job after another.
-void carry_out_rollback(Member& member, const RollbackRequest& request,
-                        placement::RollbackPlan plan, const RollbackCallback& done);
+// Looks up all images of a prepared plan, and then writes it as a release of its project. A
+// single job, or a project beside an older node, is written job by job.
+void carry_out_rollback(Member& member, const RollbackRequest& request, PreparedRollback prepared,
+                        const RollbackCallback& done);
 
 }  // namespace shoal::host::jobs

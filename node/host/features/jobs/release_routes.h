@@ -1,0 +1,15 @@
+// The routes that start, show and abort the release of a project.
+#pragma once
+
+#include "node/host/router/requests.h"
+
+namespace shoal::host {
+
+// The project that the path names, if the caller may deploy it.
+[[nodiscard]] OperationResult<std::string> deployable_project(const Call& call);
+
+void post_release(const Call& call);
+void show_rollout(const Call& call);
+void abort_release(const Call& call);
+
+}  // namespace shoal::host
