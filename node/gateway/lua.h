@@ -93,7 +93,7 @@ end
 
 core.register_action("hold", { "http-req" }, function(txn, seconds)
     local route = txn:get_var("txn.route")
-    local deadline = txn:get_var("txn.held_until") or now_ms() + 1000 * tonumber(seconds)
+    local deadline = tonumber(txn:get_var("txn.held_until")) or now_ms() + 1000 * tonumber(seconds)
     txn:set_var("txn.held_until", deadline)
     while now_ms() < math.min(deadline, 1000 * tonumber(gaps:lookup(route) or 0)) do
         if txn.sf:stopping() == "1" then return end
@@ -124,9 +124,9 @@ function BodyLimit:http_payload(txn, message)
     if size > self.left then size = #(message:body() or "") end
     self.left = self.left - size
     if self.left >= 0 then return end
-    if self.status then return filter.ERROR end
-    txn:done { status = 413, headers = { ["content-type"] = { "text/plain" } },
-               body = "the request is too large\n" }
+    txn:set_var("txn.too_large", true)
+    -- HAProxy would take a returned error code for a length, and forward the data.
+    error("the request is too large")
 end
 
 core.register_filter("body_limit", BodyLimit, function(class) return class end)

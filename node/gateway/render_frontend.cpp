@@ -32,7 +32,7 @@ constexpr const char* kForwardingRules = R"(
 // These rules give each path one spelling in txn.path. Otherwise "/x/../admin" or "/admin;x" would
 // pass the guards of "/admin". The replica gets the query and "/./" unchanged, because they may be
 // signed. HAProxy would decode the query too, so it is taken off meanwhile.
-constexpr const char* kNormalizingRules = R"(
+constexpr const char* kNormalizingRules = R"cfg(
     acl encoded var(req.encoded) -m found
     http-request set-var-fmt(req.query) ?%[query] if { query -m found }
     http-request set-var(req.encoded) bool(1) if { path -i -m reg '%(2[de]|[3-7])' }
@@ -45,7 +45,7 @@ constexpr const char* kNormalizingRules = R"(
     http-request set-var(txn.path) 'var(req.path),regsub(";[^/]*",,g),url_dec,regsub(/+,/,g),bytes(0,1024)'
     http-request deny deny_status 400 unless { var(txn.path) -m found }
     http-request deny deny_status 400 if { var(req.path),url_dec -m reg '/\.\.?(/|;|$)' } || { path -m sub %00 }
-)";
+)cfg";
 
 // The order is the host itself, N.HOST, *.HOST, and any host. See match_key().
 constexpr const char* kRoutingRules = R"(
@@ -103,7 +103,7 @@ void find_client(const Settings& settings, Lines& out) {
         out.request("set-var(txn.client) ", address, " if ", condition);
         condition.append(" { ").append(address).append(" -f trusted.acl }");
     }
-    out.request("set-var(txn.held_until) req.hdr_val(x-forwarded-held-until) if relayed");
+    out.request("set-var(txn.held_until) req.hdr(x-forwarded-held-until) if relayed");
 }
 
 std::string client_checks(const std::string& thumbprint) {

@@ -157,7 +157,7 @@ private:
         rules_.request(
             "set-var(txn.preflight) int(1) if METH_OPTIONS { req.hdr(origin) -m found } "
             "{ req.hdr(access-control-request-method) -m found } "
-            "!{ req.hdr_val(content-length) gt 0 } !{ req.hdr(transfer-encoding) -m found }");
+            "!{ req.hdr(content-length) -m int gt 0 } !{ req.hdr(transfer-encoding) -m found }");
         // The replica may rely on the gateway having checked this header.
         rules_.request("del-header authorization if !checked");
     }
@@ -224,11 +224,17 @@ private:
 
     void limit_body() {
         if (route_.max_body == 0) return;
-        rules_.refuse(413, "the request is too large", "if { req.hdr_val(content-length) gt ",
+        // `req.hdr_val` would overflow at 2 GiB.
+        rules_.refuse(413, "the request is too large", "if { req.hdr(content-length) -m int gt ",
                       route_.max_body, " }");
         rules_.add("filter lua.body_limit");
         rules_.request("set-var(txn.body_limit) int(", route_.max_body,
                        ") unless { req.hdr(content-length) -m found }");
+        // A filter cannot respond itself. Its error becomes a 400.
+        rules_.add(
+            "http-error status 400 content-type text/plain string \"the request is too large or "
+            "malformed\\n\"");
+        rules_.add("http-after-response set-status 413 if { var(txn.too_large) -m found }");
     }
 
     // HAProxy itself caches no request that has an Authorization header.

@@ -119,14 +119,19 @@ private:
         return claim.is_dropped || view_.release(claim.spec->name).retires;
     }
 
+    [[nodiscard]] WallTime released_at(const job::Spec& spec) const {
+        const job::Spec* marked = view_.marked(spec.name);
+        return marked == nullptr ? spec.release.at : marked->marks->release.at;
+    }
+
     // Returns the route that has had the requests of `claim`, if its job can still serve them.
     [[nodiscard]] const RouteClaim* predecessor_of(const RouteClaim& claim) const {
         std::vector<const RouteClaim*> candidates;
         std::vector<Route> routes;
         for (const RouteClaim* other : leaving_) {
             if (!is_sibling(*other, claim) || claim.route.host.empty()) continue;
-            const bool is_new = claim.since > other->since &&
-                                claim.since >= view_.wish(other->spec->name)->release.at;
+            const bool is_new =
+                claim.since > other->since && claim.since >= released_at(*other->spec);
             if ((!is_new && !contests(*other, claim)) || !still_serves(*other)) continue;
             candidates.push_back(other);
             routes.push_back(other->route);

@@ -270,8 +270,10 @@ class Keys(GatewayTest):
     @case("max_body", max_body="300000")
     def max_body(self, host):
         self.assertEqual([self.get(host, **chunked(size)).echo["size"] for size in (1, 300_000)], [1, 300_000])
-        self.assertEqual(self.status(host, **chunked(300_001)), 413)
-        self.assertEqual(self.status(host, headers={"content-length": 300_001}, method="POST"), 413)
+        self.assertEqual(self.status(host, "/large", **chunked(300_001)), 413)
+        self.assertFalse(any("/large" in replica.paths for replica in self.replicas.values()))
+        for size in (300_001, 2**32 + 1):
+            self.assertEqual(self.status(host, headers={"content-length": size}, method="POST"), 413)
 
     @case("cache", cache="1h")
     def cache(self, host):

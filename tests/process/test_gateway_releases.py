@@ -57,6 +57,14 @@ class Releases(GatewayTest):
         self.everywhere(200, "opens.test")
         self.assertEqual(seen, {"new"})
 
+    def test_a_renamed_service_takes_its_route_without_a_loss(self):
+        self.up({"web": self.version(1, {"host": "shop.test"})})
+        self.everywhere(200, "shop.test")
+        api = self.version(2, {"host": "shop.test", "port": self.new_server("api"), "timeout": "1m"})
+        with self.without_loss("shop.test"):
+            self.up({"api": api})
+        self.assertEqual(self.tally(2, "shop.test"), {"api": 2})
+
     def test_a_new_version_empties_the_cache(self):
         route = {"host": "shop.test", "cache": "1h"}
         self.up({"web": self.version(1, route)})
@@ -95,7 +103,8 @@ class Releases(GatewayTest):
         port = self.begin_gap("300s")
         early = self.send(b"x")
         for number in range(3):
-            self.up({"web": self.version(1, {"host": f"{number}.test"})}, project="other")
+            self.up({"web": self.version(1, {"host": f"{number}.test"})}, project="other", flags=["-d"])
+            self.everywhere(200, f"{number}.test")
         late, large = self.send(b"xx"), self.send(b"xxx")
         self.serve(self.first, port, "new")
         self.assertEqual([json.load(one.getresponse())["size"] for one in (early, late)], [1, 2])
