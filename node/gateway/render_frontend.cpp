@@ -59,10 +59,10 @@ constexpr const char* kRoutingRules = R"(
     http-request disable-l7-retry unless { method GET HEAD OPTIONS }
 )";
 
-// After a reload, the old worker learns of no new replica, and has an outdated cache. It therefore
-// relays the requests of the routes where that matters to the current worker.
+// After a reload, the old worker has outdated replicas, guards and cached responses. It therefore
+// relays the requests that it holds, or still gets on open connections, to the current worker.
 constexpr const char* kBackendChoice = R"(
-    use_backend relay if { stopping } { var(txn.route) -m str -f relayed.acl }
+    use_backend relay if { stopping }
     use_backend %[var(txn.route)]
 
 backend relay
@@ -161,10 +161,6 @@ void render_frontend(const Wanted& wanted, const NodeSetup& setup,
                    (may_hold_requests(wanted) ? holding_rules(settings) : "") + kBackendChoice;
     config.files["trusted.acl"] = join(settings.trusted, "\n") + "\n";
     config.files["balancers.acl"] = join(settings.proxy_protocol, "\n") + "\n";
-    auto& relayed = config.files["relayed.acl"];
-    for (const auto& [id, route] : wanted.servers) {
-        if (route.has_volume || !route.cached_versions.empty()) relayed.append(id).append("\n");
-    }
 }
 
 }  // namespace shoal::gateway

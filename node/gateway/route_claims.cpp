@@ -161,7 +161,8 @@ private:
         const auto is_same = [&](const Route& one) { return is_same_place(one, claim.route); };
         const bool had_route = fallback && std::ranges::any_of(fallback->routes, is_same);
         return std::ranges::any_of(catalog::candidates_for(view_, name), [&](const auto& one) {
-            return stands(*one.claim) && (had_route || !view_.is_fallback(*one.claim));
+            return one.is_healthy() && !one.claim->canary &&
+                   (had_route || !view_.is_fallback(*one.claim));
         });
     }
 

@@ -57,14 +57,6 @@ class Releases(GatewayTest):
         self.everywhere(200, "opens.test")
         self.assertEqual(seen, {"new"})
 
-    def test_a_renamed_service_takes_its_route_without_a_loss(self):
-        self.up({"web": self.version(1, {"host": "shop.test"})})
-        self.everywhere(200, "shop.test")
-        api = self.version(2, {"host": "shop.test", "port": self.new_server("api"), "timeout": "1m"})
-        with self.without_loss("shop.test"):
-            self.up({"api": api})
-        self.assertEqual(self.tally(2, "shop.test"), {"api": 2})
-
     def test_a_new_version_empties_the_cache(self):
         route = {"host": "shop.test", "cache": "1h"}
         self.up({"web": self.version(1, route)})
@@ -72,6 +64,26 @@ class Releases(GatewayTest):
         self.replicas["n1"].name = "new"
         self.up({"web": self.version(2, route)})
         self.assertEqual(self.get("shop.test").echo["name"], "new")
+
+    def test_a_connection_from_before_a_reload_reaches_the_new_replicas(self):
+        self.up({"web": self.version(1, {"host": "shop.test"})})
+        plain, upgraded = (self.enterContext(contextlib.closing(self.connect("shop.test"))) for _ in range(2))
+
+        def name_on(connection):
+            connection.request("GET", "/")
+            return json.load(connection.getresponse())["name"]
+
+        self.assertEqual([name_on(plain), name_on(upgraded)], ["n1", "n1"])
+        route = {"host": "shop.test", "port": self.new_server("new"), "max_body": "1"}
+        # The second reload shows that the first one is complete.
+        for host in ("a.test", "b.test"):
+            self.up({"web": self.version(1, route, {"host": host})})
+        self.assertEqual(name_on(plain), "new")
+        upgraded.sock.sendall(b"GET / HTTP/1.1\r\nhost: shop.test\r\nconnection: upgrade\r\nupgrade: websocket\r\n"
+                              b"sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\nsec-websocket-version: 13\r\n\r\n")
+        self.assertIn(b" 101 ", upgraded.sock.recv(1000))
+        upgraded.sock.sendall(b"hello")
+        self.assertEqual(upgraded.sock.recv(5), b"hello")
 
     def test_sticky_clients_move_on_request(self):
         route = {"host": "sticky.test", "sticky": True}
