@@ -13,6 +13,9 @@ namespace {
 
 constexpr const char* kDefaultMaintenancePage =
     "<!doctype html><title>Maintenance</title><h1>This site is down for maintenance.</h1>\n";
+// A replica gets its stop signal when no gateway is connected, so idle connections must end soon.
+constexpr const char* kPoolOptions = " pool-purge-delay 250ms";
+
 constexpr const char* kBreakerOptions =
     " check inter 60s fastinter 1s downinter 1s rise 2 observe layer7 error-limit 5 on-error "
     "mark-down";
@@ -41,7 +44,7 @@ std::string shard_sample(const std::string& shard) {
 std::map<std::string, ServerLine> server_lines(const Servers& servers, bool breaker) {
     std::map<std::string, ServerLine> out;
     for (const auto& [name, server] : servers) {
-        out[name] = {server.address + protocol_options(server.h2c, server.tls) +
+        out[name] = {server.address + protocol_options(server.h2c, server.tls) + kPoolOptions +
                          (breaker ? kBreakerOptions : ""),
                      server.weight};
     }
@@ -310,7 +313,7 @@ private:
         }
         render_rewriting(in_.entry, rules);
         rules.add("server replica 0.0.0.0:0",
-                  protocol_options(route_.protocol == job::RouteProtocol::H2c, route_.replica_tls));
+                  protocol_options(route_.protocol == job::RouteProtocol::H2c, route_.replica_tls), kPoolOptions);
         out_.backends[name] = {.rules = rules.text(), .picks = std::move(picks)};
     }
 
