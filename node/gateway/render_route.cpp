@@ -313,7 +313,8 @@ private:
         }
         render_rewriting(in_.entry, rules);
         rules.add("server replica 0.0.0.0:0",
-                  protocol_options(route_.protocol == job::RouteProtocol::H2c, route_.replica_tls), kPoolOptions);
+                  protocol_options(route_.protocol == job::RouteProtocol::H2c, route_.replica_tls),
+                  kPoolOptions);
         out_.backends[name] = {.rules = rules.text(), .picks = std::move(picks)};
     }
 

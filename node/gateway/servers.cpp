@@ -124,6 +124,18 @@ Shares divide_weight(const job::Spec& spec, const Servers& servers, double total
     return out;
 }
 
+void set_weights(const Shares& shares, Servers& out) {
+    double largest = 0;
+    for (const auto& [name, share] : shares) {
+        largest = std::max(largest, share);
+    }
+    for (const auto& [name, share] : shares) {
+        if (share == 0) continue;
+        out.at(name).weight =
+            static_cast<std::uint32_t>(std::max(1L, std::lround(256 * share / largest)));
+    }
+}
+
 Servers weighted_servers(const placement::View& view, const std::vector<Target>& targets,
                          const AddressOf& address_of) {
     std::vector<JobServers> jobs;
@@ -145,15 +157,7 @@ Servers weighted_servers(const placement::View& view, const std::vector<Target>&
         shares.merge(one.shares);
         out.merge(one.servers);
     }
-    double largest = 0;
-    for (const auto& [name, share] : shares) {
-        largest = std::max(largest, share);
-    }
-    for (const auto& [name, share] : shares) {
-        if (share == 0) continue;
-        out.at(name).weight =
-            static_cast<std::uint32_t>(std::max(1L, std::lround(256 * share / largest)));
-    }
+    set_weights(shares, out);
     return out;
 }
 

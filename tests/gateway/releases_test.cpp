@@ -27,7 +27,7 @@ protected:
             job::Before{.routing = job::EarlierRoutes{spec.routes, spec.route_state.since}};
         spec.template_gen = 1;
         spec.routes = std::move(routes);
-        spec.hold = hold;
+        spec.hold = std::move(hold);
         submit(spec);
     }
 
