@@ -41,7 +41,9 @@ struct AgeingReleases : testing::Test {
         (void)lone.synced(lone.step(Tick{wall}));
     }
 
-    [[nodiscard]] ReleaseResult result_of(const std::string& name) const { return lone.view().notes.joined(name).outcome.result; }
+    [[nodiscard]] ReleaseResult result_of(const std::string& name) const {
+        return lone.view().notes.joined(name).outcome.result;
+    }
 
     Lone lone;
     WallTime wall{1000};
@@ -75,7 +77,9 @@ TEST_F(AgeingReleases, DeleteARetiredJobWithAnonymousVolumesAfterAWeek) {
 
 TEST_F(AgeingReleases, AreOnlyReportedWithoutADeadline) {
     const auto name = release(service("web", 1));
-    const auto report = [&] { return placement::stall_report(lone.view(), *lone.view().spec("shop/web")); };
+    const auto report = [&] {
+        return placement::stall_report(lone.view(), *lone.view().spec("shop/web"));
+    };
     pass(std::chrono::minutes{9});
     EXPECT_EQ(report(), "");
     pass(std::chrono::minutes{2});
@@ -91,7 +95,8 @@ TEST_F(AgeingReleases, CanSucceedAfterTheirDeadlineIfNothingWasUndone) {
     pass(seconds{10});
     EXPECT_EQ(result_of(name), ReleaseResult::Failed);
     EXPECT_FALSE(lone.view().is_retired("shop/old"));
-    (void)lone.synced(lone.step(RuntimeReported{{{{"shop/web", 0}, 1}, placement::ContainerState::Running}}));
+    (void)lone.synced(
+        lone.step(RuntimeReported{{{{"shop/web", 0}, 1}, placement::ContainerState::Running}}));
     pass(seconds{10});
     EXPECT_TRUE(lone.view().is_retired("shop/old"));
 }

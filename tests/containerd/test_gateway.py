@@ -4,6 +4,7 @@ It runs in a world of its own (scripts/lab), on three of the demo's hosts.
 """
 import contextlib
 import http.client
+import json
 import os
 import pathlib
 import subprocess
@@ -83,6 +84,31 @@ class Gateway(Wired):
                                   "echo é $(cat)"],
                                  input=b"x\n", env={**os.environ, **environment}, capture_output=True, check=False))
         self.assertEqual((ran.code, ran.out), (0, "é x\n"), ran)
+
+    def test_a_single_server_is_renamed_upgraded_and_moved(self):
+        def site(name, version, *volumes):
+            web = server(command=["sh", "-c", "sleep 2; " + WEB], environment={"V": version}, volumes=volumes,
+                         stop_grace_period="10s")
+            web["deploy"]["update_config"] = {"monitor": "1s"}
+            web["x-shoal"] = {"routes": [{"host": "shop.test", "tls": "off"}]}
+            return json.dumps({"name": "shop", "services": {name: web}, "volumes": {"data": {}}}).encode()
+
+        def await_page(text):
+            self.until(lambda: all(page(member) == text for member in self.members), f"all gateways serve {text}")
+
+        self.boot()
+        n1 = self.members[0]
+        n1.shoal("up", "-y", "-", stdin=site("first", "new"))
+        await_page("new")
+        with self.without_loss(self.members):
+            n1.shoal("up", "-y", "-", stdin=site("web", "old", "data:/data"))
+            await_page("old")
+            n1.shoal("up", "-y", "-", stdin=site("web", "new", "data:/data"))
+            await_page("new")
+            holder = n1.ask("ps", "shop/web")[0]["node"]
+            n1.shoal("node", "drain", "-y", "--volumes", holder)
+            await_page("new")
+        self.assertNotEqual(n1.ask("ps", "shop/web")[0]["node"], holder)
 
     def check_requests_in_progress(self, home, other):
         """The server has a volume and dies of its stop signal. It responds when the whole body has arrived."""

@@ -43,7 +43,7 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
     {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},
     {"POST", "/v1/jobs/{name}/promote", Who::Member, kOfWrite, "{}", "Written name:text", "promotes the canaries of a job, so that its release continues", promote_job},
-    {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null}", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
+    {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null} move_sticky?:flag", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
     {"GET", "/v1/releases/{name}", Who::Member, "", "", "[PastRelease]", "lists the releases of a job or a project", list_releases},
     {"POST", "/v1/releases/{name}/abort", Who::Member, "acks:number submission:text id:text", "{}", "Written id:text", "makes the release of a project fail", abort_release},
     {"POST", "/v1/releases/{name}", Who::Member, "acks:number submission:text user:text message:text", "NewRelease", "Written name:text jobs:[ReleaseWrite] secrets:[text]", "releases jobs, secrets and removals of a project together", post_release},

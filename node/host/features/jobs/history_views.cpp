@@ -67,17 +67,18 @@ void add_secret_changes(const placement::JobHistory& history, const job::Spec& f
 
 std::string state_of_newest(const placement::View& view, const placement::ReleaseRecord& version) {
     const job::Spec* in_force = view.spec(version.spec.name);
-        const job::Spec* marked = view.marked(version.spec.name);
-        const bool is_undone =
-            marked != nullptr && placement::is_undone(*marked, view.outcome_for(*marked).result);
-        if (is_undone && version.outcome != placement::RecordedOutcome::Good) return "rolled-back";
-        if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
-        // A job without a last good version has no state of its own.
-        if (version.outcome == placement::RecordedOutcome::Unproven &&
-            view.release(version.spec.name).phase == placement::ReleasePhase::None) return "rolling";
-        return std::string{in_force == nullptr
-                               ? "current"
-                               : to_string(placement::report_release(view, *in_force).state)};
+    const job::Spec* marked = view.marked(version.spec.name);
+    const bool is_undone =
+        marked != nullptr && placement::is_undone(*marked, view.outcome_for(*marked).result);
+    if (is_undone && version.outcome != placement::RecordedOutcome::Good) return "rolled-back";
+    if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
+    // A job without a last good version has no state of its own.
+    if (version.outcome == placement::RecordedOutcome::Unproven &&
+        view.release(version.spec.name).phase == placement::ReleasePhase::None)
+        return "rolling";
+    return std::string{in_force == nullptr
+                           ? "current"
+                           : to_string(placement::report_release(view, *in_force).state)};
 }
 
 std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {

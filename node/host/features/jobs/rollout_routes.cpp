@@ -109,7 +109,8 @@ void abort_release(const Call& call) {
         const auto allowed = access::check_host_access(call.caller.grant, cluster.view(), *stored);
         if (!allowed) return call.respond(error(allowed.error()));
     }
-    if (!call.body.empty()) return call.respond(error(Errc::Malformed, "expected {}; the query names the release"));
+    if (!call.body.empty())
+        return call.respond(error(Errc::Malformed, "expected {}; the query names the release"));
     const bool has_ended = cluster.view().notes.joined(*name).outcome.result != ReleaseResult::None;
     if (has_ended && !was_written(cluster, *name, options->submission)) {
         return call.respond(error(
