@@ -30,6 +30,7 @@ DETERMINISM = {
 # touch files at all. A new one is listed only if all its work on files goes through Disks
 # (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
+    containerd/common/gateway_connections.cpp
     features/imports/docker_check.cpp features/imports/docker_daemon.cpp
     copies/file_edits.cpp copies/originals.cpp features/replicas/disk_usage.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp

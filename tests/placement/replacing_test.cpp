@@ -64,7 +64,9 @@ TEST_F(InPlace, ARestartInBetweenChangesNothing) {
     (void)awards_update(new_spec, 2, true);
     LoneExecutor again{lone.disk()};
     (void)again.learns(new_spec);
-    const auto effects = again.starts(facts_of("self"), {{old_id, ContainerState::Running}});
+    auto effects = again.starts(facts_of("self"), {{old_id, ContainerState::Running}});
+    const auto images = all<CheckContainer>(effects).at(0);
+    LoneExecutor::append(effects, again.checks({new_id, images.number, CheckOutcome::Passed}));
     EXPECT_TRUE(stops(effects, old_id, StopReason::Replaced));
     EXPECT_FALSE(starts(effects, new_id));
     EXPECT_EQ(again.used(), (Resources{1000, kGiB}));
