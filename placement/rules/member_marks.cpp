@@ -92,7 +92,11 @@ job::Spec ending_member(const View& view, const ReleaseDraft& draft, const std::
                         MemberRole role) {
     job::Spec spec = view.wish(name)->marks ? *view.spec(name) : *view.wish(name);
     spec.marks = new_marks(view, draft, name, role);
-    spec.marks->deferred = !draft.jobs.empty() || !draft.awaited.empty() || job::is_hook(spec);
+    spec.marks->deferred = !draft.jobs.empty() || !draft.awaited.empty();
+    // A service that stays no longer needs the hook, and a restored version runs none.
+    if (job::is_hook(spec) && std::ranges::count(draft.removals, job::service_of_hook(spec)) == 0) {
+        spec.marks->reverts = spec.marks->deferred = false;
+    }
     if (!continues_release_of(view, draft, name)) return spec;
     const job::Spec& marked = *view.marked(name);
     if (auto previous = job::previous_version(marked)) {

@@ -88,11 +88,7 @@ MemberProgress member_progress(const View& view, const std::string& release,
     if (member.gen != 0 && !is_ours) return {MemberState::Replaced};
     const job::Spec* spec = view.spec(member.job);
     if (spec == nullptr || job::has_trigger(*spec)) return {MemberState::Ready};
-    if (is_ours && marked->marks->ends_job()) {
-        const bool migrates =
-            spec->hooks.kind == job::HookKind::PreStart && has_running_replica(view, *spec);
-        return {migrates ? MemberState::Running : MemberState::Ready};
-    }
+    if (is_ours && marked->marks->ends_job()) return {MemberState::Ready};
     const bool is_added = is_ours && marked->marks->role == job::MemberRole::Added;
     auto out = progress_of_job(view, *spec, is_added || spec->template_gen >= member.gen);
     const bool runs_to_end = marked != nullptr && marked->marks->role == job::MemberRole::Task;
