@@ -127,9 +127,9 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
     if (!done && !needs_single_writes(done.error())) return failed(done.error());
     if (!done) return release_from_here(context, file, arguments, steps, done.error());
     warn_of_unrecorded_message(context, arguments, done->answers);
+    remove_unused_route_secrets(context, project.name, steps);
     report_protection(context, project, steps, done->answers);
     auto released = conclude_up(context, file, arguments, *done);
-    remove_unused_route_secrets(context, project.name, steps);
     // A conflict includes a release that a user has paused or superseded.
     if (released || released.error().exit == Exit::Conflict || !done->rollout) return released;
     return failed(recover_project(context, *done->rollout, arguments.rollback, released.error()));

@@ -115,6 +115,8 @@ class Certificates(GatewayTest):
         newer, newer_key = self.self_signed("shop.example.com", days=2)
         self.route(route, files={"cert": newer, "key": newer_key})
         self.everywhere(200, "shop.example.com", ca=newer)
+        self.assertIn("has no certificate", self.route(route, files={"cert": newer, "key": key}, code=1).err)
+        self.assertNotIn("has no certificate", self.shoal("cert", "ls").out, "the key was not stored")
         self.shoal("secret", "put", "route.shop.key", stdin=key.encode())
         self.first.kill()
         self.first.start()

@@ -56,6 +56,8 @@ class Guards(GatewayTest):
 
         ran = self.route(*routes, files={"users": "a:plain text", "tokens": "second"}, code=1)
         self.assertIn("line 1 is not USER:HASH", ran.err)
+        self.everywhere(200, "shop.test", "/admin", basic("b", "U*U"))
+        self.shoal("secret", "put", "route.shop.users", stdin=b"a:plain text")
         self.everywhere(503, "shop.test", "/admin", basic("b", "U*U"))
         self.shows(self.first, ["status"], "shop.test/admin", "line 1 is not USER:HASH")
         self.shoal("down", "-y", "-p", "shop")

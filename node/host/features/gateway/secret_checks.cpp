@@ -27,7 +27,7 @@ std::string fault_of_secret(const ClusterView& cluster, const NewSecrets& secret
     auto pem = value_of(route.cert);
     if (route.key != route.cert) pem += "\n" + value_of(route.key);
     const auto certificate = read_certificate(api::plain_text(pem), job::served_host(user, route));
-    return certificate ? "" : certificate.error().detail;
+    return certificate ? "" : "with it, the host has no certificate: " + certificate.error().detail;
 }
 
 }  // namespace
