@@ -34,9 +34,10 @@ public:
 
     std::optional<Violation> run(std::uint64_t seed) {
         constexpr std::array kStories{
-            &ProjectRun::is_refused,       &ProjectRun::arrives_in_part,
-            &ProjectRun::loses_its_node,   &ProjectRun::follows_unfinished,
-            &ProjectRun::meets_concurrent, &ProjectRun::hands_over};
+            &ProjectRun::is_refused,         &ProjectRun::arrives_in_part,
+            &ProjectRun::loses_its_node,     &ProjectRun::follows_unfinished,
+            &ProjectRun::meets_concurrent,   &ProjectRun::hands_over,
+            &ProjectRun::interrupts_handover};
         start(seconds{5});
         await_outcome(send(any_host(), draft(first_shop())), placement::ReleaseResult::Succeeded);
         (this->*kStories.at(seed % kStories.size()))();
@@ -118,6 +119,18 @@ private:
         send(any_host(), draft({{"db2", "v3"}}, {"shop/db", "shop/old"}));
         crash_agent(any_host());
         await_shop("L50", {{"db2", "v3"}, {"web", "v1"}}, 3);
+    }
+
+    void interrupts_handover() {
+        send(any_host(), draft({{"db2", "v2"}, {"web", "huge"}}, {"shop/db"}));
+        run_up_to(10'000);
+        const bool rolls_back = random().below(2) == 0;
+        auto next = rolls_back ? draft({{"web", "crash"}}, {"shop/db2"})
+                               : draft({{"db2", "v3"}, {"web", "crash"}});
+        next.rollback = rolls_back;
+        await_outcome(send(any_host(), next), placement::ReleaseResult::Failed);
+        cluster().run_for(seconds{20});
+        if (rolls_back) await_shop("S132", first_shop(), 1);
     }
 
     // Each release rolls back, and sets the secret to its own count.

@@ -67,7 +67,8 @@ Outcome<api::Rollout> fetch_rollout(Context& context, const RolloutId& rollout) 
 bool has_broken_off(const api::Rollout& rollout) {
     const Cause cause = cause_of_failure(rollout);
     return rollout.state == "superseded" || rollout.state == "rolled-back" ||
-           cause == Cause::DeadlineExceeded || cause == Cause::Aborted ||
+           (rollout.state == "failed" && rollout.decisive) || cause == Cause::DeadlineExceeded ||
+           cause == Cause::Aborted ||
            std::ranges::count(rollout.jobs, "rolled-back", &api::RolloutJob::state) != 0;
 }
 

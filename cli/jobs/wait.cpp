@@ -110,6 +110,7 @@ private:
         if (!rollout_) return std::nullopt;
         const auto found = fetch_rollout(context_, *rollout_);
         awaits_outcome_ = !found || (found->decisive && found->state != "held");
+        rolls_back_ = found && found->rollback && found->state == "rolling";
         // The cluster has the last word if its deadline is the longer one.
         if (found && milliseconds{found->deadline_ms} > kWait)
             patience_ = milliseconds{found->deadline_ms} + kWait;
@@ -134,7 +135,8 @@ private:
         };
         const Stage stage = settling_.stage();
         if (const Job* job = stopped_release()) {
-            if (is_rolling_back(*job) && now() < deadline) return std::nullopt;
+            const bool is_undone_soon = rolls_back_ && has_failed_release(*job);
+            if ((is_undone_soon || is_rolling_back(*job)) && now() < deadline) return std::nullopt;
             return ends_with(release_failure(context_, *job));
         }
         if (stage == Stage::Settled && !is_monitored()) {
@@ -255,6 +257,7 @@ private:
     std::optional<milliseconds> silent_since_{};
     std::optional<RolloutId> rollout_;
     bool awaits_outcome_ = false;
+    bool rolls_back_ = false;
     milliseconds patience_{};
 };
 

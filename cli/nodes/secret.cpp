@@ -107,6 +107,7 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
     if (settled || settled.error().exit == Exit::Conflict) return settled;
     const auto ended = end_rollout(context, id);
     if (!ended || ended->state != "rolled-back") return settled;
+    settled = failed(rollout_failure(context, id.project, *ended, settled.error().exit));
     const auto recovered = wait_for_recovery(context, *ended);
     settled.error().happened += recovered ? "\nthe secret and its services were rolled back"
                                           : "\nthe rollback failed: " + recovered.error().happened;

@@ -94,7 +94,7 @@ std::uint64_t highest_recorded(store::StoreView store, const std::string& name) 
 std::uint64_t last_number_of(store::StoreView store, const placement::View& view,
                              const std::string& name) {
     const job::Spec& stored = *view.stored(name);
-    const bool is_removed = stored.marks && stored.marks->role == job::MemberRole::Removed;
+    const bool is_removed = stored.marks && stored.marks->ends_job();
     return std::max({release_of(store, stored).number, highest_recorded(store, name),
                      is_removed ? stored.marks->release.number : 0});
 }
@@ -147,6 +147,20 @@ store::Write record_deletion(const StoredRecord& record, WallTime wall) {
     return {.key = *record.key,
             .submission = {siphash({gen, kRecordDeleted}, to_bytes(*record.key)), gen},
             .wall = wall};
+}
+
+void begin_release(store::StoreView store, const placement::View& view, const ClientJob& request,
+                   const job::Spec* stored, job::Spec& accepted) {
+    job::ReleaseInfo& release = accepted.release;
+    release = *request.release;
+    if (release.number == 0)
+        release.number = number_for_release(store, view, accepted.name, release.id);
+    release.at = request.wall;
+    release.node = view.self;
+    release.first = stored == nullptr ? release.number : stored->release.first;
+    release.template_gen = accepted.template_gen;
+    if (stored != nullptr && placement::differ_in_secrets(*stored, accepted))
+        release.changes_secrets = true;
 }
 
 // Records that a job which returns was absent from the releases since its removal.
@@ -247,22 +261,13 @@ std::optional<store::Write> assign_release(store::StoreView store, const placeme
     // A rollback and a change of stored secrets are releases even if the job stays the same.
     const bool may_continue =
         request.release && request.release->restores == 0 && !request.release->changes_secrets;
-    if (may_continue && record && !makes_release(*stored, record->outcome, accepted)) {
+    const bool returns = placement::is_taken_out(view, accepted.name);
+    if (may_continue && !returns && record && !makes_release(*stored, record->outcome, accepted)) {
         accepted.release = stored->release;
     } else if (request.release) {
-        job::ReleaseInfo& release = accepted.release;
-        release = *request.release;
-        if (release.number == 0)
-            release.number = number_for_release(store, view, accepted.name, release.id);
-        release.at = request.wall;
-        release.node = view.self;
-        release.first = stored == nullptr ? release.number : stored->release.first;
-        release.template_gen = accepted.template_gen;
-        if (stored != nullptr && placement::differ_in_secrets(*stored, accepted))
-            release.changes_secrets = true;
+        begin_release(store, view, request, stored, accepted);
     }
-    if (request.release && view.is_retired(accepted.name))
-        return record_return(store, view, accepted);
+    if (request.release && returns) return record_return(store, view, accepted);
     if (!record || request.only_if_absent || accepted.release == stored->release) {
         return std::nullopt;
     }
@@ -273,9 +278,12 @@ std::optional<store::Write> assign_release(store::StoreView store, const placeme
 
 std::optional<store::Write> record_removal(store::StoreView store, const placement::View& view,
                                            const job::Spec& member) {
-    if (member.marks->role != job::MemberRole::Removed || job::is_hook(member)) return std::nullopt;
+    if (!member.marks->ends_job() || job::is_hook(member)) return std::nullopt;
     auto record = placement::record_release(view, member);
     record.spec.release = release_of(store, member);
+    if (!view.is_retired(member.name) && placement::is_taken_out(view, member.name)) {
+        record = placement::newest_record(view, member.name);
+    }
     record.until = member.marks->release.number;
     return record_write(record, store.find(job::key_of(member.name))->gen,
                         member.marks->release.at);

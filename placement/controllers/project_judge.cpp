@@ -27,9 +27,7 @@ ProjectJudge::Judgment ProjectJudge::step(Instant now, const ProjectRelease& rec
     update(now, record);
     ReleaseOutcome outcome = outcome_of_members(now, out.again);
     if (noted.result == ReleaseResult::Failed) {
-        // `resume` can complete the release, unless the failure has reversed a handover.
-        if (outcome.result != ReleaseResult::Succeeded || has_undone_member(noted.result))
-            return out;
+        if (outcome.result != ReleaseResult::Succeeded || !is_resumed(noted)) return out;
     } else if (outcome.result == ReleaseResult::None) {
         outcome = outcome_of_time(now, record, out);
     }
@@ -66,9 +64,12 @@ const ProjectJudge::Member* ProjectJudge::first_in(MemberState state) const {
     return found == members_.end() ? nullptr : &found->second;
 }
 
-bool ProjectJudge::has_undone_member(ReleaseResult result) const {
-    return std::ranges::any_of(members_, [&](const auto& item) {
-        return item.second.listed.gen != 0 && is_undone(*view_.marked(item.first), result);
+// Whether a user has tried the failed job again, and the failure has reversed no handover.
+bool ProjectJudge::is_resumed(const ReleaseOutcome& failed) const {
+    const job::Spec* retried = view_.spec(failed.job);
+    if (retried == nullptr || retried->template_gen <= failed.failure.generation) return false;
+    return std::ranges::none_of(members_, [&](const auto& item) {
+        return item.second.listed.gen != 0 && is_undone(*view_.marked(item.first), failed.result);
     });
 }
 

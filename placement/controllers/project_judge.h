@@ -36,7 +36,7 @@ private:
 
     void update(Instant now, const ProjectRelease& record);
     [[nodiscard]] const Member* first_in(MemberState state) const;
-    [[nodiscard]] bool has_undone_member(ReleaseResult result) const;
+    [[nodiscard]] bool is_resumed(const ReleaseOutcome& failed) const;
     [[nodiscard]] ReleaseOutcome outcome_of_members(Instant now, Instant& again) const;
     [[nodiscard]] ReleaseOutcome outcome_of_time(Instant now, const ProjectRelease& record,
                                                  Judgment& out) const;

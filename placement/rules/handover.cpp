@@ -118,8 +118,8 @@ bool has_ending_replica(const View& view, const std::string& name) {
 
 }  // namespace
 
-void plan_handovers(const View& view, const GatewayPorts& gateway,
-                    std::vector<job::Spec>& members) {
+void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members,
+                    bool rolls_back) {
     if (std::ranges::none_of(members, [](const auto& one) { return one.marks->ends_job(); }))
         return;
     const bool moves_data = hand_over_where(
@@ -137,9 +137,11 @@ void plan_handovers(const View& view, const GatewayPorts& gateway,
         return spec.marks->role == job::MemberRole::Changed && !spec.marks->rivals.empty() &&
                !job::volumes_of(spec.container.mounts, 0).empty();
     };
-    if (moves_data || std::ranges::any_of(members, changes_data)) return;
+    if (rolls_back || moves_data || std::ranges::any_of(members, changes_data)) return;
     for (job::Spec& spec : members) {
-        if (!spec.marks->rivals.empty()) spec.marks->reverts = true;
+        // A job that an earlier release has retired does not return with this one.
+        const bool stays_retired = spec.marks->ends_job() && running_version(view, spec) == nullptr;
+        if (!spec.marks->rivals.empty() && !stays_retired) spec.marks->reverts = true;
     }
 }
 

@@ -9,7 +9,8 @@ namespace shoal::placement {
 
 // Sets `deferred`, `rivals` and `reverts` for the handovers among these jobs, which have marks and
 // are not in the view yet.
-void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members);
+void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members,
+                    bool rolls_back);
 
 // Says which of its rivals still has a replica that must end before the job is placed.
 [[nodiscard]] std::optional<std::string> waits_for_handover(const View& view,

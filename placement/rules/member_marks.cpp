@@ -156,7 +156,7 @@ std::vector<job::Spec> mark_members(const View& view, const GatewayPorts& gatewa
     for (const job::Spec& spec : draft.jobs) {
         out.push_back(written_member(view, draft, spec));
     }
-    plan_handovers(view, gateway, out);
+    plan_handovers(view, gateway, out, draft.rollback);
     return out;
 }
 

@@ -115,8 +115,13 @@ ReleaseRecord record_release(const View& view, const job::Spec& wish) {
     return out;
 }
 
+bool is_taken_out(const View& view, const std::string& name) {
+    return view.is_retired(name) ||
+           (view.release(name).retires && view.spec(name)->replicas != view.marked(name)->replicas);
+}
+
 ReleaseRecord newest_record(const View& view, const std::string& name) {
-    if (!view.is_retired(name)) return record_release(view, *view.wish(name));
+    if (!is_taken_out(view, name)) return record_release(view, *view.wish(name));
     const job::Spec& marked = *view.marked(name);
     ReleaseRecord out = record_release(view, marked);
     out.removed = true;

@@ -61,6 +61,9 @@ auto fields(Is<ReleaseRecord> auto& v) {
 // Describes the job as it was written. `until` is left for the caller to set.
 [[nodiscard]] ReleaseRecord record_release(const View& view, const job::Spec& wish);
 
+// Whether a release has taken the job out of its project: it is retired, or was stopped instead.
+[[nodiscard]] bool is_taken_out(const View& view, const std::string& name);
+
 // The newest record of a job in the view, which may be retired.
 [[nodiscard]] ReleaseRecord newest_record(const View& view, const std::string& name);
 

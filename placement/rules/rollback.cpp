@@ -13,9 +13,9 @@
 namespace shoal::placement {
 namespace {
 
-// The job in force, or a retired job as it was.
+// The job in force, or as it was before a release took it out.
 const job::Spec& latest_version(const View& view, const std::string& name) {
-    return view.is_retired(name) ? *view.marked(name) : *view.spec(name);
+    return is_taken_out(view, name) ? *view.marked(name) : *view.spec(name);
 }
 
 bool has_failed_in(const ReleaseRecord& version) {
@@ -119,7 +119,7 @@ std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets
 // Whether the job has to be written even if it has the settings of the target.
 bool needs_write(const View& view, const JobHistory& history, const job::ReleaseInfo& to) {
     const std::string& name = history.front().spec.name;
-    if (view.is_retired(name)) return true;
+    if (is_taken_out(view, name)) return true;
     if (view.wish(name)->marks || view.release(name).retires)
         return to.number < view.marked(name)->marks->release.number;
     const ReleaseRecord& last = last_attempt(history);

@@ -87,7 +87,7 @@ TEST_F(AgeingReleases, AreOnlyReportedWithoutADeadline) {
     EXPECT_EQ(result_of(name), ReleaseResult::None);
 }
 
-TEST_F(AgeingReleases, CanSucceedAfterTheirDeadlineIfNothingWasUndone) {
+TEST_F(AgeingReleases, SucceedAfterTheirDeadlineOnlyIfAUserTriesAgain) {
     release(service("old"));
     const auto name = release(service("web", 1), {.removals = {"shop/old"}, .deadline_ms = 60'000});
     pass(seconds{59});
@@ -97,6 +97,13 @@ TEST_F(AgeingReleases, CanSucceedAfterTheirDeadlineIfNothingWasUndone) {
     EXPECT_FALSE(lone.view().is_retired("shop/old"));
     (void)lone.synced(
         lone.step(RuntimeReported{{{{"shop/web", 0}, 1}, placement::ContainerState::Running}}));
+    pass(seconds{10});
+    EXPECT_EQ(result_of(name), ReleaseResult::Failed);
+    job::Spec again = *lone.view().spec("shop/web");
+    job::request_restart(again, again);
+    (void)lone.submits(again);
+    (void)lone.synced(
+        lone.step(RuntimeReported{{{{"shop/web", 0}, 2}, placement::ContainerState::Running}}));
     pass(seconds{10});
     EXPECT_TRUE(lone.view().is_retired("shop/old"));
 }

@@ -66,6 +66,17 @@ class Removals(Project):
         self.run_cli("down", "-y", "-p", "shop")
         until(lambda: self.a.api("GET", "/v1/releases/shop")[0] == 404, "the retired job is deleted too", self.a)
 
+    def test_a_service_that_a_rollback_has_stopped_is_not_part_of_that_release(self):
+        self.a, = self.cluster("a")
+        self.top = {"volumes": {"data": {}}}
+        database = service(volumes=["data:/data"])
+        self.deploy(db=database)
+        for _ in range(2):
+            self.deploy(pg=database)
+            self.run_cli("rollback", "-y", "-d", "shop")
+            self.ends("succeeded")
+            self.assertEqual([self.job(self.a, "shop%2F" + name)["replicas"] for name in ("db", "pg")], [1, 0])
+
     def test_a_failure_gives_a_port_back(self):
         self.a, = self.cluster("a")
         self.deploy(web=service(ports=["18080:80"]))

@@ -118,7 +118,8 @@ std::optional<api::ReleasedJob> view_released_job(const placement::View& view,
         }
     }
     if (version->spec.release.changes_secrets) changed.push_back("secrets");
-    if (version->removed) changed.assign(1, "removed");
+    if (version->removed && version->outcome == placement::RecordedOutcome::Good)
+        changed.assign(1, "removed");
     return api::ReleasedJob{.name = version->spec.name,
                             .state = state_of_version(view, *version),
                             .created = version->spec.release.first == release.number,
