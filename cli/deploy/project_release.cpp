@@ -57,7 +57,7 @@ Outcome<Json> post_whole_release(Context& context, const WholeRelease& release, 
                         "upgrade it", Cause::OlderNode};
     // An older agent would refuse a large body, or deny the unknown route to an access token.
     const auto nodes = fetch_nodes(context.client, request.wanted);
-    if (!nodes) return failed(nodes.error());
+    if (!nodes) return failed(nodes.error().code == "not-found" ? older : nodes.error());
     const auto is_new = [](const auto& node) {
         return node.self && node.level >= kProjectReleaseLevel;
     };

@@ -191,9 +191,10 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
     if (!answers) return failed(answers.error());
     const auto awaited = restored_jobs(*plan, *answers);
     auto settled = Outcome<Exit>{Exit::Ok};
-    if (!awaited.empty())
+    if (!awaited.empty()) {
         settled = wait_until_settled(context, awaited, Ending::Recovery,
                                      rollout_of(context, subject, id));
+    }
     if (!settled) return failed(settled.error());
     return fmt::format("project {} {} back to release {}", subject_name(subject),
                        *settled == Exit::Ok ? "was rolled" : "is still rolling", plan->to);
@@ -218,9 +219,10 @@ Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_b
                         Failure failure) {
     const auto ended = rolls_back ? end_rollout(context, rollout) : fetch_rollout(context, rollout);
     if (!ended) {
-        if (rolls_back)
+        if (rolls_back) {
             failure.happened +=
                 "\nthe outcome of the release is unknown: " + ended.error().happened;
+        }
         return failure;
     }
     // The cluster does not judge the gateway, nor the services that the release has left alone.

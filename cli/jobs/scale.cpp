@@ -199,6 +199,10 @@ Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string
         return Verb{verb.word, "was not run", ""};
     }
     if (!is_start) return verb;
+    // Its predecessor has its volumes again.
+    if (!is_named && is_stopped_job(*answer) && or_empty(answer->release).retires) {
+        return Verb{kStop.word, "stays stopped, because a rollback has taken it out", ""};
+    }
     return verb_to_start(context, name, *answer, is_named);
 }
 

@@ -84,6 +84,10 @@ private:
     std::set<std::string> tried_;
 };
 
+bool are_of_older_agent(const std::vector<Volume>& volumes) {
+    return !volumes.empty() && volumes.front().state.empty();
+}
+
 }  // namespace
 
 std::set<std::string> partly_protected_projects(const api::Node& node,
@@ -109,8 +113,7 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted, con
     for (;;) {
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
-        if (!volumes->empty() && volumes->front().state.empty())
-            return failed(older_agent_failure(wanted));
+        if (are_of_older_agent(*volumes)) return failed(older_agent_failure(wanted));
         const auto volume = moves.next(std::move(*volumes));
         if (!volume) break;
         const auto& name = volume->name;

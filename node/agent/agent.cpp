@@ -85,6 +85,7 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
         [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
         [&](const VolumeExamined& seen) { errands_.push_back(placement::Input{seen}); },
+        [&](const RuntimeTroubled& why) { errands_.push_back(placement::Input{why}); },
         [&](const DiskSpace& space) { errands_.push_back(placement::Input{space}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
         [&](const Seek& event) { errands_.push_back(membership::Input{event}); },
@@ -137,6 +138,17 @@ void Agent::tell_time(Instant now) {
     errands_.push_back(placement::Input{placement::Tick{wall_at(now)}});
 }
 
+void Agent::tell_of_withheld(bool with_substitutes) {
+    if (!releases_.withholds_any()) return;
+    for (const auto& entry : releases_.take_complete()) {
+        tell_placement(entry);
+    }
+    if (!with_substitutes) return;
+    for (const auto& entry : releases_.substitutes()) {
+        tell_placement(entry);
+    }
+}
+
 void Agent::run_errands(Instant now, Effects& out) {
     while (!errands_.empty()) {
         const Errand errand = std::move(errands_.front());
@@ -154,9 +166,7 @@ void Agent::run_errands(Instant now, Effects& out) {
                 },
                 [&](const store::Input& in) {
                     carry_all(store_.step(now, in));
-                    for (const auto& entry : releases_.take_complete()) {
-                        tell_placement(entry);
-                    }
+                    tell_of_withheld(false);
                     if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
                         leaving_.next_by = std::min(leaving_.next_by, now);
                     }
@@ -285,10 +295,6 @@ void Agent::on(Instant /*now*/, const SetVolume& wish, Effects& /*out*/) {
     errands_.push_back(placement::Input{wish});
 }
 
-void Agent::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*out*/) {
-    errands_.push_back(placement::Input{troubled});
-}
-
 void Agent::on(Instant /*now*/, const CheckReported& reported, Effects& /*out*/) {
     errands_.push_back(placement::Input{reported.report});
 }
@@ -385,9 +391,7 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
         if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
         queue_writes(errands_, releases_.collect(now, wall_.time));
     }
-    for (const auto& entry : releases_.substitutes()) {
-        tell_placement(entry);
-    }
+    tell_of_withheld(placement_.settled());
     queue_writes(errands_, files_.collect(now, wall_.time));
 }
 

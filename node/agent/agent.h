@@ -86,7 +86,6 @@ private:
     void on(Instant now, const PersistFailed& failed, Effects& out);
     void on(Instant now, const RuntimeListed& listed, Effects& out);
     void on(Instant now, const RuntimeReported& reported, Effects& out);
-    void on(Instant now, const RuntimeTroubled& troubled, Effects& out);
     void on(Instant now, const SetVolume& wish, Effects& out);
     void on(Instant now, const CheckReported& reported, Effects& out);
     void on(Instant now, const ClientWrite& write, Effects& out);
@@ -108,6 +107,7 @@ private:
     void forget_the_gone();
     void tell_of_volume(const store::FactChanged& changed);
     void weigh_image(ByteView record);
+    void tell_of_withheld(bool with_substitutes);
     void tell_of_job(const store::EntryChanged& changed);
     void tell_placement(const store::FactChanged& changed);
     void tell_placement(const store::EntryChanged& changed);

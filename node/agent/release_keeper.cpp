@@ -31,8 +31,10 @@ std::optional<placement::ProjectRelease> stored_release(const store::Store& stor
 bool has_write(const store::Store& store, const std::string& key,
                const placement::ProjectRelease& record, std::uint64_t gen) {
     const store::Version* winner = store.find(key);
+    // A full store forgets deleted keys.
+    if (winner == nullptr) return store.first_generation(record.info.at) != 1;
     return store.map().made_by(record.info.id, key) != nullptr ||
-           (winner != nullptr && winner->gen >= gen + store::kVersionsKeptMax);
+           winner->gen >= gen + store::kVersionsKeptMax;
 }
 
 bool is_named_anywhere(const store::Store& store, const placement::View& view,
@@ -127,7 +129,7 @@ std::optional<placement::ReleaseSeen> ReleaseKeeper::see_record(
 
 bool ReleaseKeeper::is_complete(const std::string& name,
                                 const placement::ProjectRelease& record) const {
-    // Long after the end of a release, the store may have forgotten one of its jobs.
+    // Some node has acted on a release that has an outcome, so its jobs count even if one is lost.
     const auto result = placement_.view().notes.joined(name).outcome.result;
     if (result != placement::ReleaseResult::None || SHOAL_MUTANT(StartOnRecordAlone)) return true;
     const auto has_job = [&](const placement::ReleaseMember& member) {
@@ -135,7 +137,7 @@ bool ReleaseKeeper::is_complete(const std::string& name,
     };
     const auto has_secret = [&](const std::string& secret) {
         const store::Version* winner = store_.find(secret_key(secret));
-        return store_.map().made_by(record.info.id, secret_key(secret)) != nullptr ||
+        return has_write(store_, secret_key(secret), record, store::kGenMax) ||
                (winner != nullptr && winner->wall > record.info.at);
     };
     return std::ranges::all_of(record.members, has_job) &&
@@ -163,7 +165,6 @@ std::vector<store::EntryChanged> ReleaseKeeper::take_complete() {
 
 std::vector<store::EntryChanged> ReleaseKeeper::substitutes() const {
     std::vector<store::EntryChanged> out;
-    if (!placement_.settled()) return out;
     for (const auto& [name, keys] : withheld_) {
         for (const auto& key : keys) {
             const auto* held = store_.map().held(key);

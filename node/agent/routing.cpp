@@ -63,6 +63,10 @@ std::optional<placement::NoteSeen> note_in(const store::FactChanged& changed) {
     return seen;
 }
 
+bool is_own_claim(const store::FactChanged& changed, const NodeId& self) {
+    return changed.origin == self && changed.key.starts_with(kClaimPrefix);
+}
+
 // Notes go before the jobs and claims of the same step, such as the first one after a boot.
 // Otherwise placement would briefly act on a template that has failed.
 void queue_note(auto& errands, placement::NoteSeen seen) {
@@ -230,6 +234,9 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        out.push_back(Persist{agent_token(Owner::Store, e.token), e.sync, e.batch});
                    },
                    [&](const store::FactChanged& e) {
+                       // After a boot, placement would drop the results of jobs that it does not
+                       // know.
+                       tell_of_withheld(is_own_claim(e, self_));
                        if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
                        queue_copy_fact(errands_, e);
                        tell_placement(e);

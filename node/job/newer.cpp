@@ -48,11 +48,11 @@ void add_newer_routes(std::uint32_t level, const Spec& spec, std::vector<std::st
         each_member(route, Collector{all, "routes."});
         return all;
     };
-    static const auto usual = members({});
+    static const auto kUsual = members({});
     for (const Route& route : spec.routes) {
         const auto said = members(route);
         for (std::size_t i = 0; i < said.size(); ++i) {
-            if (said[i].level > level && said[i].value != usual[i].value)
+            if (said[i].level > level && said[i].value != kUsual[i].value)
                 out.push_back(said[i].name);
         }
     }
@@ -80,7 +80,7 @@ void add_newer_probes_and_schedules(const Spec& spec, std::vector<std::string>& 
 }  // namespace
 
 std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
-    static const std::vector<Said> usual = members_of(Spec{});
+    static const std::vector<Said> kUsual = members_of(Spec{});
     const auto said = members_of(spec);
     std::vector<std::string> out;
     if (level < kReservationLevel && needs_stored_files(spec))
@@ -89,7 +89,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         out.emplace_back("on_volume_node_loss: standby");
     }
     for (std::size_t i = 0; i < said.size(); ++i) {
-        if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
+        if (said[i].level > level && said[i].value != kUsual[i].value) out.push_back(said[i].name);
     }
     if (level < kReservationLevel) add_newer_mounts(spec.container.mounts, out);
     if (level < kProjectReleaseLevel) add_newer_probes_and_schedules(spec, out);

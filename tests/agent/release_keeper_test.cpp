@@ -118,5 +118,20 @@ TEST_F(AgeingReleases, DoNotSucceedBecauseAServiceIsStopped) {
     EXPECT_FALSE(lone.view().is_retired("shop/old"));
 }
 
+TEST_F(AgeingReleases, KeepTheResultOfAMigrationAcrossARestart) {
+    auto migration = service("migrate", 1);
+    migration.restart = job::RestartPolicy::Never;
+    release(migration);
+    const placement::ContainerId id{{migration.name, 0}, 1};
+    for (const auto state :
+         {placement::ContainerState::Running, placement::ContainerState::Exited}) {
+        (void)lone.synced(lone.step(RuntimeReported{{id, state}}));
+    }
+    lone.boots_again();
+    const auto claims = lone.view().claims_of(id.slot);
+    ASSERT_EQ(claims.size(), 1U);
+    EXPECT_EQ(claims.front().claim.state, placement::ClaimState::Complete);
+}
+
 }  // namespace
 }  // namespace shoal::agent

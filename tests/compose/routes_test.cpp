@@ -66,7 +66,7 @@ TEST(Routes, AGuardThatIsEmptyOrMisspelledIsAnError) {
              {"{host: a.test, allow: []}", "at least one entry"},
              {"{host: a.test, allow: [office]}", "'office' is not an address"},
              {"{host: a.test, auth: {}}", "expected basic, bearer"},
-             {"{host: a.test, auth: }", "a map of basic, bearer"},
+             {"{host: a.test, auth: }", "a map of allow_preflight, basic, bearer"},
              {"{host: a.test, auth: {basic: ''}}", "not empty"},
              {"{host: a.test, auth: {basic: users}}", "'users' is not defined"},
              {"{host: a.test, auth: {jwt: {issuer: a}}}", "keys"},

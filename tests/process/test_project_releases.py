@@ -75,7 +75,10 @@ class Removals(Project):
             self.deploy(pg=database)
             self.run_cli("rollback", "-y", "-d", "shop")
             self.ends("succeeded")
+            self.run_cli("start", "-d", "shop")
             self.assertEqual([self.job(self.a, "shop%2F" + name)["replicas"] for name in ("db", "pg")], [1, 0])
+        self.run_cli("rollback", "-y", "-d", "--to", "4", "shop")
+        self.assertEqual([self.job(self.a, "shop%2F" + name)["replicas"] for name in ("db", "pg")], [0, 1])
 
     def test_a_failure_gives_a_port_back(self):
         self.a, = self.cluster("a")
