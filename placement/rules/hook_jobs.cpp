@@ -94,6 +94,9 @@ std::optional<std::string> waits_for_service(const View& view, const job::Spec& 
     if (spec.hooks.kind == job::HookKind::Verify && !is_rolled_out(view, *service)) {
         return "waiting for all replicas of " + name + " to be updated";
     }
+    if (view.release(name).phase == ReleasePhase::Failed && !failed_hook(view, *service)) {
+        return "waiting for the release of " + name + " to be resumed";
+    }
     return waits_for_earlier_hook(view, spec);
 }
 

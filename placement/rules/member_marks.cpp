@@ -92,7 +92,9 @@ job::Spec ending_member(const View& view, const ReleaseDraft& draft, const std::
                         MemberRole role) {
     job::Spec spec = view.wish(name)->marks ? *view.spec(name) : *view.wish(name);
     spec.marks = new_marks(view, draft, name, role);
-    spec.marks->deferred = !draft.jobs.empty() || !draft.awaited.empty();
+    // A renamed schedule must not run under both names.
+    spec.marks->deferred =
+        (!draft.jobs.empty() || !draft.awaited.empty()) && !job::has_trigger(spec);
     // A service that stays no longer needs the hook, and a restored version runs none.
     if (job::is_hook(spec) && std::ranges::count(draft.removals, job::service_of_hook(spec)) == 0) {
         spec.marks->reverts = spec.marks->deferred = false;
@@ -131,6 +133,14 @@ void copy_transient_state(job::Spec& to, const job::Spec& from) {
     to.expires = from.expires;
     to.trigger.request = from.trigger.request;
     if (!to.routes.empty()) to.route_state.weights = from.route_state.weights;
+}
+
+// A change after the job's own rollback accepts the restored version. A stopped service cannot
+// prove its release, which must then remove nothing.
+bool leaves_release(const View& view, const job::Spec& marked, const job::Spec& changed) {
+    if (changed.release.id != marked.release.id) return true;
+    return changed.replicas == 0 && marked.replicas != 0 && !marked.marks->ends_job() &&
+           view.outcome_for(marked).result != ReleaseResult::Succeeded;
 }
 
 }  // namespace
@@ -176,13 +186,7 @@ job::Spec keep_marks(const View& view, job::Spec accepted) {
         if (!is_transient) return accepted;
         copy_transient_state(out, accepted);
     } else {
-        // A change after the job's own rollback accepts the restored version.
-        if (accepted.release.id != wish->release.id) return accepted;
-        // A stopped service cannot prove its release, which must then remove nothing.
-        const bool is_finished = view.outcome_for(*marked).result == ReleaseResult::Succeeded;
-        if (accepted.replicas == 0 && wish->replicas != 0 && !is_finished &&
-            !marked->marks->ends_job())
-            return accepted;
+        if (leaves_release(view, *marked, accepted)) return accepted;
         if (previous && accepted.replicas != wish->replicas) previous->replicas = accepted.replicas;
         out = accepted;
     }

@@ -2,6 +2,7 @@
 
 #include "placement/rules/handover.h"
 #include "placement/rules/hook_jobs.h"
+#include "placement/rules/released_secret.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 
@@ -149,6 +150,25 @@ std::optional<std::string> run_waits_for(const View& view, const After& after,
     return "waiting for " + after.job + std::string{aim_of(after.condition)};
 }
 
+// A run of a job from before the release of its service can use the last good version of that.
+bool runs_with_last_good(const View& view, const job::Spec& spec, const After& after) {
+    const job::Spec* good = view.release(after.job).fallback.get();
+    return good != nullptr && spec.run.time_ms != 0 &&
+           after.condition != After::Condition::Complete &&
+           spec.release.number < view.spec(after.job)->release.number &&
+           serving_version(view, after.job) == good;
+}
+
+std::optional<std::string> waits_for_dependency(const View& view, const job::Spec& spec,
+                                                const After& after) {
+    if (is_other_revision(view, spec, after)) {
+        return std::string{"waiting for "}.append(after.job).append(" to run for this release");
+    }
+    if (runs_with_last_good(view, spec, after)) return std::nullopt;
+    return spec.run.time_ms == 0 ? waits_for(view, after)
+                                 : run_waits_for(view, after, spec.run.time_ms);
+}
+
 }  // namespace
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
@@ -164,10 +184,7 @@ std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     }
     std::string text;
     for (const After& after : spec.after) {
-        auto one = run == 0 ? waits_for(view, after) : run_waits_for(view, after, run);
-        if (is_other_revision(view, spec, after)) {
-            one = std::string{"waiting for "}.append(after.job).append(" to run for this release");
-        }
+        const auto one = waits_for_dependency(view, spec, after);
         if (one) text += (text.empty() ? "" : "; ") + *one;
     }
     if (text.empty()) return std::nullopt;

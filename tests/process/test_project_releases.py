@@ -144,6 +144,18 @@ class Failures(Project):
         self.deploy("--rollback", web=service(5), api=service())
         self.assertEqual(self.versions(), {"web": 5, "api": 1, "tick": 1})
 
+    def test_after_an_abort_earlier_jobs_still_run_and_no_hook_starts(self):
+        self.a, = self.cluster("a")
+        tick = {"image": "fake/exit:0", "triggers": {"schedule": ["@yearly"]}, "depends_on": ["web"]}
+        self.top = {"jobs": {"tick": tick, "old": tick}}
+        self.deploy(web=service())
+        self.top = {"jobs": {"tick": tick}}
+        self.up("-d", db=service(deploy=NOWHERE), web=service(2, depends_on=["db"], pre_start=[{"command": "true"}]))
+        self.assertIsNone(self.job(self.a, "shop%2Fold"))
+        self.run_cli("abort", "shop")
+        self.shows(self.a, ["ps", "shop/web/pre-1"], "to be resumed")
+        self.run_cli("job", "run", "shop/tick")
+
     def test_a_refusal_changes_nothing(self):
         self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))
         self.apply(self.a, name="other", image="x", routes=[{"host": "taken.test", "port": 80}])

@@ -202,7 +202,9 @@ Awaitable<void> Lane::run(const Prepare& preparing) {
     placement::CheckReport report{id_, preparing.request.number, CheckOutcome::Passed, ""};
     for (const std::string& image : preparing.request.images) {
         auto done = co_await fetch_image(image);
-        if (done) done = co_await prepare_image(*site_, image);
+        if (done) {
+            done = co_await prepare_image(*site_, image);
+        }
         if (done) continue;
         report.outcome = site_->trouble.empty() ? CheckOutcome::Failed : CheckOutcome::Unknown;
         report.output = done.error().detail.substr(0, job::kCheckOutputMax);
