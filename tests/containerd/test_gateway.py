@@ -85,7 +85,7 @@ class Gateway(Wired):
                                  input=b"x\n", env={**os.environ, **environment}, capture_output=True, check=False))
         self.assertEqual((ran.code, ran.out), (0, "é x\n"), ran)
 
-    def test_a_single_server_is_renamed_upgraded_and_moved(self):
+    def check_a_single_server_is_renamed_upgraded_and_moved(self):
         def site(name, version, *volumes):
             web = server(command=["sh", "-c", "sleep 2; " + WEB], environment={"V": version}, volumes=volumes,
                          stop_grace_period="10s")
@@ -96,7 +96,6 @@ class Gateway(Wired):
         def await_page(text):
             self.until(lambda: all(page(member) == text for member in self.members), f"all gateways serve {text}")
 
-        self.boot()
         n1 = self.members[0]
         n1.shoal("up", "-y", "-", stdin=site("first", "new"))
         await_page("new")
@@ -109,6 +108,8 @@ class Gateway(Wired):
             n1.shoal("node", "drain", "-y", "--volumes", holder)
             await_page("new")
         self.assertNotEqual(n1.ask("ps", "shop/web")[0]["node"], holder)
+        n1.shoal("node", "uncordon", holder)
+        n1.shoal("down", "-y", "-p", "shop")
 
     def check_requests_in_progress(self, home, other):
         """The server has a volume and dies of its stop signal. It responds when the whole body has arrived."""
@@ -144,6 +145,7 @@ class Gateway(Wired):
 
     def test_release_drain_and_power_cut(self):
         self.boot()
+        self.check_a_single_server_is_renamed_upgraded_and_moved()
         n1, n2, n3 = self.members
         self.assertIn("http://shop.test/", n1.shoal("up", "-y", "-", stdin=shop("old")).out)
         self.await_replicas(self.members)

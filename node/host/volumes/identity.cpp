@@ -32,6 +32,18 @@ Result<placement::VolumeRecord> stored_record(const std::string& root, const job
     return placement::decode_volume(to_bytes(file->text));
 }
 
+// A boot without the volumes' disk leaves the links of host directories below the mount point. At
+// the next such boot, one may lead to a directory that a move or a restore has replaced since.
+void remove_outdated_link(const std::string& root, const job::VolumeId& id,
+                          const placement::VolumeRecord& record) {
+    const auto target = linked_to(root, id);
+    if (target.empty() || target == record.path) return;
+    const auto earlier = stored_record(root, id);
+    if (!earlier || earlier->path != target || earlier->version >= record.version) return;
+    std::error_code ignored;
+    std::filesystem::remove(path_of(root, id), ignored);
+}
+
 }  // namespace
 
 placement::DirectoryState directory_state(const std::string& path,
@@ -56,6 +68,7 @@ placement::DirectoryState directory_state(const std::string& path,
 
 placement::VolumeExamined examine(const std::string& root, const job::VolumeId& id,
                                   const placement::VolumeRecord& record) {
+    remove_outdated_link(root, id, record);
     // If either write fails, the next examination repeats it.
     if (!record.path.empty() && !is_there(root, id) &&
         directory_state(record.path).fingerprint != 0)

@@ -1,5 +1,6 @@
 // The directories of volumes: whole or not at all.
 #include "node/host/volumes/directories.h"
+#include "node/host/volumes/identity.h"
 #include "node/host/volumes/keeper.h"
 #include "tests/support/folder.h"
 
@@ -43,6 +44,15 @@ TEST_F(Directories, AreMadeOnceAndKeepWhatIsInThem) {
     }));
     EXPECT_TRUE(std::filesystem::exists(path + "/file"));
     EXPECT_THAT(list(root), ElementsAre(kData));
+}
+
+TEST_F(Directories, DoNotLeadToAHostDirectoryThatARestoreHasReplaced) {
+    const auto data = folder.path().string() + "/srv/data";
+    ASSERT_TRUE(link(root, kData, data));
+    const placement::VolumeRecord earlier{.path = data, .directory = directory_state(data)};
+    EXPECT_EQ(examine(root, kData, earlier).path, data);
+    EXPECT_EQ(examine(root, kData, {.version = 2, .directory = {7}}).directory.fingerprint, 0U);
+    EXPECT_TRUE(std::filesystem::is_directory(data));
 }
 
 TEST_F(Directories, MayBeFoldersOfTheHostWhichAreMadeAndNeverRemoved) {
