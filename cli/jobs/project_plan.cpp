@@ -171,6 +171,7 @@ Outcome<std::vector<Job>> jobs_of_project(Context& context, const std::string& p
     for (const auto& name : column(*all, &JobLine::name)) {
         if (!name.starts_with(project + "/")) continue;
         auto job = fetch_job(context.client, name, wanted);
+        if (!job && job.error().cause == Cause::NoSuchJob) continue;  // It was removed meanwhile.
         if (!job) return failed(job.error());
         out.push_back(std::move(*job));
     }

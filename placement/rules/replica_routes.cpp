@@ -25,6 +25,9 @@ const job::Spec* version_in_view(const View& view, const job::Spec& placed) {
 
 bool is_any_route_kept(const View& view, const std::string& name, const ReplicaRoutes& routes) {
     if (routes.empty()) return false;
+    // The successor in a handover reaches the view just after the job that it replaces.
+    const job::Spec* marked = view.marked(name);
+    if (marked != nullptr && !marked->marks->rivals.empty()) return true;
     const auto wants_replicas = [&](const std::string& job) {
         const job::Spec* spec = view.spec(job);
         return spec != nullptr && (spec->global || spec->replicas > 0) && !view.is_expired(*spec);

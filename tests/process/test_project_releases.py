@@ -85,6 +85,8 @@ class Removals(Project):
         self.deploy(web=service(ports=["18080:80"]))
         self.up("-d", api=service(2, ports=["18080:80"], deploy=NOWHERE))
         self.assertEqual(self.versions(), {"api": 2})
+        outdated = {"jobs": [{"name": "shop/www", "image": "x"}], "remove": ["shop/web"], "based_on": 1}
+        self.assertEqual(self.a.api("POST", "/v1/releases/shop", outdated)[0], 409)
         self.run_cli("abort", "shop")
         self.assertEqual(self.versions(), {"web": 1})
 

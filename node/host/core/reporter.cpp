@@ -48,14 +48,14 @@ std::string changed_job_event(const ClusterView& cluster, const agent::EntryChan
     const auto parent = held->versions.find(version.parent);
     if (parent == held->versions.end() || parent->second.tombstone) return {};
     const auto name = effect.key.substr(agent::kJobPrefix.size());
-    const job::Spec* marked = cluster.view().marked(name);
-    if (marked != nullptr && marked->marks->role == job::MemberRole::Removed) {
+    // The view has the job only when its whole release has arrived.
+    const auto wish = job::decode(version.body.view());
+    if (wish && wish->marks && wish->marks->role == job::MemberRole::Removed) {
         return "job " + name + " is removed by release " +
-               std::to_string(marked->marks->release.number);
+               std::to_string(wish->marks->release.number);
     }
     auto out = "job " + name + " was changed through " + display_name(cluster, version.author);
-    const job::Spec* wish = cluster.view().wish(name);
-    if (wish == nullptr || wish->release.at != version.wall) return out;
+    if (!wish || wish->release.at != version.wall) return out;
     const job::ReleaseInfo& release = wish->release;
     if (!release.user.empty()) out.append(" by ").append(release.user);
     out.append(": release ").append(std::to_string(release.number));

@@ -46,17 +46,24 @@ OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseReq
 // A plan that leaves some jobs alone is wrong if another release has changed them since.
 OperationResult<void> check_plan_is_current(const ClusterView& cluster,
                                             const ReleaseRequest& request) {
-    if (!request.based_on) return {};
-    for (const auto& name : request.release.kept) {
-        const job::Spec* wish = cluster.view().wish(name);
-        if (wish != nullptr && !cluster.view().release(name).retires &&
-            agent::release_of(cluster.store(), *wish).number <= *request.based_on)
-            continue;
-        return reject(Errc::Conflict,
-                      "another release has changed " + name + " since the plan was made",
-                      "run the same command again");
-    }
-    return {};
+    const auto& release = request.release;
+    const auto key = placement::release_name(release.project, release.info.id);
+    if (!request.based_on || was_written(cluster, key, release.info.id)) return {};
+    const auto& view = cluster.view();
+    const auto has_changed = [&](const std::string& name) {
+        const job::Spec* wish = view.wish(name);
+        return wish == nullptr || view.release(name).retires ||
+               agent::release_of(cluster.store(), *wish).number > *request.based_on;
+    };
+    // The plan may not know the job that has taken over its volume.
+    const auto is_handed_over = [&](const std::string& name) {
+        return view.is_retired(name) && !view.marked(name)->marks->rivals.empty();
+    };
+    if (std::ranges::none_of(release.kept, has_changed) &&
+        std::ranges::none_of(release.removals, is_handed_over))
+        return {};
+    return reject(Errc::Conflict, "another release has changed the project since the plan was made",
+                  "run the same command again");
 }
 
 // A dry run asks no registry. Of an unknown image, it assumes that it declares the routes' port.
