@@ -169,7 +169,7 @@ class Failures(Project):
         for status, body in ((400, {"jobs": [job, job]}), (400, {"jobs": [job], "remove": ["other"]}),
                              (400, {"jobs": job}), (400, {"jobs": [job], "secrets": [3]}),
                              (400, {"jobs": [job], "deadline": 1}), (404, {"jobs": [job], "restart": ["shop/x"]}),
-                             (409, {"jobs": [job], "keep": ["shop/web"], "based_on": 0})):
+                             (409, {"jobs": [job], "based_on": 0}), (409, {"keep": ["shop/web"], "based_on": 0})):
             self.assertEqual(self.a.api("POST", "/v1/releases/shop", body)[0], status, body)
         self.assertEqual(self.versions(), {"api": 1, "web": 1})
 

@@ -1,6 +1,5 @@
 #include "node/host/features/jobs/release_operation.h"
 
-#include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
 #include "node/api/image_name.h"
 #include "node/host/core/node_names.h"
@@ -43,23 +42,26 @@ OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseReq
     return out;
 }
 
-// A plan that leaves some jobs alone is wrong if another release has changed them since.
+// A plan does not know what another release has changed or added since.
 OperationResult<void> check_plan_is_current(const ClusterView& cluster,
                                             const ReleaseRequest& request) {
     const auto& release = request.release;
     const auto key = placement::release_name(release.project, release.info.id);
     if (!request.based_on || was_written(cluster, key, release.info.id)) return {};
     const auto& view = cluster.view();
-    const auto has_changed = [&](const std::string& name) {
+    const auto is_newer = [&](const std::string& name) {
         const job::Spec* wish = view.wish(name);
-        return wish == nullptr || view.release(name).retires ||
-               agent::release_of(cluster.store(), *wish).number > *request.based_on;
+        return wish != nullptr && wish->release.number > *request.based_on;
+    };
+    const auto has_changed = [&](const std::string& name) {
+        return view.spec(name) == nullptr || view.release(name).retires || is_newer(name);
     };
     // The plan may not know the job that has taken over its volume.
     const auto is_handed_over = [&](const std::string& name) {
         return view.is_retired(name) && !view.marked(name)->marks->rivals.empty();
     };
-    if (std::ranges::none_of(release.kept, has_changed) &&
+    if (std::ranges::none_of(request.submitted, is_newer) &&
+        std::ranges::none_of(release.kept, has_changed) &&
         std::ranges::none_of(release.removals, is_handed_over))
         return {};
     return reject(Errc::Conflict, "another release has changed the project since the plan was made",
