@@ -73,7 +73,7 @@ const std::vector<Case>& cases() {
         {Mutant::SkipFloorCheck, "SkipFloorCheck", {"S5", "L2", "S4"}},
         {Mutant::AckBeforeSync, "AckBeforeSync", {"S15"}},
         {Mutant::LowerVersionWins, "LowerVersionWins", {"S4", "L2", "S15"}},
-        {Mutant::ReuseSeqAfterRollback, "ReuseSeqAfterRollback", {"S2", "S4", "S5", "L2"}, 4},
+        {Mutant::ReuseSeqAfterRollback, "ReuseSeqAfterRollback", {"S2", "S4", "S5", "L2", "L6"}, 4},
         {Mutant::AcceptUnsignedHead, "AcceptUnsignedHead", {"S2", "S5", "L2", "L4", "L5"}, 2},
         {Mutant::NeverSync, "NeverSync", {"L2", "L3"}},
         in_scenario("tree", Mutant::SendToAll, "SendToAll", {"G1"}),

@@ -79,7 +79,9 @@ private:
             oracles_.fail("S99", to_string(id.slot) + " starts before its hook has completed");
         }
         const job::Spec* service = machine.agent->placement().view().wish(kReleasedJob);
+        // The next release can arrive between the award and the start.
         if (spec.name == kVerifyJob && service != nullptr &&
+            service->hooks.revision <= spec.hooks.revision &&
             !runs_only_image(cluster_, service->container.image)) {
             oracles_.fail("S100", "the verify job starts beside a replica of an older version");
         }

@@ -1,5 +1,6 @@
 #include "placement/rules/upkeep.h"
 
+#include "node/base/mutant.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_rules.h"
 
@@ -49,6 +50,7 @@ bool is_being_drained(const View& view, const NodeId& node) {
 }
 
 bool needs_upkeep(const View& view, const job::Spec& spec) {
+    if (SHOAL_MUTANT(HoleWaitsForHook)) return false;
     return view.release(spec.name).fallback && !spec.global && !has_been_healthy(view, spec);
 }
 
