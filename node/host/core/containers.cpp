@@ -67,7 +67,7 @@ Result<void> Containers::open() {
 void Containers::begin(const ClusterView& cluster, const Result<void>& opened) {
     cluster_ = cluster;
     volume_guard_ = std::make_unique<VolumeGuard>(
-        loop_, *cluster_, *world_.volume_monitor,
+        loop_, *cluster_, world_.volume_monitor,
         VolumeGuard::Listener{.start = std::bind_front(&Containers::start_with_volumes, this),
                               .waits = std::bind_front(&Containers::report_waiting, this),
                               .log_event = world_.log_volume_event});

@@ -78,7 +78,7 @@ std::string volume_decision(const placement::View& view, const NodeId& node,
         where, accept);
 }
 
-VolumeGuard::VolumeGuard(asio::io_context& loop, const ClusterView& cluster, VolumeMonitor& monitor,
+VolumeGuard::VolumeGuard(asio::io_context& loop, const ClusterView& cluster, VolumeMonitor* monitor,
                          Listener listener)
     : loop_(loop), cluster_(cluster), monitor_(monitor), listener_(std::move(listener)) {}
 
@@ -94,10 +94,11 @@ void VolumeGuard::cancel(const placement::ContainerId& id) {
 
 void VolumeGuard::check(const Pending& pending) {
     const auto& request = pending->request;
-    monitor_.examine(job::volumes_of(request.container.mounts, request.id.slot.index),
-                     [this, weak = std::weak_ptr{pending}] {
-                         if (const auto alive = weak.lock()) finish_check(alive);
-                     });
+    auto volumes = job::volumes_of(request.container.mounts, request.id.slot.index);
+    if (volumes.empty()) return finish_check(pending);
+    monitor_->examine(std::move(volumes), [this, weak = std::weak_ptr{pending}] {
+        if (const auto alive = weak.lock()) finish_check(alive);
+    });
 }
 
 void VolumeGuard::finish_check(const Pending& pending) {

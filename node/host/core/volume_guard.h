@@ -31,8 +31,8 @@ public:
         std::function<void(const std::string&)> log_event{};
     };
 
-    // The cluster and the monitor must outlive this object.
-    VolumeGuard(asio::io_context& loop, const ClusterView& cluster, VolumeMonitor& monitor,
+    // The cluster and the monitor must outlive this object. Only volumes need the monitor.
+    VolumeGuard(asio::io_context& loop, const ClusterView& cluster, VolumeMonitor* monitor,
                 Listener listener);
 
     // Passes the request on once its used volumes are ready, and at once if it has none.
@@ -56,7 +56,7 @@ private:
 
     asio::io_context& loop_;
     const ClusterView& cluster_;
-    VolumeMonitor& monitor_;
+    VolumeMonitor* monitor_;
     Listener listener_;
     std::map<placement::ContainerId, Pending> pending_;  // Callbacks hold these weakly.
 };
