@@ -68,6 +68,7 @@ struct Rollout {
     std::vector<RolloutJob> jobs{};
     std::string job{};  // the one that has failed
     std::optional<ReleaseFailure> failure{};
+    std::vector<std::string> removed_guards{};  // of the routes, by undoing its jobs
 };
 
 // The version to which a failed release returns.
