@@ -165,6 +165,7 @@ private:
         Instant yields_at = kNever;   // stops then if another replica is still the winner
         Instant times_out = kNever;   // an attempt of a batch is stopped then
         WallTime since{};
+        WallTime started{};  // see Claim
         ReloadStatus reload{};
         ReplicaMonitor monitor{};
         bool waits_for_stop = false;   // see Claim

@@ -4,6 +4,7 @@
 
 #include "node/base/bytes.h"
 #include "node/base/fields.h"
+#include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/base/time.h"
 
@@ -12,12 +13,14 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 namespace shoal::placement {
 
 inline constexpr std::string_view kCertificatePrefix = "certificate/";
 
 struct CertificateStatus {
+    static constexpr std::size_t kReleasedFields = 7;  // see fields_in_use()
     WallTime not_before{};
     WallTime not_after{};  // 0: the host has no certificate
     std::string error{};   // of the last attempt to get one
@@ -25,12 +28,14 @@ struct CertificateStatus {
     WallTime retry_at{};
     std::string attempt_tag{};  // identifies the settings with which the attempts have failed
     bool renewal_requested = false;
+    std::vector<NodeId> cut_off{};  // the nodes that could not reach the CA; others take their turn
+    bool awaits_host = false;       // The challenge failed, and the host may not lead here yet.
     friend bool operator==(const CertificateStatus&, const CertificateStatus&) = default;
 };
 
 auto fields(Is<CertificateStatus> auto& v) {
     return std::tie(v.not_before, v.not_after, v.error, v.failures, v.retry_at, v.attempt_tag,
-                    v.renewal_requested);
+                    v.renewal_requested, v.cut_off, v.awaits_host);
 }
 
 [[nodiscard]] Bytes encode_certificate_status(const CertificateStatus& status);

@@ -158,6 +158,7 @@ struct Claim {
     std::int64_t run = 0;  // job::LatestRun::time_ms; 0 for a job without a trigger
     StatusCode detail_code{};
     StatusCode stumbled_code{};
+    WallTime started{};  // when the runtime was last asked to start it; 0 from an older node
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -166,7 +167,7 @@ auto fields(Is<Claim> auto& v) {
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
                     v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.canary,
-                    v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code);
+                    v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code, v.started);
 }
 
 [[nodiscard]] inline StatusText status_of(const Claim& claim) {
