@@ -162,7 +162,8 @@ void add_notify_commands(Program& program) {
            "kinds to send, separated by commas: job.down, job.up, release.failed, "
            "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
            "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
-           "backup.ok, certificate.expiring, certificate.ok, heartbeat (default: all)")
+           "backup.ok, certificate.expiring, certificate.ok, disk.filling, disk.ok, "
+           "heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

@@ -200,10 +200,11 @@ struct HostFacts {
     std::vector<store::Fact> facts{};
     std::optional<placement::HostDevices> devices{};
     std::optional<placement::GatewayPorts> gateway{};
+    std::optional<std::string> disk_warning{};  // see placement::NodeFacts
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning);
 }
 
 // A new kind of input is added last: recordings name them by their place.

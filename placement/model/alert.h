@@ -43,10 +43,13 @@ enum class AlertKind : std::uint8_t {
     CertificateExpiring = 16,
     CertificateOk = 17,
     ReleaseStalled = 18,
+    // These concern the disks of a node.
+    DiskFilling = 19,
+    DiskOk = 20,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::ReleaseStalled;
+    return kind <= AlertKind::DiskOk;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.
@@ -63,7 +66,8 @@ enum class AlertKind : std::uint8_t {
 [[nodiscard]] constexpr bool is_outage(AlertKind kind) {
     return kind == AlertKind::JobDown || kind == AlertKind::NodeDown ||
            kind == AlertKind::StandbyLate || kind == AlertKind::CopyKept ||
-           kind == AlertKind::BackupFailed || kind == AlertKind::CertificateExpiring;
+           kind == AlertKind::BackupFailed || kind == AlertKind::CertificateExpiring ||
+           kind == AlertKind::DiskFilling;
 }
 
 [[nodiscard]] constexpr AlertKind recovery_of(AlertKind outage) {
@@ -75,6 +79,11 @@ enum class AlertKind : std::uint8_t {
     if (kind == AlertKind::JobDown) return kind;
     const auto previous = static_cast<AlertKind>(static_cast<std::uint8_t>(kind) - 1);
     return is_outage(previous) ? previous : kind;
+}
+
+// The webhook of a project receives these kinds only if it lists them.
+[[nodiscard]] constexpr bool is_about_node(AlertKind kind) {
+    return series_of(kind) == AlertKind::NodeDown || series_of(kind) == AlertKind::DiskFilling;
 }
 
 using WebhookId = std::uint64_t;

@@ -41,13 +41,15 @@ struct NodeFacts {
     bool strict_permits = false;               // see permit.h
     std::vector<std::string> share_servers{};  // whose shares all jobs may mount (--allow-mount)
     std::string architecture{};                // see node/job/platform.h
+    std::string disk_warning{};                // which disks are filling; empty: none
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
 auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
-                    v.availability, v.strict_permits, v.share_servers, v.architecture);
+                    v.availability, v.strict_permits, v.share_servers, v.architecture,
+                    v.disk_warning);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

@@ -48,7 +48,7 @@ struct Webhook {
     [[nodiscard]] bool subscribes(AlertKind kind) const {
         if (kind == AlertKind::Test) return false;
         if (kind == AlertKind::Heartbeat) return heartbeat_ms != 0;
-        if (kinds.empty()) return project.empty() || series_of(kind) != AlertKind::NodeDown;
+        if (kinds.empty()) return project.empty() || !is_about_node(kind);
         const AlertKind listed = format == WebhookFormat::Alertmanager ? series_of(kind) : kind;
         return std::find(kinds.begin(), kinds.end(), listed) != kinds.end();
     }

@@ -35,6 +35,7 @@ struct NodeLinks {
     std::string node{};
     std::string id{};
     std::vector<LinkTo> links{};
+    std::string address_warning{};  // set if its host no longer has the advertised address
 };
 
 struct Vote {
@@ -78,6 +79,7 @@ struct Node : Link, Maintenance {
     std::string detail{};
     std::optional<Verdict> verdict{};
     std::string exclusion{};
+    std::string disk_warning{};
 };
 
 struct NodeReplica {

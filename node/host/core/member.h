@@ -72,6 +72,8 @@ public:
         std::shared_ptr<Disks> disks{};  // of this member and its containers; ends with it
         SharedDiskKey disk_key{};
         bool is_secured = false;  // the cluster is known to have a member list
+        // The interface that has the advertised address, or had it last. Empty behind NAT.
+        std::string interface_name{};
     };
 
     struct Events {
@@ -133,6 +135,8 @@ public:
     void announce_restart();
 
     [[nodiscard]] Peers& peers() const { return *peers_; }
+
+    [[nodiscard]] const SpaceWatch& space() const { return *space_; }
 
     [[nodiscard]] MemberImages& images() const { return *images_; }
 

@@ -73,6 +73,9 @@ public:
     // the last one there.
     Result<void> leave(bool now, Duration deadline);
     void announce_restart();
+    // Replaces the member with one that advertises this address of the host. As in a restart of the
+    // agent, containers keep running. If that member cannot start, the process ends.
+    void change_address(const std::string& address);
 
     [[nodiscard]] Member* member() { return member_.get(); }
 
