@@ -120,6 +120,10 @@ struct JobProbe {
     bool follow_redirects = false;
 };
 
+struct JobContainer {
+    std::string image{};
+};
+
 struct MountedFile {
     std::string target{};
     std::string container{};
@@ -139,6 +143,7 @@ struct JobDetails : JobStatus {
     std::uint64_t ttl_ms = 0;
     std::vector<JobProbe> probes{};
     std::vector<MountedFile> files{};
+    std::vector<JobContainer> containers{};  // those beside the main one
 };
 
 }  // namespace shoal::api
