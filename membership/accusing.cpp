@@ -22,14 +22,13 @@ constexpr Duration kCountEvery = seconds{1};
 // How many members count for a quorum: all that have not left, this node included, and dead ones
 // for a while.
 std::size_t Membership::electorate(Instant now) {
-    if (electorate_ > 0 && now - electorate_counted_ < kCountEvery) return electorate_;
+    if (electorate_.size > 0 && now - electorate_.counted < kCountEvery) return electorate_.size;
     const auto& all = roster_.entries();
     const auto others = std::count_if(all.begin(), all.end(), [&](const Entry& entry) {
         return SHOAL_MUTANT(CountThePresent) ? is_present(entry) : counts(entry, now);
     });
-    electorate_ = static_cast<std::size_t>(others) + 1;
-    electorate_counted_ = now;
-    return electorate_;
+    electorate_ = {static_cast<std::size_t>(others) + 1, now};
+    return electorate_.size;
 }
 
 void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& out) {

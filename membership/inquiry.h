@@ -29,6 +29,7 @@ struct Inquiry {
     std::size_t stood_in = 0;     // votes of members that stand in for absent witnesses
     Instant again_at = kNever;    // then witnesses that have not voted are asked again
     Instant ends = kNever;
+    Instant started{};
 
     [[nodiscard]] std::size_t votes() const { return elected.size() + stood_in; }
 };
@@ -50,6 +51,7 @@ struct Examination {
     Instant ends = kNever;  // without an answer until then we vote against it
     std::optional<Reach> found{};
     Instant forget_at = kNever;  // until then a lost vote is sent again
+    Instant started{};
 };
 
 }  // namespace shoal::membership

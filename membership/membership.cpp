@@ -53,6 +53,12 @@ Member member_of(const Entry& entry) {
             .exclusion = entry.exclusion()};
 }
 
+bool anybody_present(const Roster& roster) {
+    return std::any_of(roster.entries().begin(), roster.entries().end(), [](const Entry& entry) {
+        return is_present(entry) && !entry.heard.is_never();
+    });
+}
+
 Zone zone_of(const std::string& name) {
     if (name.empty()) return 0;
     return static_cast<Zone>(siphash({2, 0}, to_bytes(name))) | 1U;
@@ -88,7 +94,7 @@ Effects Membership::step(Instant now, const Input& input) {
     last_step_ = now;
     Effects out;
     const auto apply_list = [&](const Restrict& list) {
-        electorate_ = 0;
+        electorate_ = {};
         for (const auto& change : roster_.restrict_to(list.members, list.revoked, now)) {
             inquiries_.clear();  // They may hold votes that no longer count.
             // Start reports all entries.
@@ -266,7 +272,7 @@ void Membership::on(Instant now, const Seek& /*seek*/, Effects& /*out*/) {
 }
 
 bool Membership::wants_seeds(Instant now) const {
-    return now < seeks_until_ || !anybody_present();
+    return now < seeks_until_ || !anybody_present(roster_);
 }
 
 void Membership::retry_seeds(Instant now, Effects& out) {
@@ -280,12 +286,6 @@ void Membership::retry_seeds(Instant now, Effects& out) {
     const auto jitter = random_.below(static_cast<std::uint64_t>(seeds_wait_.count()) / 4 + 1);
     seeds_at_ = now + seeds_wait_ + Duration{static_cast<Duration::rep>(jitter)};
     seeds_wait_ = std::min(seeds_wait_ * 2, config_.seed_retry_max);
-}
-
-bool Membership::anybody_present() const {
-    return std::any_of(roster_.entries().begin(), roster_.entries().end(), [](const Entry& entry) {
-        return is_present(entry) && !entry.heard.is_never();
-    });
 }
 
 // ---- going down
@@ -345,7 +345,7 @@ void Membership::on(Instant now, const Tick& /*tick*/, Effects& out) {
         const bool nobody = roster_.staying() + roster_.given_up() == 0;
         period_ends_ = nobody ? kNever : now + period();
         // All known members may be gone for good while the names of the seeds lead to new ones.
-        if (has_seeds_ && seeds_at_ == kNever && !anybody_present()) retry_seeds(now, out);
+        if (has_seeds_ && seeds_at_ == kNever && !anybody_present(roster_)) retry_seeds(now, out);
     }
     if (gossip_at_ <= now) gossip(now, out);
     if (memory_at_ <= now) flush_memory(now, out);  // What was learnt just now.

@@ -12,6 +12,7 @@
 #include "membership/roster.h"
 #include "membership/roster_view.h"
 #include "membership/rota.h"
+#include "membership/stalls.h"
 #include "membership/types.h"
 #include "node/base/id.h"
 #include "node/base/random.h"
@@ -133,6 +134,17 @@ private:
         Instant since{};
         Instant ends = kNever;
         std::set<NodeId> accusers{};
+        // The suspect is probed shortly before the end, to see whether only its agent is stalled.
+        Instant probe_at = kNever;
+        std::optional<Instant> probed{};
+        Instant not_before{};  // no further accuser brings the end before it
+
+        void end_at(Instant now, Instant end);
+    };
+
+    struct Electorate {
+        std::size_t size = 0;
+        Instant counted = Instant::min();
     };
 
     // ---- membership.cpp: coming up, going down, the clock, what is written down
@@ -144,13 +156,13 @@ private:
     void on(Instant now, const Persisted& persisted, Effects& out);
     void on(Instant now, const PersistFailed& failed, Effects& out);
     void on(Instant now, const Tick& tick, Effects& out);
+    void follow_deadlines(Instant now, Effects& out);
     void reserve(Effects& out);
     void say_of_ourselves(Incarnation incarnation, Health health);
     void retry_seeds(Instant now, Effects& out);
     void remember(Instant now, Entry& entry);
     void flush_memory(Instant now, Effects& out);
     [[nodiscard]] bool make_room(const Claim& newcomer, Effects& out);
-    [[nodiscard]] bool anybody_present() const;
     [[nodiscard]] bool wants_seeds(Instant now) const;
 
     // ---- probing.cpp: the probe cycle, for ourselves and for others
@@ -263,6 +275,7 @@ private:
 
     Roster roster_;
     Awareness awareness_;
+    Stalls stalls_;
     News news_;
 
     Rota rota_;
@@ -285,8 +298,7 @@ private:
     std::map<NodeId, Examination> examinations_;
     std::map<NodeId, Suspicion> suspicions_;
     std::map<NodeId, Instant> told_;  // when we last told somebody that it is accused
-    std::size_t electorate_ = 0;
-    Instant electorate_counted_ = Instant::min();
+    Electorate electorate_;
 
     Instant gossip_at_ = kNever;
     Instant gossiped_at_{};

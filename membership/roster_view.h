@@ -28,6 +28,7 @@ struct Member {
     Instant heard{};               // when it last spoke to us itself; the epoch = never
     bool streams_blocked = false;  // it answers pings, but accepts no connection from here
     Exclusion exclusion = Exclusion::None;
+    bool stalled = false;  // its host has lately accepted a connection that got no answer
 };
 
 // The functions are those of Membership.

@@ -20,6 +20,9 @@
 
 namespace shoal::membership {
 
+inline constexpr Duration kStallGrace = std::chrono::seconds{10};  // see stalls.h
+inline constexpr Duration kStallGraceMax = std::chrono::minutes{10};
+
 // ---- inputs
 
 // The process is up and in a cluster. With no seeds and nobody remembered the node is alone and
@@ -28,10 +31,11 @@ struct Start {
     Endpoint advertised{};
     bool has_seeds = false;
     std::string zone{};  // its name; witnesses are spread over zones
+    Duration stall_grace = kStallGrace;
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.advertised, v.has_seeds, v.zone);
+    return std::tie(v.advertised, v.has_seeds, v.zone, v.stall_grace);
 }
 
 // A datagram or stream message, already authenticated: `from` is proven, `source` is where it came
@@ -71,10 +75,12 @@ struct StreamProbed {
     std::uint64_t question = 0;
     Reach reach = Reach::Silent;
     bool heard_our_datagrams = false;
+    bool connected = false;  // the host holds the connection open, but the agent has not answered
+    bool interim = false;    // only `connected` has changed, and the result is still to come
 };
 
 auto fields(Is<StreamProbed> auto& v) {
-    return std::tie(v.peer, v.question, v.reach, v.heard_our_datagrams);
+    return std::tie(v.peer, v.question, v.reach, v.heard_our_datagrams, v.connected, v.interim);
 }
 
 struct Leave {};  // Tell everybody that we go for good.

@@ -63,10 +63,12 @@ struct Start {
     WallTime wall{};
     std::vector<job::VolumeId> volumes{};                  // whose directories are on this host
     std::vector<placement::GroupVolume> volume_records{};  // stored beside those directories
+    Duration stall_grace = membership::kStallGrace;
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes, v.volume_records);
+    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes, v.volume_records,
+                    v.stall_grace);
 }
 
 struct Receive {

@@ -31,6 +31,11 @@ enum class Mutant : std::uint8_t {
     LetAccuserVote,         // an accuser may be its own witness
     NeverForgive,           // who was found silent stays so, whatever it says
     MissLeavers,            // who comes late never hears of those who left before
+    // stalled agents
+    ReportHandshakeLate,     // an open connection counts only when its probe has timed out
+    GraceWithoutHandshake,   // a host without power gets the grace period of a stalled agent
+    RestartStallClock,       // each handshake starts the grace period again
+    HonourOverdueDeadlines,  // an agent that resumes judges before it has read the answers
     // store
     SkipFloorCheck,         // a deleted fact returns from an old replica
     AckBeforeSync,          // a write is acknowledged before it is durable

@@ -47,6 +47,7 @@ struct PeerView {
     bool announced = false;
     bool left_out = false;  // see PeerChanged
     bool revoked = false;
+    std::optional<Instant> suspected_at{};  // if it has been a suspect since it was last alive
 };
 
 inline constexpr std::size_t kSlotsRememberedMax = 200'000;
@@ -90,6 +91,9 @@ struct View {
     NameIndex names{};  // of the claims, and of the versions() of all jobs
     // The releases of projects by name. A deleted one is empty, and stays as long as its note.
     std::map<std::string, std::optional<ProjectRelease>> releases{};
+    // The start of a node whose state is old, until it has synchronized with a member. Runs that
+    // were due earlier wait, because others have probably run them or deleted their jobs.
+    WallTime holds_runs_before{};
 
     void see(const JobChanged& job);
 

@@ -72,6 +72,7 @@ public:
         std::shared_ptr<Disks> disks{};  // of this member and its containers; ends with it
         SharedDiskKey disk_key{};
         bool is_secured = false;  // the cluster is known to have a member list
+        Duration stall_grace = membership::kStallGrace;
         // The interface that has the advertised address, or had it last. Empty behind NAT.
         std::string interface_name{};
     };

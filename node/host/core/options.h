@@ -88,6 +88,7 @@ struct AgentOptions {
     std::string disk_key{};      // the key file; empty: disk.key in the data directory
     std::string gateway = "on";  // "on", "off", or the only address that it listens on
     bool secure = false;         // the cluster that `init` creates has a member list
+    std::uint32_t stall_grace_ms = 10'000;  // see membership/stalls.h
 };
 
 }  // namespace shoal::host

@@ -138,6 +138,8 @@ struct TransportEvents {
     // what was queued on it is lost.
     std::function<void(const NodeId& peer)> on_stream_broken{};
     std::function<void(const membership::StreamProbed& answer)> on_probe{};
+    // The TCP connection of a probe has opened, or has closed and will be tried again.
+    std::function<void(const membership::StreamProbed& interim)> on_probe_progress{};
     // A member turned us away. Not rate-limited: one per connection we open.
     std::function<void(const Endpoint& at, Reject reason, ProtoRange theirs)> on_reject{};
     // Dialling `at` failed before anybody answered: a sentence for the log.
