@@ -89,6 +89,8 @@ public:
     // True once `done` holds; asked every `cadence`.
     bool run_until(const std::function<bool()>& done, Duration limit,
                    Duration cadence = std::chrono::milliseconds{250});
+    // Advances all clocks at once. Whatever was due meanwhile happens afterwards.
+    void skip(Duration duration);
     // Calls back at that time, from outside any node.
     void at(Instant when, std::function<void()> what);
 

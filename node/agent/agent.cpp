@@ -1,5 +1,6 @@
 #include "node/agent/agent.h"
 
+#include "node/agent/absences.h"
 #include "node/agent/epitaph.h"
 #include "node/agent/facts.h"
 #include "node/agent/job_writes.h"
@@ -384,7 +385,7 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
     // Even if placement has nothing due: claims carry this time.
     errands_.push_back(placement::Input{placement::Tick{wall_.time}});
-    if (now - graves_looked_for_ >= kGravesEvery) {
+    if (now - upkeep_.done_at >= kGravesEvery) {
         bury_the_long_dead(now);
         forget_the_gone();
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
@@ -396,7 +397,7 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
 }
 
 void Agent::bury_the_long_dead(Instant now) {
-    graves_looked_for_ = now;
+    upkeep_.done_at = now;
     for (const Grave& grave : graves_due(now, membership_, store_, placement_.view())) {
         auto burial = burial_of(grave, placement_.view());
         errands_.push_back(

@@ -25,10 +25,13 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 #include <variant>
 
 namespace shoal::agent {
+
+class Absences;
 
 using ClaimDecoder = std::function<Result<Shared<placement::Claim>>(ByteView)>;
 
@@ -40,6 +43,8 @@ struct Config {
     FileKeeperConfig files{};
     // A simulator replaces this to share one decoded claim among its agents.
     ClaimDecoder decode_claim = placement::decode_claim;
+    // After this time, the cluster forgets that a key was deleted.
+    Duration deletions_kept = std::chrono::days{180};
 };
 
 class Agent {
@@ -68,6 +73,8 @@ public:
     [[nodiscard]] const placement::Placement& placement() const { return placement_; }
 
     [[nodiscard]] const trust::Trust& trust() const { return trust_; }
+
+    [[nodiscard]] const Absences& absences() const { return *upkeep_.absences; }
 
     [[nodiscard]] NodeId self() const { return self_; }
 
@@ -145,7 +152,14 @@ private:
     };
 
     LeaveProgress leaving_{};
-    Instant graves_looked_for_{};
+
+    struct Upkeep {
+        std::unique_ptr<Absences> absences;
+        Duration deletions_kept{};
+        Instant done_at{};  // the hourly part
+    };
+
+    Upkeep upkeep_;
 
     struct Asking {
         Instant next{};

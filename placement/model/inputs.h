@@ -39,10 +39,11 @@ struct Start {
     bool alone = false;                  // the roster holds no other member: coordinate at once
     std::vector<VolumeId> volumes{};     // whose directories are there
     std::vector<GroupVolume> records{};  // those that are stored beside the directories
+    WallTime holds_runs_before{};        // see View
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.facts, v.alone, v.volumes, v.records);
+    return std::tie(v.facts, v.alone, v.volumes, v.records, v.holds_runs_before);
 }
 
 // The runtime's first complete list after boot. Until it came nothing is started or bid.

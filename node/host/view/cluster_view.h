@@ -34,6 +34,8 @@ public:
     [[nodiscard]] store::StoreView store() const;
     // The roster: all known members with their addresses and their status.
     [[nodiscard]] membership::RosterView membership() const;
+    // When the member got its status, which may be before the start of this agent.
+    [[nodiscard]] Instant status_since(const membership::Member& member) const;
     // The member list and the join tokens.
     [[nodiscard]] const trust::Trust& trust() const;
 
