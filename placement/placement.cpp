@@ -91,6 +91,10 @@ Effects Placement::step(Instant now, const Input& input) {
                        if (changed.drained) view_.drained.insert(changed.node);
                        changes_.jobs.insert(node_note(changed.node));
                    },
+                   [&](const NearLimits& limits) {
+                       view_.near_limits = limits;
+                       changes_.nodes = true;
+                   },
                    [&](const HostDevices& devices) { view_.devices = devices; },
                    [&](const GatewayPorts& gateway) {
                        note_publishers(view_, executor_.ledger().gateway());

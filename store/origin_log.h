@@ -62,6 +62,10 @@ public:
 
     [[nodiscard]] std::size_t weight_of_tombstones() const { return tombstone_weight_; }
 
+    [[nodiscard]] std::size_t live_keys() const { return records_.size() - tombstones_.size(); }
+
+    [[nodiscard]] std::size_t live_weight() const { return weight_ - tombstone_weight_; }
+
     // Returns the keys of the tombstones at or below that floor, sorted.
     [[nodiscard]] std::vector<std::string> tombstones_below(std::uint64_t floor) const;
 

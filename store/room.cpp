@@ -56,9 +56,7 @@ WallTime Store::known_to_all_before(Instant now, WallTime wall) const {
     Duration behind{};
     for (const auto& [peer, standing] : peers_) {
         if (standing == Standing::Left) continue;
-        const auto last = in_step_.find(peer);
-        behind = last == in_step_.end() ? config_.deletion_remembered
-                                        : std::max(behind, now - last->second);
+        behind = std::max(behind, in_step_.lag(peer, now, wall, config_.deletion_remembered));
     }
     const auto back = std::min(behind + config_.deletion_spreads, config_.deletion_remembered);
     return {wall.ms - std::chrono::duration_cast<std::chrono::milliseconds>(back).count()};

@@ -61,6 +61,8 @@ public:
 
     [[nodiscard]] std::size_t deleted() const { return deleted_.size(); }
 
+    [[nodiscard]] std::size_t deleted_before(WallTime before) const;
+
     // True if at least that many keys were deleted before then.
     [[nodiscard]] bool has_deleted(std::size_t keys, WallTime before) const;
 

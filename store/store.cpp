@@ -31,6 +31,7 @@ Store::Store(NodeId self, const Config& config, Random random, const Signer& sig
       signer_(signer),
       own_(self, signer, config.own),
       history_(config.history),
+      in_step_(rows),
       overlay_(self, config.tree_above),
       schedule_(self, config.anti_entropy) {
     std::map<NodeId, Head> heads;
@@ -154,13 +155,13 @@ void Store::on(Instant now, const Receive& receive, Effects& out) {
         overlay_.note(now, receive.message);
 }
 
-void Store::on(Instant now, const PeerChanged& changed, Effects& /*out*/) {
+void Store::on(Instant now, const PeerChanged& changed, Effects& out) {
     if (changed.peer == self_) return;
     const auto known = peers_.find(changed.peer);
     const bool was_present = known != peers_.end() && present(known->second);
     if (changed.standing == Standing::Left) {
         peers_.erase(changed.peer);
-        in_step_.erase(changed.peer);
+        persist_lazily(in_step_.erase(changed.peer), out);
     } else if (peers_.size() < config_.origins_max || known != peers_.end()) {
         peers_.insert_or_assign(changed.peer, changed.standing);
     }
@@ -219,7 +220,8 @@ void Store::on(Instant now, const PersistFailed& failed, Effects& out) {
     writes_.reset();
 }
 
-void Store::on(Instant now, const Tick& /*tick*/, Effects& out) {
+void Store::on(Instant now, const Tick& tick, Effects& out) {
+    in_step_.set_wall(tick.wall);
     if (facts_retry_at_ <= now) {
         facts_retry_at_ = kNever;
         facts_token_ = ++last_token_;

@@ -20,6 +20,7 @@
 #include "store/own_log.h"
 #include "store/schedule.h"
 #include "store/shared_map.h"
+#include "store/sync_times.h"
 #include "store/types.h"
 
 #include <cstdint>
@@ -58,6 +59,9 @@ struct Config {
     std::optional<std::string> history_of{};
     // For keys with this prefix, even the value that the winner replaced is erased.
     std::optional<std::string> latest_only_of{};
+    // New keys with the first of these prefixes leave a 32nd of `keys_max` to more important keys,
+    // those with the second leave twice that, and so on.
+    std::vector<std::string> minor_prefixes{};
     History::Limits history{};
     // The most one log may hold. A larger one would not fit into one message, so nobody could pass
     // it on.
@@ -109,6 +113,11 @@ public:
     [[nodiscard]] std::size_t bytes() const { return map_.bytes(); }
 
     [[nodiscard]] std::size_t bytes_max() const { return config_.bytes_max; }
+
+    [[nodiscard]] const Config& config() const { return config_; }
+
+    // The number of keys, without the deleted ones that new keys may replace.
+    [[nodiscard]] std::size_t keys_in_use(Instant now, WallTime wall) const;
 
     // Why the journal refused the last batch; empty while all is well.
     [[nodiscard]] const std::string& journal_trouble() const { return journal_trouble_; }
@@ -223,7 +232,7 @@ private:
     SharedMap map_;
     History history_;
     Peers peers_;
-    std::map<NodeId, Instant> in_step_;  // when a peer last held the same as this node
+    SyncTimes in_step_;
     Acks acks_;
 
     Batch leftovers_;  // rows of logs that did not fit their head, to be erased

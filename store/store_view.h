@@ -15,6 +15,7 @@
 namespace shoal::store {
 
 class Store;
+struct Config;
 
 // The functions are those of Store, and what they return belongs to the store.
 class StoreView {
@@ -34,6 +35,8 @@ public:
     [[nodiscard]] std::uint64_t map_fingerprint() const;
     [[nodiscard]] std::size_t bytes() const;
     [[nodiscard]] std::size_t bytes_max() const;
+    [[nodiscard]] const Config& config() const;
+    [[nodiscard]] std::size_t keys_in_use(Instant now, WallTime wall) const;
     [[nodiscard]] const std::string& journal_trouble() const;
 
 private:

@@ -50,7 +50,7 @@ VectorDigest Store::our_digest(std::uint64_t round, bool answer) const {
 void Store::hear(Instant now, NodeId from, const Fingerprint& theirs, Effects& out) {
     halts_.erase({from, false});
     if (theirs.logs == logs_fingerprint() && theirs.map == map_fingerprint()) {
-        if (peers_.contains(from)) in_step_.insert_or_assign(from, now);
+        if (peers_.contains(from)) persist_lazily(in_step_.record(from, now), out);
         out.push_back(Send{from, DigestDone{theirs.round}});
     } else {
         send_digest(from, {theirs.round, true}, out);
@@ -80,7 +80,7 @@ void Store::hear(Instant now, NodeId from, const DigestDone& done, Effects& out)
         return;
     }
     rounds_.erase(begun);
-    if (peers_.contains(from)) in_step_.insert_or_assign(from, now);
+    if (peers_.contains(from)) persist_lazily(in_step_.record(from, now), out);
     const bool covers_all =
         handing_over_ && handing_over_->from != 0 && done.round >= handing_over_->from;
     if (covers_all) handing_over_->have.insert(from);

@@ -131,10 +131,12 @@ auto fields(Is<PersistFailed> auto& v) {
     return std::tie(v.token, v.why);
 }
 
-struct Tick {};
+struct Tick {
+    WallTime wall{};  // 0: unknown
+};
 
-auto fields(Is<Tick> auto& /*v*/) {
-    return std::tie();
+auto fields(Is<Tick> auto& v) {
+    return std::tie(v.wall);
 }
 
 // A node was declared gone for good: its log is given up to that epoch, and nothing of it is taken

@@ -50,6 +50,10 @@ auto fields(Is<Grant> auto& v) {
     return std::tie(v.name, v.role, v.projects, v.kv_prefixes);
 }
 
+// Whether this entry of Grant::projects, such as "pr-*", covers all names with its prefix.
+[[nodiscard]] bool is_project_pattern(std::string_view entry);
+[[nodiscard]] bool has_project_pattern(const Grant& grant);
+
 // A session of the web page is named "ui-", 8 hex digits, and the name of the token that has
 // created it, if any.
 [[nodiscard]] std::string session_name(std::string_view owner, std::string_view digits);

@@ -38,7 +38,8 @@ using ClaimDecoder = std::function<Result<Shared<placement::Claim>>(ByteView)>;
 struct Config {
     membership::Config membership{};
     store::Config store{.history_of = std::string{kKvPrefix},
-                        .latest_only_of = std::string{placement::kSecretPrefix}};
+                        .latest_only_of = std::string{placement::kSecretPrefix},
+                        .minor_prefixes = {std::string{kImagePrefix}, std::string{kKvPrefix}}};
     placement::Config placement{};
     FileKeeperConfig files{};
     // A simulator replaces this to share one decoded claim among its agents.

@@ -62,6 +62,9 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
                                                         const std::string& name, WallTime wall);
 [[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall);
 
+// The images that records refer to.
+[[nodiscard]] std::vector<std::string> recorded_images(store::StoreView store);
+
 // The keys of the pieces of stored files that records refer to.
 [[nodiscard]] std::vector<std::string> recorded_pieces(store::StoreView store);
 

@@ -203,10 +203,11 @@ struct HostFacts {
     std::optional<placement::HostDevices> devices{};
     std::optional<placement::GatewayPorts> gateway{};
     std::optional<std::string> disk_warning{};  // see placement::NodeFacts
+    std::optional<placement::NearLimits> limits{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits);
 }
 
 // A new kind of input is added last: recordings name them by their place.

@@ -46,10 +46,13 @@ enum class AlertKind : std::uint8_t {
     // These concern the disks of a node.
     DiskFilling = 19,
     DiskOk = 20,
+    // These concern the limits of the cluster state.
+    LimitNear = 21,
+    LimitOk = 22,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::DiskOk;
+    return kind <= AlertKind::LimitOk;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.
@@ -67,7 +70,7 @@ enum class AlertKind : std::uint8_t {
     return kind == AlertKind::JobDown || kind == AlertKind::NodeDown ||
            kind == AlertKind::StandbyLate || kind == AlertKind::CopyKept ||
            kind == AlertKind::BackupFailed || kind == AlertKind::CertificateExpiring ||
-           kind == AlertKind::DiskFilling;
+           kind == AlertKind::DiskFilling || kind == AlertKind::LimitNear;
 }
 
 [[nodiscard]] constexpr AlertKind recovery_of(AlertKind outage) {
@@ -83,7 +86,8 @@ enum class AlertKind : std::uint8_t {
 
 // The webhook of a project receives these kinds only if it lists them.
 [[nodiscard]] constexpr bool is_about_node(AlertKind kind) {
-    return series_of(kind) == AlertKind::NodeDown || series_of(kind) == AlertKind::DiskFilling;
+    return series_of(kind) == AlertKind::NodeDown || series_of(kind) == AlertKind::DiskFilling ||
+           series_of(kind) == AlertKind::LimitNear;
 }
 
 using WebhookId = std::uint64_t;

@@ -298,6 +298,15 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
+// The warnings about limits that are nearly reached, by the note of the node that they concern.
+struct NearLimits {
+    std::map<std::string, std::string> warnings{};
+};
+
+auto fields(Is<NearLimits> auto& v) {
+    return std::tie(v.warnings);
+}
+
 using Input =
     Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
                         PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
@@ -305,6 +314,6 @@ using Input =
                         LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
                         OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
                         SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-                        VolumeExamined, GatewayPorts, ReleaseSeen>>;
+                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits>>;
 
 }  // namespace shoal::placement

@@ -84,6 +84,7 @@ struct View {
     std::set<VolumeId> locked_volumes{};
     std::set<std::string> routed{};                           // the jobs that have routes
     std::map<std::string, CertificateStatus> certificates{};  // by host
+    std::optional<NearLimits> near_limits{};                  // empty until they are measured
     std::size_t present_peers = 0;
     Instant minority_ended{};  // when this node last regained contact with half of the members
     // Since this node started, it has not ruled out that a standby took these volumes over.

@@ -1,6 +1,7 @@
 // The last things that happened on this node, for `shoal events` and `shoal status`.
 //
-// Bounded: the oldest go. Followers are told of each new one.
+// It keeps the newest events, and some older ones of each kind, so that frequent events do not
+// displace rare ones. Followers are told of each new one.
 #pragma once
 
 #include "node/base/status_text.h"
@@ -23,26 +24,20 @@ struct Event {
     std::string subject{};  // node or job or slot it is about
     std::string text{};     // one sentence
     StatusCode code{};
+    bool is_routine = false;  // It is kept only among the newest events.
 };
 
 class EventLog {
 public:
     using Follower = std::function<void(const Event&)>;
 
-    void add(WallTime at, std::string kind, std::string subject, StatusText text) {
-        events_.push_back({++sequence_, at, std::move(kind), std::move(subject),
-                           std::move(text.text), text.code});
-        if (events_.size() > kKept) events_.pop_front();
-        const auto followers = followers_;  // One may leave while it is told.
-        for (const auto& [id, follower] : followers) {
-            follower(events_.back());
-        }
-    }
+    void add(WallTime at, std::string kind, std::string subject, StatusText text,
+             bool is_routine = false);
 
-    [[nodiscard]] std::vector<Event> last(std::size_t count) const {
-        const auto skip = events_.size() > count ? events_.size() - count : 0;
-        return {events_.begin() + static_cast<std::ptrdiff_t>(skip), events_.end()};
-    }
+    // Returns the events with a higher sequence number, in order.
+    [[nodiscard]] std::vector<Event> after(std::uint64_t sequence) const;
+
+    [[nodiscard]] std::uint64_t last_sequence() const { return sequence_; }
 
     std::uint64_t follow(Follower follower) {
         followers_[++last_follower_] = std::move(follower);
@@ -52,9 +47,8 @@ public:
     void unfollow(std::uint64_t id) { followers_.erase(id); }
 
 private:
-    static constexpr std::size_t kKept = 1000;
-
-    std::deque<Event> events_;
+    std::deque<Event> newest_;
+    std::map<std::string, std::deque<Event>> older_;  // by kind
     std::uint64_t sequence_ = 0;
     std::map<std::uint64_t, Follower> followers_;
     std::uint64_t last_follower_ = 0;

@@ -71,10 +71,8 @@ api::Status view_status(const Node& node, const Features& features) {
 
 json view_events(const EventLog& log, std::uint64_t since) {
     json all = json::array();
-    std::uint64_t next = since;
-    for (const Event& event : log.last(1000)) {
-        next = event.sequence;
-        if (event.sequence <= since) continue;
+    const std::uint64_t next = log.last_sequence() == 0 ? since : log.last_sequence();
+    for (const Event& event : log.after(since)) {
         all.push_back({{"sequence", event.sequence},
                        {"at", show_time(event.at)},
                        {"kind", event.kind},
