@@ -196,6 +196,10 @@ static Table table_of(JobProbe& v) {
     return table("JobProbe", ROW(follow_redirects));
 }
 
+static Table table_of(JobContainer& v) {
+    return table("JobContainer", ROW(image));
+}
+
 static Table table_of(MountedFile& v) {
     return table("MountedFile", ROW(target), ROW(container), ROW(digest));
 }
@@ -203,7 +207,7 @@ static Table table_of(MountedFile& v) {
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
                  ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms), ROW(probes),
-                 ROW(files));
+                 ROW(files), ROW(containers));
 }
 
 static Table table_of(Resources& v) {
