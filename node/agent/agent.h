@@ -19,6 +19,7 @@
 #include "node/base/signer.h"
 #include "placement/controllers/node_maintenance.h"
 #include "placement/placement.h"
+#include "store/horizon.h"
 #include "store/store.h"
 #include "trust/trust.h"
 
@@ -44,8 +45,7 @@ struct Config {
     FileKeeperConfig files{};
     // A simulator replaces this to share one decoded claim among its agents.
     ClaimDecoder decode_claim = placement::decode_claim;
-    // After this time, the cluster forgets that a key was deleted.
-    Duration deletions_kept = std::chrono::days{180};
+    store::DeletionsKept deletions_kept{};
 };
 
 class Agent {
@@ -156,7 +156,7 @@ private:
 
     struct Upkeep {
         std::unique_ptr<Absences> absences;
-        Duration deletions_kept{};
+        store::DeletionsKept deletions_kept{};
         Instant done_at{};  // the hourly part
     };
 
