@@ -77,6 +77,8 @@ public:
     // A hash of the heads and the members.
     [[nodiscard]] Digest fingerprint(const Signer& signer) const;
 
+    [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
 private:
     struct EpochLinks {
         std::vector<Digest> after{};

@@ -13,6 +13,19 @@
 
 namespace shoal::host {
 
+// How much of a limit is used. Its warning reads "PROBLEM: USED of LIMIT UNIT; ADVICE", and every
+// access token sees it.
+struct LimitUse {
+    std::string problem{};
+    std::size_t used = 0;
+    std::size_t limit = 0;
+    std::string unit{};
+    std::string advice{};
+    NodeId node{};  // zero for a limit of the whole cluster
+};
+
+using LimitUses = std::vector<LimitUse>;
+
 class Feature {
 public:
     // The tables must outlive the feature.
@@ -36,6 +49,10 @@ public:
 
     // The warnings that the feature adds to the status of the node.
     [[nodiscard]] virtual api::Warnings warnings(const Member& /*member*/) const { return {}; }
+
+    // The limits for which features/limits warns and alerts. All nodes must report the same, and
+    // may leave out those of which less than half is used.
+    [[nodiscard]] virtual LimitUses limits(const Member& /*member*/) const { return {}; }
 
 private:
     std::span<const Route> routes_;
