@@ -94,7 +94,7 @@ struct PastRelease {
     std::string message{};
     std::string state{};
     std::vector<ReleasedJob> jobs{};
-    bool has_rollout = false;  // GET /v1/rollouts/PROJECT returns this release
+    bool has_rollout = false;  // GET /v1/rollouts/PROJECT finds one, of any release
 };
 
 struct ChangedField {
