@@ -138,6 +138,12 @@ Result<ImageName> parse_image_name(std::string_view text) {
     return out;
 }
 
+std::string unpinned(const std::string& image) {
+    const auto name = image.substr(0, image.find('@'));
+    std::string_view path = name;
+    return take_tag(path).empty() ? image : name;
+}
+
 std::string pinned(std::string_view name, std::string_view digest) {
     return std::string{name} + "@" + std::string{digest};
 }

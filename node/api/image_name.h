@@ -29,6 +29,8 @@ inline constexpr std::size_t kImageNameMax = 255;
 
 // "web:1@sha256:..."
 [[nodiscard]] std::string pinned(std::string_view name, std::string_view digest);
+// "web:1" for that. An image without a tag keeps its digest.
+[[nodiscard]] std::string unpinned(const std::string& image);
 
 // The digest of a pinned one; empty if there is none.
 [[nodiscard]] std::string_view digest_in(std::string_view text);
