@@ -122,9 +122,13 @@ public:
 
     template <class T>
     [[nodiscard]] json object(const T& value) const {
-        json out = json::object();
+        // The members have constant keys, so an object copies all of them when it grows.
+        std::size_t count = 0;
+        job::each_member(value, [&](const auto&... /*member*/) { ++count; });
+        json::object_t out;
+        out.reserve(count);
         job::each_member(value, [&](const job::Member& member, const auto& how, const auto& field) {
-            out[member.name] = show_member(how, field);
+            out.emplace_back(member.name, show_member(how, field));
         });
         return out;
     }
@@ -132,11 +136,13 @@ public:
     // What differs from the default.
     template <class T>
     [[nodiscard]] json sparse_object(const T& value) const {
-        static const T kUsual{};
-        const json usual = object(kUsual);
-        json out = object(value);
-        for (auto member = out.begin(); member != out.end();) {
-            member = *member == usual[member.key()] ? out.erase(member) : std::next(member);
+        static const json kUsual = object(T{});
+        json all = object(value);
+        json out = json::object();
+        for (auto member = all.begin(); member != all.end(); ++member) {
+            const auto usual = kUsual.find(member.key());
+            const bool is_usual = usual == kUsual.end() ? member->is_null() : *member == *usual;
+            if (!is_usual) out[member.key()] = std::move(*member);
         }
         return out;
     }
