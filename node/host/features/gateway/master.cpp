@@ -76,7 +76,8 @@ struct ProgramOutput {
 // The program is looked for in PATH, and then in /usr/sbin. It gets no other variable of the agent
 // than those that find it and its libraries.
 Result<ProgramOutput> run_system_program(std::vector<std::string> arguments) {
-    os::Environment environment;
+    // By default, glibc returns HAProxy's large buffers to the kernel after each burst of requests.
+    os::Environment environment{{"MALLOC_TRIM_THRESHOLD_", "8388608"}};
     for (const char* name : {"PATH", "LD_LIBRARY_PATH"}) {
         if (const char* value = std::getenv(name)) environment[name] = value;
     }
