@@ -69,6 +69,17 @@ class BackupState(VolumeTest):
         self.backup(new, *everything, "--allow-empty")
         self.assertIsNotNone(self.job(new, "shop/web"))
 
+    def test_a_backup_during_a_release_has_the_version_that_serves(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        self.apply(a, name="shop/web", image="example/good")
+        until(lambda: self.healthy_on(a, "shop%2Fweb"), "the first version serves", a)
+        self.apply(a, name="shop/web", image="example/unplaced", constraints=["node.hostname == nowhere"])
+        self.backup(a, "now")
+        self.remove(a, "shop/web")
+        self.backup(a, "restore", "-y", "--job", "shop")
+        self.assertIn("example/good", self.job(a, "shop/web")["image"])
+
     def test_a_job_that_could_not_run_is_not_reported_as_restored(self):
         a, = self.cluster("a")
         self.init(a, self.target)

@@ -104,7 +104,7 @@ Result<ClusterExport> collect(const Member& member) {
     const auto& cluster = member.cluster();
     ClusterExport out;
     for (const auto& [name, known] : cluster.view().jobs) {
-        if (known.spec) collect_job(member, *known.spec, out);
+        if (known.spec) collect_job(member, *placement::serving_version(cluster.view(), name), out);
     }
     collect_volumes(cluster.view(), out);
     collect_isolation(isolation::Policy{cluster}, out);
