@@ -114,6 +114,8 @@ Outcome<api::Rollout> end_rollout(Context& context, const RolloutId& rollout) {
 }
 
 Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout) {
+    if (!rollout.removed_guards.empty())
+        warn(context, "the rollback has removed the " + join(rollout.removed_guards, ", "));
     std::vector<Awaited> awaited;
     for (const auto& one : rollout.jobs) {
         if (one.state != "rolled-back" || one.action == "create") continue;

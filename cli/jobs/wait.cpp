@@ -11,9 +11,11 @@
 #include "cli/jobs/wait_messages.h"
 #include "cli/text/text.h"
 #include "node/api/responses/progress.h"
+#include "node/base/ascii.h"
 #include "node/job/release.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -162,7 +164,9 @@ private:
         const bool away = failure.exit == Exit::Unreachable || failure.exit == Exit::TimedOut;
         if (!silent_since_) {
             silent_since_ = now();
-            if (away) progress_.say(failure.happened + "; still waiting");
+            if (away)
+                progress_.say(fmt::format("{}; still waiting",
+                                          fmt::join(split(failure.happened, '\n'), "; ")));
         }
         // A node asked instead may not have heard of the job yet; one that had was told of its end.
         const bool unknown = failure.exit == Exit::Failed && job.json.is_null();

@@ -6,6 +6,7 @@
 #include "placement/executor/handover.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/handover.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
@@ -65,16 +66,17 @@ bool writes_to(const Promise& promise, const VolumeId& id) {
     });
 }
 
-// A replica of a removed or stopped job that still writes to a volume of `next`, as after a service
-// was renamed. Returns null if there is none.
-const Promise* departing_writer(const Ledger& ledger, const Promise& next) {
+// A replica that writes to a volume of `next` and must end first, as after a service was renamed:
+// its job is removed or stopped, or `competes` is true of it. Returns null if there is none.
+const Promise* previous_writer(const Ledger& ledger, const Promise& next, const auto& competes) {
     if (SHOAL_MUTANT(StartBesideRemoved)) return nullptr;
     for (const VolumeId& id : volumes_of(next)) {
         for (const Promise* other : ledger.with_volume(id)) {
             const bool departs = other->draining && other->slot.job != next.slot.job &&
                                  (other->reason == StopReason::JobDeleted ||
                                   other->reason == StopReason::ScaledDown);
-            if (departs && writes_to(*other, id) && writes_to(next, id)) return other;
+            if ((departs || competes(*other)) && writes_to(*other, id) && writes_to(next, id))
+                return other;
         }
     }
     return nullptr;
@@ -278,7 +280,12 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
                   own_words("waits for the replica on " + node + " to stop"), out);
         return true;
     }
-    if (const Promise* writer = departing_writer(ledger_, *promise)) {
+    const auto competes = [&](const Promise& other) {
+        const Run* run = runs_.find({other.slot, other.epoch});
+        return run != nullptr && run->state != ClaimState::Awarded &&
+               are_competing_successors(view_, id.slot.job, other.slot.job);
+    };
+    if (const Promise* writer = previous_writer(ledger_, *promise, competes)) {
         auto detail =
             own_words("waits for " + to_string(writer->slot) + " to stop writing to its volume");
         if (runs_.find(id)->detail != detail)

@@ -116,6 +116,21 @@ bool has_ending_replica(const View& view, const std::string& name) {
     return false;
 }
 
+// Whether a concurrent release has kept the job's predecessor as `other`, or handed it to `other`.
+bool has_lost_handover_to(const View& view, const std::string& name, const std::string& other) {
+    const job::Spec* successor = view.marked(name);
+    if (successor == nullptr || successor->marks->ends_job()) return false;
+    const job::ReleaseInfo& own = successor->marks->release;
+    return std::ranges::any_of(successor->marks->rivals, [&](const std::string& rival) {
+        const job::Spec* predecessor = view.marked(rival);
+        if (predecessor == nullptr) return false;
+        const job::ReleaseMarks& marks = *predecessor->marks;
+        // A release that knew of this one would have a higher number.
+        return marks.release.id != own.id && marks.release.number <= own.number &&
+               (rival == other || std::ranges::count(marks.rivals, other) != 0);
+    });
+}
+
 }  // namespace
 
 void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<job::Spec>& members,
@@ -152,6 +167,10 @@ std::optional<std::string> waits_for_handover(const View& view, const job::Spec&
         if (has_ending_replica(view, rival)) return "waiting for " + rival + " to stop";
     }
     return std::nullopt;
+}
+
+bool are_competing_successors(const View& view, const std::string& a, const std::string& b) {
+    return a != b && (has_lost_handover_to(view, a, b) || has_lost_handover_to(view, b, a));
 }
 
 }  // namespace shoal::placement

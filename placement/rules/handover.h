@@ -16,4 +16,9 @@ void plan_handovers(const View& view, const GatewayPorts& gateway, std::vector<j
 [[nodiscard]] std::optional<std::string> waits_for_handover(const View& view,
                                                             const job::Spec& spec);
 
+// Whether two concurrent releases have given the place of one service to both of these jobs. The
+// one that starts first then has their volume to itself.
+[[nodiscard]] bool are_competing_successors(const View& view, const std::string& a,
+                                            const std::string& b);
+
 }  // namespace shoal::placement

@@ -116,6 +116,24 @@ std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets
     return out;
 }
 
+// What a user must know before the job returns to that version.
+std::vector<std::string> warnings_on_restore(const View& view, const job::Spec& current,
+                                             const job::Spec& restored) {
+    std::vector<std::string> out;
+    for (const auto& guard : job::removed_guards(current.routes, restored.routes)) {
+        out.push_back("this removes the " + guard);
+    }
+    if (restored.global || restored.replicas == 0) return out;
+    for (const Mount& mount : restored.container.mounts) {
+        if (mount.implied || view.users.contains(mount.source)) continue;
+        for (const VolumeId& id : job::volumes_of({mount}, 0)) {
+            if (!view.volumes.contains(id))
+                out.push_back("volume " + id.name + " no longer exists");
+        }
+    }
+    return out;
+}
+
 // Whether the job has to be written even if it has the settings of the target.
 bool needs_write(const View& view, const JobHistory& history, const job::ReleaseInfo& to) {
     const std::string& name = history.front().spec.name;
@@ -149,9 +167,8 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
         return out;
     }
     out.reason = remark_on_restore(wanted, restores_secrets && !options.secrets, out.reason);
-    for (const auto& guard : job::removed_guards(current.spec.routes, restored.routes)) {
-        out.reason.append(out.reason.empty() ? "" : "; ")
-            .append("warning: this removes the " + guard);
+    for (const auto& warning : warnings_on_restore(view, current.spec, restored)) {
+        out.reason.append(out.reason.empty() ? "" : "; ").append("warning: " + warning);
     }
     out.action = RollbackAction::Restore;
     out.spec = std::move(restored);

@@ -80,6 +80,42 @@ class Removals(Project):
         self.run_cli("rollback", "-y", "-d", "--to", "4", "shop")
         self.assertEqual([self.job(self.a, "shop%2F" + name)["replicas"] for name in ("db", "pg")], [0, 1])
 
+    def test_a_rollback_warns_of_a_volume_that_was_removed(self):
+        self.a, = self.cluster("a")
+        self.top = {"volumes": {"data": {}}}
+        self.deploy(web=service(), db=service(volumes=["data:/data"]))
+        self.deploy(web=service())
+        self.assertNotIn("no longer exists", self.run_cli("rollback", "--dry-run", "shop").out)
+        until(lambda: self.a.cli("volume", "rm", "-y", "shop_data").code == 0, "the volume is removed", self.a)
+        self.shows(self.a, ["rollback", "--dry-run", "shop"], "volume shop_data no longer exists")
+
+    def release_concurrently_with_a_rename(self, name):
+        """The volume's node renames db to pg, and the other node, which does not know that, releases `name`."""
+        a, b = self.cluster("a", "b")
+        self.a = a
+        self.top = {"volumes": {"data": {}}}
+        pinned = {"update_config": QUICK, "placement": {"constraints": ["node.hostname == a"]}}
+        first, second = (service(version, volumes=["data:/data"], deploy=pinned) for version in (1, 2))
+        self.deploy("--acks", "2", db=first)
+        b.kill()
+        self.deploy(pg=first)
+        a.kill()
+        self.a = b
+        b.start()
+        self.up("-d", **{name: second})
+        a.start()
+        self.shows(b, ["status"], "come from different concurrent releases")
+        self.shows(b, ["ps", "shop"], "to stop writing to its volume", "healthy")
+        self.up(**{name: second})
+        self.assertEqual(self.versions(), {name: 2})
+        self.assertNotIn("concurrent releases", self.run_cli("status").out)
+
+    def test_two_concurrent_renames_leave_one_writer(self):
+        self.release_concurrently_with_a_rename("sql")
+
+    def test_a_rename_and_a_concurrent_update_leave_one_writer(self):
+        self.release_concurrently_with_a_rename("db")
+
     def test_a_failure_gives_a_port_back(self):
         self.a, = self.cluster("a")
         self.deploy(web=service(ports=["18080:80"]))
@@ -157,6 +193,14 @@ class Failures(Project):
         self.run_cli("abort", "shop")
         self.shows(self.a, ["ps", "shop/web/pre-1"], "to be resumed")
         self.run_cli("job", "run", "shop/tick")
+
+    def test_an_abort_names_the_guard_that_a_new_service_had(self):
+        self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))
+        route = {"host": "shop.test", "port": 80}
+        self.deploy(web=service(**{"x-shoal": {"routes": [route]}}))
+        guarded = {"x-shoal": {"routes": [{**route, "allow": ["127.0.0.1"]}]}}
+        self.up("-d", "--rollback", www=service(deploy=NOWHERE, **guarded))
+        self.assertRegex(self.run_cli("abort", "shop").err, "has removed the .*allow.* of shop.test")
 
     def test_a_refusal_changes_nothing(self):
         self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))

@@ -99,7 +99,8 @@ static Table table_of(RolloutJob& v) {
 
 static Table table_of(Rollout& v) {
     return table("Rollout", ROW(id), ROW(number), ROW(state), ROW(rollback), ROW(deadline_ms),
-                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure));
+                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure),
+                 ROW(removed_guards).if_set());
 }
 
 static Table table_of(Before& v) {

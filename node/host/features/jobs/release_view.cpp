@@ -37,6 +37,25 @@ std::string postponement_report(const placement::View& view, const job::Spec& st
            " has not succeeded: shoal up";
 }
 
+// Warns if concurrent releases have each written jobs of the project, and none has followed them.
+void warn_of_mixture(const placement::View& view, std::string_view project, api::Warnings& out) {
+    std::map<std::uint64_t, std::map<SubmissionId, std::string>> releases;
+    for (const auto& name : view.jobs_of(project)) {
+        const job::Spec* marked = view.marked(name);
+        if (marked == nullptr || placement::is_undone(*marked, view.outcome_for(*marked).result))
+            continue;
+        auto& example = releases[marked->marks->release.number][marked->marks->release.id];
+        if (example.empty() || !marked->marks->ends_job()) example = name;
+    }
+    if (releases.empty() || releases.rbegin()->second.size() < 2) return;
+    const auto& [number, jobs] = *releases.rbegin();
+    out.push_back({.kind = "release",
+                   .text = jobs.begin()->second + " and " + jobs.rbegin()->second +
+                           " come from different concurrent releases with the number " +
+                           std::to_string(number) + "; deploy the intended file: shoal up",
+                   .job = jobs.begin()->second});
+}
+
 }  // namespace
 
 std::optional<api::ReleaseLine> unfinished_release(const placement::View& view,
@@ -84,8 +103,13 @@ api::ReleaseFailure view_failure(const ClusterView& cluster,
 
 api::Warnings release_warnings(const placement::View& view) {
     api::Warnings out;
+    std::string_view project;
     for (const auto& [name, known] : view.jobs) {
         if (!known.spec || !known.marked) continue;
+        if (project != job::project_of(name)) {
+            project = job::project_of(name);
+            warn_of_mixture(view, project, out);
+        }
         auto text = placement::stall_report(view, *known.spec);
         if (text.empty()) text = postponement_report(view, *known.marked);
         if (!text.empty()) out.push_back({.kind = "release", .text = std::move(text), .job = name});

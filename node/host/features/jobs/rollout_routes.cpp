@@ -3,9 +3,11 @@
 #include "node/host/features/jobs/release_routes.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/router/answers.h"
+#include "node/job/route_guards.h"
 #include "placement/rules/member_progress.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace shoal::host {
 namespace {
@@ -55,6 +57,20 @@ const char* state_of_rollout(const api::Rollout& rollout, ReleaseResult result) 
     return has(placement::MemberState::Held) ? "held" : "rolling";
 }
 
+std::vector<std::string> guards_lost_by_rollback(const placement::View& view,
+                                                 const api::Rollout& rollout) {
+    std::vector<job::Route> undone;
+    std::vector<job::Route> restored;
+    for (const api::RolloutJob& one : rollout.jobs) {
+        if (one.state != "rolled-back") continue;
+        const job::Spec& marked = *view.marked(one.name);
+        if (!marked.marks->ends_job()) std::ranges::copy(marked.routes, std::back_inserter(undone));
+        if (const job::Spec* spec = view.spec(one.name); spec != nullptr && one.action != "create")
+            std::ranges::copy(spec->routes, std::back_inserter(restored));
+    }
+    return job::removed_guards(undone, restored);
+}
+
 api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
     const auto& view = cluster.view();
     const placement::ProjectRelease& record = *view.project_release(name);
@@ -77,6 +93,7 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
     }
     out.decisive = out.decisive && placement::is_open(outcome.result, record.rollback);
     out.state = state_of_rollout(out, outcome.result);
+    out.removed_guards = guards_lost_by_rollback(view, out);
     if (outcome.job.empty()) return out;
     out.job = outcome.job;
     const auto& verdict = outcome.failure;
