@@ -110,6 +110,12 @@ class Removals(Project):
         self.assertEqual(self.versions(), {name: 2})
         self.assertNotIn("concurrent releases", self.run_cli("status").out)
 
+    def test_a_release_that_only_scales_is_not_concurrent_with_the_next(self):
+        self.a, = self.cluster("a")
+        for replicas, version in (1, 1), (2, 1), (2, 2):
+            self.deploy(web=service(deploy={"update_config": QUICK, "replicas": replicas}), api=service(version))
+        self.assertNotIn("concurrent releases", self.run_cli("status").out)
+
     def test_two_concurrent_renames_leave_one_writer(self):
         self.release_concurrently_with_a_rename("sql")
 

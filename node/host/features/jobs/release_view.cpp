@@ -40,10 +40,12 @@ std::string postponement_report(const placement::View& view, const job::Spec& st
 // Warns if concurrent releases have each written jobs of the project, and none has followed them.
 void warn_of_mixture(const placement::View& view, std::string_view project, api::Warnings& out) {
     std::map<std::uint64_t, std::map<SubmissionId, std::string>> releases;
-    for (const auto& name : view.jobs_of(project)) {
+    for (const auto& name : agent::released_jobs(view, std::string{project})) {
         const job::Spec* marked = view.marked(name);
         if (marked == nullptr || placement::is_undone(*marked, view.outcome_for(*marked).result))
             continue;
+        // A release that has only scaled or restarted jobs leaves its number to the next one.
+        if (marked->release.id != marked->marks->release.id && !marked->marks->ends_job()) continue;
         auto& example = releases[marked->marks->release.number][marked->marks->release.id];
         if (example.empty() || !marked->marks->ends_job()) example = name;
     }
