@@ -80,7 +80,8 @@ class DatabaseCopies(unittest.TestCase):
     def remove(self):
         members = self.cluster.members
         members[0].shoal("rm", "-y", "db", "check")
-        self.cluster.wait("the containers are gone", lambda: not any(one.containers() for one in members))
+        self.cluster.wait("the containers are gone", lambda: not any(
+            one.containers() or one.agent.api("GET", "/v1/slots?ending=1")[1] for one in members))
         members[0].shoal("volume", "rm", "-y", *VOLUMES)
         self.cluster.wait("the volumes and their copies are removed", lambda: not any(
             volume(one.agent) or copy_directories(one.agent) for one in members))
