@@ -244,7 +244,7 @@ bool Coordinator::is_to_move(const Holding& holding, Survey& survey) const {
 void Coordinator::tell_unseen(const Holding& holding, Survey& survey) const {
     const auto peer = view_.peers.find(*holding.node);
     if (peer == view_.peers.end()) return;
-    const auto& [standing, since, announced, left_out, revoked, present_until] = peer->second;
+    const auto& [standing, since, announced, left_out, revoked, suspected_at] = peer->second;
     if (!may_run_unseen(view_, standing, survey.spec)) return;
     const Instant missed = since + delay_of(config_.delays, Standing::AgentDown, announced, 0);
     if (missed > survey.now) {

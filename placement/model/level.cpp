@@ -13,7 +13,7 @@ bool is_counted_on(const View& view, const NodeId& node, Instant now) {
     if (node == view.self) return true;
     const auto peer = view.peers.find(node);
     if (peer == view.peers.end()) return false;
-    const auto& [standing, since, announced, left_out, revoked] = peer->second;
+    const auto& [standing, since, announced, left_out, revoked, suspected_at] = peer->second;
     return standing != Standing::Left && (present(standing) || now - since < kAwayMax);
 }
 
