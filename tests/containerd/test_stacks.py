@@ -115,7 +115,14 @@ class Stacks(RealNodes):
             doors = [(host, ports[0]) for host, ports in chat.doors("chat")]
             self.assertEqual(len(set(doors)), 2, doors)
             with contextlib.ExitStack() as open_doors:
-                ann, ben = [open_doors.enter_context(socket.create_connection(door, 10)) for door in doors]
+                # The service has no health check, so `up` does not wait until it listens.
+                clients = []
+
+                def connect():
+                    clients.append(open_doors.enter_context(socket.create_connection(doors[len(clients)], 10)))
+                    return len(clients) == len(doors)
+                until(connect, "both replicas listen")
+                ann, ben = clients
                 ann.sendall(b"hello\n")
                 self.assertEqual(ben.makefile().readline(), "hello\n")
             chat.is_settled()

@@ -74,7 +74,7 @@ class BackupState(VolumeTest):
         self.init(a, self.target)
         self.apply(a, name="shop/web", image="example/good")
         until(lambda: self.healthy_on(a, "shop%2Fweb"), "the first version serves", a)
-        self.apply(a, name="shop/web", image="example/unplaced", constraints=["node.hostname == nowhere"])
+        self.apply(a, name="shop/web", image="example/unplaced", constraints=["node.name == nowhere"])
         self.backup(a, "now")
         self.remove(a, "shop/web")
         self.backup(a, "restore", "-y", "--job", "shop")
