@@ -142,8 +142,10 @@ private:
     }
 
     [[nodiscard]] bool still_serves(const RouteClaim& claim) const {
+        const bool is_stopped = claim.spec->replicas == 0 && !claim.spec->global;
         return !claim.route.is_proxied() ||
-               (claim.weight() != 0 && !catalog::candidates_for(view_, claim.spec->name).empty());
+               (claim.weight() != 0 && !is_stopped &&
+                !catalog::candidates_for(view_, claim.spec->name).empty());
     }
 
     [[nodiscard]] bool has_ready_owner(const RouteClaim& claim) const {

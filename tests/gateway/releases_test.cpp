@@ -92,6 +92,16 @@ TEST_F(RouteReleases, ARetiringJobServesUntilItsSuccessorIsReady) {
     EXPECT_EQ(entry("/x").job, "shop/api");
 }
 
+// Requests are held only for a job that expects a replica.
+TEST_F(RouteReleases, AJobThatARollbackStopsHandsOverItsRouteAtOnce) {
+    submit("shop/pg", {shop_route()});
+    run("shop/pg", 0, 1, ClaimState::Draining);
+    view_.jobs.at("shop/pg").release.retires = true;
+    view_.jobs.at("shop/pg").spec->replicas = 0;
+    submit("shop/db", {shop_route()});
+    EXPECT_EQ(entry().job, "shop/db");
+}
+
 TEST_F(RouteReleases, ADroppedRouteServesOnButIsFreeForOthers) {
     submit("shop/web", {shop_route()});
     run("shop/web", 0);
