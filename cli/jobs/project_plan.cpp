@@ -141,6 +141,26 @@ Json with_socket_projects_of(Json wanted, const Job& existing) {
     return wanted;
 }
 
+constexpr int kProjectReadsMax = 5;
+
+// Returns false if a job has changed after it was listed.
+Outcome<bool> read_listed_jobs(Context& context, const std::string& project,
+                               const std::string& wanted, std::vector<Job>& out) {
+    const auto all = fetch_jobs(context.client, wanted);
+    if (!all) return failed(all.error());
+    out.clear();
+    bool is_consistent = true;
+    for (const JobLine& line : *all) {
+        if (!line.name.starts_with(project + "/")) continue;
+        auto job = fetch_job(context.client, line.name, wanted);
+        if (!job && job.error().cause != Cause::NoSuchJob) return failed(job.error());
+        if (!job || (line.generation != 0 && job->generation > line.generation))
+            is_consistent = false;
+        if (job) out.push_back(std::move(*job));
+    }
+    return is_consistent;
+}
+
 }  // namespace
 
 std::string_view to_string(Step::Kind kind) {
@@ -165,15 +185,12 @@ bool belongs_to(const Job& job, const std::string& project) {
 
 Outcome<std::vector<Job>> jobs_of_project(Context& context, const std::string& project) {
     const auto wanted = "inspect project '" + project + "'";
-    const auto all = fetch_jobs(context.client, wanted);
-    if (!all) return failed(all.error());
     std::vector<Job> out;
-    for (const auto& name : column(*all, &JobLine::name)) {
-        if (!name.starts_with(project + "/")) continue;
-        auto job = fetch_job(context.client, name, wanted);
-        if (!job && job.error().cause == Cause::NoSuchJob) continue;  // It was removed meanwhile.
-        if (!job) return failed(job.error());
-        out.push_back(std::move(*job));
+    // A release that arrives while the jobs are read may add jobs that the list did not have.
+    for (int attempt = 0; attempt < kProjectReadsMax; ++attempt) {
+        const auto is_consistent = read_listed_jobs(context, project, wanted, out);
+        if (!is_consistent) return failed(is_consistent.error());
+        if (*is_consistent) break;
     }
     if (!out.empty()) return out;
     // The list omits the projects that an access token does not cover.

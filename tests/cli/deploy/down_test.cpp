@@ -32,6 +32,15 @@ TEST_F(Compose, DownRemovesAllOfTheProjectAndNothingElse) {
     EXPECT_EQ(ran.out, "nothing of project 'fish' runs\n");
 }
 
+TEST_F(Compose, AProjectIsReadAgainIfAReleaseArrivesMeanwhile) {
+    node_.answers("GET /v1/jobs", R"([{"name": "shop/web", "generation": 2}])");
+    node_has(jobs_of(kShop));
+    node_takes_everything();
+    node_.answers("GET /v1/slots", "[]");
+    EXPECT_EQ(run({"down", "-y", "-p", "shop"}).exit, Exit::Ok);
+    EXPECT_THAT(writes(), ElementsAre("DELETE /v1/jobs/shop%2Fweb", "DELETE /v1/jobs/shop%2Fdb"));
+}
+
 class Downs : public Compose {
 protected:
     Downs() {
