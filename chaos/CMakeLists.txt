@@ -17,3 +17,5 @@ foreach(library IN LISTS SHOAL_SIMULATED)
 endforeach()
 target_link_libraries(shoal-mutants PRIVATE shoal::chaos)
 target_compile_definitions(shoal-mutants PRIVATE SHOAL_MUTANTS)
+
+add_subdirectory(year)

@@ -76,10 +76,14 @@ void Cluster::run_for(Duration duration) {
     while (!events_.empty() && events_.top().at <= end) {
         const Event event = events_.top();
         events_.pop();
-        now_ = event.at;
+        now_ = std::max(now_, event.at);
         dispatch(*event.what);
     }
     now_ = end;
+}
+
+void Cluster::skip(Duration duration) {
+    now_ += duration;
 }
 
 bool Cluster::run_until(const std::function<bool()>& done, Duration limit, Duration cadence) {
@@ -225,7 +229,7 @@ void Cluster::dispatch(What& what) {
                        Machine& m = machine(e.host);
                        if (!m.runs() || (e.instance != 0 && e.instance != m.instance)) return;
                        if (std::holds_alternative<agent::Tick>(e.input)) {
-                           if (m.armed_for != now_) return;  // Overtaken by an earlier wakeup.
+                           if (m.armed_for > now_) return;  // Overtaken by an earlier wakeup.
                            m.armed_for = kNever;
                            if (m.paused) return;
                            e.input = agent::Tick{wall(m)};

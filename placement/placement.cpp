@@ -182,6 +182,7 @@ void Placement::on(Instant now, const Start& start, Effects& out) {
         settle(now, out);
         return;
     }
+    view_.holds_runs_before = start.holds_runs_before;
     settle_by_ = now + config_.settle_max;
     restart_at_ = now + config_.restart_alone_after;
 }
@@ -341,6 +342,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
 
 void Placement::on(Instant now, const SyncedWith& synced, Effects& out) {
     if (view_.unsynced.erase(synced.peer)) changes_.nodes = true;
+    if (std::exchange(view_.holds_runs_before, {}).ms != 0) changes_.nodes = true;
     settle(now, out);
 }
 

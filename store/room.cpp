@@ -1,6 +1,7 @@
 // How many keys and bytes there is room for, and which deleted keys are forgotten for new ones.
 #include "node/base/mutant.h"
 #include "store/codec.h"
+#include "store/horizon.h"
 #include "store/store.h"
 
 #include <algorithm>
@@ -67,12 +68,14 @@ WallTime Store::known_to_all_before(Instant now, WallTime wall) const {
 // milliseconds are: no key was written every millisecond.
 std::uint64_t Store::first_generation(WallTime wall) const {
     const bool is_full = map_.all().size() >= config_.keys_max;
-    return is_full && wall.ms > 0 ? static_cast<std::uint64_t>(wall.ms) : 1;
+    return is_full && wall.ms > 0 ? static_cast<std::uint64_t>(wall.ms) : horizon_of(map_).gen + 1;
 }
 
-// Forgets deleted keys beyond the limit. All nodes have the same limit and forget the same keys.
+// Forgets deleted keys beyond the limit or behind the horizon. Both are the same on all nodes.
 void Store::forget_surplus(Batch& rows) {
-    while (map_.all().size() > config_.keys_max) {
+    const WallTime horizon = horizon_of(map_).time;
+    while (map_.all().size() > config_.keys_max ||
+           (horizon.ms > 0 && map_.has_deleted(1, horizon))) {
         const auto gone = map_.forget_a_deleted();
         if (!gone) return;
         for (const VersionId id : gone->versions) {

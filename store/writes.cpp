@@ -1,6 +1,7 @@
 // Client writes: planned together, written together, told to all, answered when enough have them.
 #include "node/base/mutant.h"
 #include "store/codec.h"
+#include "store/horizon.h"
 #include "store/store.h"
 
 #include <algorithm>
@@ -91,7 +92,8 @@ std::optional<Version> Store::plan(const Write& write, Planned& planned, Effects
     const Version mine{
         .gen = std::max(next_gen, write.above_gen + 1),
         .tombstone = !write.body,
-        .wall = write.wall,
+        // A deletion behind the horizon would be forgotten before it has spread.
+        .wall = write.body ? write.wall : std::max(write.wall, horizon_of(map_).time),
         .author = self_,
         .submission = write.submission,
         .parent = winner == nullptr || write.above_gen != 0 ? 0 : version_id(write.key, *winner),

@@ -63,6 +63,7 @@ bool completes_devices_of_pod(const placement::View& view, const placement::Host
 Agent::Agent(Identity identity, const Config& config, Random random, const Signer& signer,
              const Snapshot& rows)
     : self_(identity.self),
+      upkeep_{std::make_unique<Absences>(rows), config.deletions_kept},
       membership_(identity.self, config.membership, random.fork(), identity.boot, signer, rows),
       store_(identity.self, config.store, random.fork(), signer, rows),
       placement_(identity.self, config.placement, random.fork(), rows),
@@ -181,7 +182,9 @@ void Agent::run_errands(Instant now, Effects& out) {
 
 void Agent::on(Instant now, const Start& start, Effects& out) {
     wall_.time = start.wall;
-    wall_.read_at = wall_.told_at = now;
+    wall_.read_at = wall_.told_at = upkeep_.done_at = now;
+    upkeep_.absences->start(now, start.wall);
+    const bool is_state_old = absences().time_without_contact(now) >= kBuriedAfter;
     errands_.push_back(trust::Input{trust::Start{}});
     errands_.push_back(
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
@@ -189,7 +192,7 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
     maintenance_.start(now, wall_.time, read_settings(store_, self_));
     errands_.push_back(placement::Input{placement::Start{
         maintenance_.applied_to(start.facts), starts_alone(membership_, self_, start.has_seeds),
-        start.volumes, start.volume_records}});
+        start.volumes, start.volume_records, is_state_old ? start.wall : WallTime{}}});
     errands_.push_back(placement::Input{placement::Tick{wall_.time}});
     const auto boot = membership_.find(self_)->claim.boot;
     errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot}});
@@ -377,7 +380,7 @@ void Agent::follow_leave(Instant now, Effects& out) {
     errands_.push_back(membership::Input{membership::Leave{}});
 }
 
-void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
+void Agent::on(Instant now, const Tick& tick, Effects& out) {
     wall_.time = tick.wall;
     wall_.read_at = wall_.told_at = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
@@ -385,9 +388,15 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
     // Even if placement has nothing due: claims carry this time.
     errands_.push_back(placement::Input{placement::Tick{wall_.time}});
+    if (auto row = upkeep_.absences->update(now, wall_.time, membership_, store_))
+        out.push_back(Persist{0, false, {std::move(*row)}});
     if (now - upkeep_.done_at >= kGravesEvery) {
         bury_the_long_dead(now);
         forget_the_gone();
+        if (placement_.settled() && advances_horizon(now, placement_.view())) {
+            auto write = store::advance_horizon(store_.map(), upkeep_.deletions_kept, wall_.time);
+            if (write) errands_.push_back(store::Input{std::move(*write)});
+        }
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
         if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
         queue_writes(errands_, releases_.collect(now, wall_.time));
@@ -398,7 +407,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
 
 void Agent::bury_the_long_dead(Instant now) {
     upkeep_.done_at = now;
-    for (const Grave& grave : graves_due(now, membership_, store_, placement_.view())) {
+    for (const Grave& grave :
+         graves_due({now, wall_.time, absences()}, membership_, store_, placement_.view())) {
         auto burial = burial_of(grave, placement_.view());
         errands_.push_back(
             store::Input{store::Write{.key = std::move(burial.key),

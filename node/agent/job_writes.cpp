@@ -3,7 +3,9 @@
 #include "node/agent/file_keeper.h"
 #include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
+#include "node/base/hash.h"
 #include "node/job/sealed.h"
+#include "placement/controllers/removal.h"
 #include "placement/rules/accept.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/older_nodes.h"
@@ -15,6 +17,9 @@
 
 namespace shoal::agent {
 namespace {
+
+// Tells the submissions of coordinators from all others.
+constexpr std::uint64_t kJobsWritten = 0x6a6f6273;
 
 std::uint64_t next_generation(const store::Store& store, const std::string& name, WallTime wall) {
     const store::Version* known = store.find(job::key_of(name));
@@ -202,6 +207,33 @@ Result<JobWrites> writes_of(const WriteContext& context, const ClientJob& reques
 
 Result<store::WriteBatch> writes_of(const WriteContext& context, const ClientRelease& request) {
     return ReleaseBatch{context, request}.build();
+}
+
+store::WriteBatch writes_of(const WriteContext& context, const placement::WriteJob& wish,
+                            WallTime wall) {
+    store::WriteBatch out;
+    const auto add = [&](const std::string& key, const std::optional<Blob>& body) {
+        const store::Version* known = context.store.find(key);
+        if (known == nullptr || known->tombstone) return;
+        out.writes.push_back(
+            {.key = key,
+             .body = body,
+             .submission = {siphash({known->gen, kJobsWritten}, to_bytes(key)), known->gen},
+             .wall = wall,
+             .makes_room = !body});
+    };
+    const std::string job_key = job::key_of(wish.job);
+    const store::Version* stored = context.store.find(job_key);
+    if (stored == nullptr || stored->gen != wish.after) return out;
+    if (wish.spec) {
+        add(job_key, Blob{job::encode(*wish.spec)});
+        return out;
+    }
+    add(job_key, std::nullopt);
+    for (const auto& name : placement::expired_route_secrets(context.placement.view(), wish.job)) {
+        add(secret_key(name), std::nullopt);
+    }
+    return out;
 }
 
 }  // namespace shoal::agent

@@ -25,4 +25,8 @@ struct JobWrites {
 [[nodiscard]] Result<store::WriteBatch> writes_of(const WriteContext& context,
                                                   const ClientRelease& request);
 
+// What a coordinator makes of a job. The batch is empty if somebody has changed the job meanwhile.
+[[nodiscard]] store::WriteBatch writes_of(const WriteContext& context,
+                                          const placement::WriteJob& wish, WallTime wall);
+
 }  // namespace shoal::agent

@@ -8,6 +8,7 @@
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
 #include "placement/controllers/removal.h"
+#include "store/horizon.h"
 
 #include <algorithm>
 
@@ -31,8 +32,10 @@ std::optional<placement::ProjectRelease> stored_release(const store::Store& stor
 bool has_write(const store::Store& store, const std::string& key,
                const placement::ProjectRelease& record, std::uint64_t gen) {
     const store::Version* winner = store.find(key);
-    // A full store forgets deleted keys.
-    if (winner == nullptr) return store.first_generation(record.info.at) != 1;
+    if (winner == nullptr) {  // The key may have been deleted and forgotten.
+        return store.map().all().size() >= store.config().keys_max ||
+               record.info.at < store::horizon_of(store.map()).time;
+    }
     return store.map().made_by(record.info.id, key) != nullptr ||
            winner->gen >= gen + store::kVersionsKeptMax;
 }

@@ -4,12 +4,12 @@
 #include "node/agent/facts.h"
 #include "node/agent/grave.h"
 #include "node/agent/image_weight.h"
+#include "node/agent/job_writes.h"
 #include "node/agent/node_settings.h"
 #include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
 #include "node/agent/tokens.h"
 #include "node/agent/trust_routing.h"
-#include "node/base/hash.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
 #include "node/base/utf8.h"
@@ -31,25 +31,6 @@ constexpr std::uint32_t kUnwell = 3;
 // either.
 constexpr Duration kStrangersFirst = std::chrono::seconds{2};
 constexpr Duration kStrangersEvery = std::chrono::seconds{30};
-// Tells the submissions of coordinators from all others.
-constexpr std::uint64_t kJobsWritten = 0x6a6f6273;
-
-// What a coordinator makes of a job. Nothing if somebody has changed the job meanwhile: then it is
-// looked at again.
-std::optional<store::Write> write_of(const placement::WriteJob& wish, const store::Store& store,
-                                     WallTime wall) {
-    const std::string key = job::key_of(wish.job);
-    const store::Version* known = store.find(key);
-    if (known == nullptr || known->tombstone || known->gen != wish.after) return std::nullopt;
-    std::optional<Blob> body;
-    if (wish.spec) body = Blob{job::encode(*wish.spec)};
-    return store::Write{
-        .key = key,
-        .body = std::move(body),
-        .submission = {siphash({wish.after, kJobsWritten}, to_bytes(key)), wish.after},
-        .wall = wall,
-        .makes_room = !wish.spec};
-}
 
 // Nothing if the fact is no note, or does not decode.
 std::optional<placement::NoteSeen> note_in(const store::FactChanged& changed) {
@@ -311,9 +292,8 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 errands_.push_back(store::Input{publication_of(e)});
             },
             [&](const placement::WriteJob& e) {
-                if (auto write = write_of(e, store_, wall_.time)) {
-                    errands_.push_back(store::Input{std::move(*write)});
-                }
+                errands_.push_back(
+                    store::Input{writes_of({store_, placement_, now}, e, wall_.time)});
             },
             [&](const placement::Drained&) {
                 if (leaving_.step == Leaving::Stopping) leaving_.next_by = now;

@@ -50,6 +50,54 @@ Instant deletion_allowed_at(const View& view) {
     return view.unsynced.all_present_for(kChangesSpreadWithin);
 }
 
+bool has_volume_expired(const View& view, const VolumeId& id, const VolumeRecord& record,
+                        WallTime wall) {
+    if (record.expires == WallTime{} || record.expires > wall) return false;
+    const auto users = view.users.find(id.name);
+    return users == view.users.end() || std::ranges::all_of(users->second, [&](const auto& name) {
+               return view.is_expired(*view.spec(name));
+           });
+}
+
+DueDeletions count_due_deletions(const View& view, Instant now, WallTime wall) {
+    DueDeletions out;
+    for (const auto& [name, known] : view.jobs) {
+        const job::Spec* spec = view.spec(name);
+        if (spec == nullptr) continue;
+        if (view.is_expired(*spec)) {
+            ++out.expired_jobs;
+        } else if (spec->remove_after_ms != 0 && job_ends_at(view, {}, *spec) <= now) {
+            ++out.finished_jobs;
+        }
+    }
+    for (const auto& [id, records] : view.volumes) {
+        for (const auto& [node, record] : records) {
+            if (has_volume_expired(view, id, record, wall)) ++out.expired_volumes;
+        }
+    }
+    return out;
+}
+
+std::vector<std::string> expired_route_secrets(const View& view, const std::string& name) {
+    std::vector<std::string> out;
+    const auto has_expired = [&](const std::string& user) {
+        if (view.is_retired(user)) return view.marked(user)->ttl_ms != 0;
+        return view.spec(user) != nullptr && view.is_expired(*view.spec(user));
+    };
+    if (!has_expired(name)) return out;
+    const std::string project{job::project_of(name)};
+    const auto prefix = "route." + project + ".";
+    const auto& all = view.secrets.all();
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const auto users = view.secrets.users(at->first);
+        if (at->second.project == project && !users.empty() &&
+            std::ranges::all_of(users, has_expired))
+            out.push_back(at->first);
+    }
+    return out;
+}
+
 void RemovalController::step(Instant now, WallTime /*wall*/, const ViewChanges& changes,
                              Effects& out) {
     for (const auto& name : changes.jobs) {

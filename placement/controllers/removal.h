@@ -17,6 +17,23 @@ namespace shoal::placement {
 // arrived.
 [[nodiscard]] Instant deletion_allowed_at(const View& view);
 
+// Whether the time to live has run out for the volume, and for every job that mounts it.
+[[nodiscard]] bool has_volume_expired(const View& view, const VolumeId& id,
+                                      const VolumeRecord& record, WallTime wall);
+
+struct DueDeletions {
+    std::size_t expired_jobs = 0;
+    std::size_t expired_volumes = 0;
+    std::size_t finished_jobs = 0;  // with `remove_after_ms`
+};
+
+[[nodiscard]] DueDeletions count_due_deletions(const View& view, Instant now, WallTime wall);
+
+// The secrets that are deleted with an expired job: those that `up` has stored for the routes of
+// its project, if only expired jobs use them.
+[[nodiscard]] std::vector<std::string> expired_route_secrets(const View& view,
+                                                             const std::string& name);
+
 class RemovalController final : public Controller {
 public:
     // `view` must outlive the controller.

@@ -77,6 +77,10 @@ private:
 
     [[nodiscard]] bool can_start() const { return !is_held_ && !is_busy(); }
 
+    [[nodiscard]] bool waits_for_contact(std::int64_t due_ms) const {
+        return due_ms < view_.holds_runs_before.ms && view_.members() > 1;
+    }
+
     void record(const RunRecord& run) {
         out_.addition.runs.push_back(run);
         runs_ = join_runs(std::vector<RunRecord>(1, run), runs_);
@@ -209,7 +213,7 @@ private:
         if (is_busy() && tick.schedule->concurrency == job::Concurrency::Forbid) {
             return record_as(run, RunState::Skipped, kOverlapReason);
         }
-        if (is_held_ || (queues && is_busy())) return;
+        if (is_held_ || waits_for_contact(run.time_ms) || (queues && is_busy())) return;
         const RunRecord* previous = latest_started(runs_);
         const std::int64_t due_ms =
             queues && previous != nullptr ? std::max(run.time_ms, previous->ended_ms) : run.time_ms;
@@ -226,6 +230,7 @@ private:
     void handle_request() {
         const job::RunRequest& request = spec_.trigger.request;
         if (!is_due(request.at_ms) || !can_start()) return;
+        if (waits_for_contact(std::max(request.time_ms, request.at_ms))) return;
         // The run must be newer than all runs of this job and of the steps that it depends on.
         std::int64_t newest = newest_run_time(runs_);
         for (const After& after : spec_.after) {

@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year)
 asked_parts=(released tidy consul docker compose openapi s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -142,6 +142,10 @@ deep_sim() {
 deep_scale() {
     compile release shoal-scale >&2
     both 'sim scale 100 300' 'sim scale --packing 40 100'
+}
+
+deep_year() {
+    sim year
 }
 
 # Small clusters, which most people have: 3,000 short runs of seeds that nobody has tried. All of them are

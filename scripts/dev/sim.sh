@@ -21,6 +21,12 @@ sim() {
         "$root/build/release/chaos/shoal-scale" "$@"
         return
     fi
+    if [ "${1:-}" = year ]; then
+        shift
+        compile release shoal-year >&2
+        "$root/build/release/chaos/year/shoal-year" "$@"
+        return
+    fi
     compile release shoal-sim >&2
     "$root/build/release/chaos/shoal-sim" "$@"
 }

@@ -88,7 +88,7 @@ public:
     void boots_again() {
         agent_ = std::make_unique<Agent>(Agent::Identity{self(), kOurBoot + 1}, Config{}, Random{2},
                                          *signer_, disk_.rows());
-        (void)synced(step(Start{{"10.0.0.100", 7373}, true, our_facts(), {1000}}));
+        (void)synced(step(Start{{"10.0.0.100", 7373}, true, our_facts(), {ahead_ms_ + 1000}}));
         (void)synced(step(RuntimeListed{}));
     }
 
@@ -113,7 +113,7 @@ public:
         for (int turns = 0; agent_->wakeup() <= end; ++turns) {
             if (turns == 100'000) return {};  // A clock that spins must not hang the test.
             now_ = std::max(now_, agent_->wakeup());
-            append(out, synced(step(Tick{{3000}})));
+            append(out, synced(step(Tick{{ahead_ms_ + 3000}})));
         }
         now_ = end;
         return out;
@@ -125,8 +125,10 @@ public:
     // The clock goes on without it, as while a machine sleeps.
     Effects sleeps(Duration duration) {
         now_ += duration;
-        return synced(step(Tick{{4000}}));
+        return synced(step(Tick{{ahead_ms_ + 4000}}));
     }
+
+    void sets_wall_ahead(milliseconds ahead) { ahead_ms_ = ahead.count(); }
 
     Agent& agent() { return *agent_; }
 
@@ -144,6 +146,7 @@ private:
     std::unique_ptr<Agent> agent_;
     Instant now_ = kMorning;
     std::uint64_t requests_ = 0;
+    std::int64_t ahead_ms_ = 0;
 };
 
 // What is sent of one plane's messages of one kind, and to whom.

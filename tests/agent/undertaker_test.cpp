@@ -43,12 +43,50 @@ struct Undertaker : testing::Test {
 
 TEST_F(Undertaker, GivesUpTheDeadAfterAWeek) {
     ASSERT_EQ(standing(), Standing::Dead);
+    (void)lone.meets(kBob, membership::Health::Left);
     (void)lone.sleeps(kBuriedAfter - minutes{3});
     EXPECT_EQ(standing(), Standing::Dead);
     (void)lone.sleeps(std::chrono::hours{1});
     EXPECT_EQ(standing(), Standing::Left);
-    EXPECT_EQ(lone.agent().membership().find(kBob)->standing, Standing::Unreachable)
-        << "of whom nobody knows what became";
+}
+
+TEST_F(Undertaker, GivesUpNobodyWhileItMayBeCutOff) {
+    (void)lone.sleeps(kBuriedAfter * 6);
+    EXPECT_EQ(standing(), Standing::Dead);
+    EXPECT_EQ(lone.agent().membership().find(kBob)->standing, Standing::Unreachable);
+}
+
+TEST_F(Undertaker, CountsTheWeekAcrossRestartsButNotAStepOfTheClock) {
+    using std::chrono::days;
+    (void)lone.meets(kBob, membership::Health::Left);
+    lone.sets_wall_ahead(days{100});
+    (void)lone.sleeps(days{5});
+    lone.boots_again();
+    (void)lone.sleeps(days{1});
+    lone.sets_wall_ahead(days{101});
+    lone.boots_again();
+    (void)lone.sleeps(minutes{59});
+    EXPECT_EQ(standing(), Standing::Dead) << "it has an hour to return after this node's start";
+    (void)lone.sleeps(minutes{1});
+    EXPECT_EQ(standing(), Standing::Left);
+}
+
+TEST_F(Undertaker, WaitsForAVolumeOnlyUntilItExpires) {
+    const auto used = to_text(placement::encode_volume({.used = true, .expires = {60'000}}));
+    (void)lone.synced(lone.hears(kBob, store::Message{author.says("volume/data/0", used)}));
+    (void)lone.meets(kBob, membership::Health::Left);
+    (void)lone.sleeps(kBuriedAfter);
+    EXPECT_EQ(standing(), Standing::Dead);
+    auto renewed = job();
+    renewed.container.mounts.push_back({.source = "data", .target = "/data"});
+    job::set_ttl(renewed, 90 * 60'000, {60'000});
+    (void)lone.submits(renewed);
+    lone.sets_wall_ahead(minutes{2});
+    (void)lone.sleeps(minutes{60});
+    EXPECT_EQ(standing(), Standing::Dead) << "the dead node could not record the renewal";
+    (void)lone.sleeps(minutes{30});
+    (void)lone.sleeps(minutes{30});
+    EXPECT_EQ(standing(), Standing::Left);
 }
 
 TEST_F(Undertaker, GivesUpTheLogOfWhoLeftAfterAWeek) {
@@ -79,6 +117,7 @@ TEST_F(Undertaker, GivesUpTheLogOfWhoLeftAfterAWeek) {
 TEST_F(Undertaker, LeavesWhoHoldsAVolumeToAPerson) {
     const auto used = to_text(placement::encode_volume({.used = true}));
     (void)lone.synced(lone.hears(kBob, store::Message{author.says("volume/data/0", used)}));
+    (void)lone.meets(kBob, membership::Health::Left);
     (void)lone.sleeps(kBuriedAfter * 2);
     EXPECT_EQ(standing(), Standing::Dead);
 }
@@ -87,6 +126,7 @@ TEST_F(Undertaker, LeavesWhoHoldsAVolumeToAPerson) {
 TEST_F(Undertaker, WaitsForNobodyWithAVolumeThatOnlyAnImageAskedFor) {
     const auto used = to_text(placement::encode_volume({.used = true, .job = "web"}));
     (void)lone.synced(lone.hears(kBob, store::Message{author.says("volume/data/0", used)}));
+    (void)lone.meets(kBob, membership::Health::Left);
     (void)lone.sleeps(kBuriedAfter * 2);
     EXPECT_EQ(standing(), Standing::Left);
     EXPECT_TRUE(lone.view().volumes.empty());

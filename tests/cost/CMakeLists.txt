@@ -9,3 +9,8 @@ add_dependencies(test_programs idle_minute)
 add_test(NAME cost.counts COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_counts.py)
 set_tests_properties(cost.counts PROPERTIES LABELS cost TIMEOUT 900
     ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;SHOAL_IDLE_MINUTE=$<TARGET_FILE:idle_minute>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process;PYTHONDONTWRITEBYTECODE=1")
+
+# It reads the statistics of the allocator, which a sanitizer replaces.
+add_dependencies(test_programs shoal-year)
+add_test(NAME cost.weeks COMMAND shoal-year --days 24 --keep-deletions 2)
+set_tests_properties(cost.weeks PROPERTIES LABELS cost TIMEOUT 900)

@@ -1,8 +1,11 @@
 // A library for LD_PRELOAD. Once the file that DAY_LATER_FILE names exists, the monotonic clock of
-// the process is 25 hours ahead. If DAY_LATER_WALL is set, the wall clock is instead.
+// the process is 25 hours ahead, or that much for each of its bytes. If DAY_LATER_WALL is set, the
+// wall clock is instead.
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -14,7 +17,9 @@ extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
     if (result != 0 || clock != (wall ? CLOCK_REALTIME : CLOCK_MONOTONIC)) return result;
     const int error = errno;
     const char* file = std::getenv("DAY_LATER_FILE");
-    if (file != nullptr && ::access(file, F_OK) == 0) time->tv_sec += kJump;
+    struct stat found = {};
+    if (file != nullptr && ::stat(file, &found) == 0)
+        time->tv_sec += kJump * std::max<time_t>(1, found.st_size);
     errno = error;
     return 0;
 }

@@ -1,5 +1,6 @@
 #include "node/host/view/cluster_view.h"
 
+#include "node/agent/absences.h"
 #include "node/agent/agent.h"
 
 #include <algorithm>
@@ -20,6 +21,10 @@ store::StoreView ClusterView::store() const {
 
 membership::RosterView ClusterView::membership() const {
     return agent_->membership();
+}
+
+Instant ClusterView::status_since(const membership::Member& member) const {
+    return agent_->absences().since(member);
 }
 
 const trust::Trust& ClusterView::trust() const {

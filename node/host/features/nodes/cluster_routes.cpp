@@ -89,7 +89,7 @@ void reset_node(const Call& call) {
 // ---- the nodes of the cluster
 
 void list_nodes(const Call& call) {
-    call.respond(typed_answer(view_nodes(call.member().sight())));
+    call.respond(typed_answer(view_nodes(call.member().sight(), call.clock().wall())));
 }
 
 void show_node(const Call& call) {

@@ -6,6 +6,7 @@
 #include "node/host/features/nodes/forget_route.h"
 #include "node/host/features/nodes/maintenance_routes.h"
 #include "node/host/features/nodes/maintenance_views.h"
+#include "node/host/features/nodes/waiting_deletions.h"
 
 #include <array>
 #include <utility>
@@ -53,6 +54,7 @@ api::Warnings NodesFeature::warnings(const Member& member) const {
     for (const auto& text : name_clashes(member.cluster())) {
         out.push_back({"node-name", text});
     }
+    append(out, deletion_warnings(member.sight(), member.clock().wall()));
     append(out, network_warnings(member.sight()));
     append(out, maintenance_warnings(member.cluster()));
     return out;

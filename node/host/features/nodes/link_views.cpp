@@ -34,7 +34,7 @@ bool is_other(const Sight& sight, const membership::Member& member) {
 api::Link view_link(const Sight& sight, const membership::Member& member) {
     api::Link out;
     out.standing = to_string(member.standing);
-    out.standing_s = seconds(sight.now - member.since);
+    out.standing_s = seconds(sight.now - sight.cluster.status_since(member));
     out.answer = to_string(member.link);
     if (member.heard != Instant{}) out.heard_s = seconds(sight.now - member.heard);
     out.local_health = member.health;
@@ -70,7 +70,7 @@ std::vector<api::Absent> view_absent(const Sight& sight) {
     for (const membership::Member& member : absent) {
         out.push_back({.name = display_name(sight.cluster, member.claim.about),
                        .standing = std::string{to_string(member.standing)},
-                       .standing_s = seconds(sight.now - member.since)});
+                       .standing_s = seconds(sight.now - sight.cluster.status_since(member))});
     }
     return out;
 }

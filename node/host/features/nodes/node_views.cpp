@@ -1,5 +1,6 @@
 #include "node/host/features/nodes/node_views.h"
 
+#include "node/agent/undertaker.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/features/jobs/job_json.h"
@@ -22,6 +23,16 @@ const char* exclusion_name(Exclusion exclusion) {
     return exclusion == Exclusion::Revoked ? "revoked" : "left-out";
 }
 
+// A forgotten node that is still on the member list stays visible, so that it can be revoked.
+std::vector<membership::Member> listed_members(const ClusterView& cluster, WallTime wall) {
+    auto out = cluster.membership().members();
+    std::erase_if(out, [&](const membership::Member& member) {
+        return agent::is_long_forgotten(member, cluster.store(), wall) &&
+               (!cluster.trust().list().exists() || member.exclusion != Exclusion::None);
+    });
+    return out;
+}
+
 api::Verdict view_verdict(const Verdict& verdict) {
     api::Verdict out{verdict.accuser};
     for (const auto& vote : verdict.votes) {
@@ -38,7 +49,7 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
     out.name = display_name(cluster, node);
     out.id = to_hex(node);
     out.self = node == cluster.self();
-    out.address = to_string(member.claim.endpoint);
+    if (member.claim.endpoint != Endpoint{}) out.address = to_string(member.claim.endpoint);
     out.incarnation = member.claim.incarnation;
     const auto verdict = verdict_of(sight, member);
     const auto excluded = exclusion_detail(sight, member);
@@ -88,9 +99,9 @@ api::NodeDetails view_node(const Sight& sight, const NodeId& node) {
     return out;
 }
 
-std::vector<api::Node> view_nodes(const Sight& sight) {
+std::vector<api::Node> view_nodes(const Sight& sight, WallTime wall) {
     std::vector<api::Node> all;
-    for (const auto& member : sight.cluster.membership().members()) {
+    for (const auto& member : listed_members(sight.cluster, wall)) {
         all.push_back(outline(sight, member));
     }
     std::ranges::sort(all, {}, [](const api::Node& node) {
@@ -99,12 +110,12 @@ std::vector<api::Node> view_nodes(const Sight& sight) {
     return all;
 }
 
-std::map<std::string, std::uint64_t> view_standings(const ClusterView& cluster) {
+std::map<std::string, std::uint64_t> view_standings(const ClusterView& cluster, WallTime wall) {
     std::map<std::string, std::uint64_t> counts{{"alive", 0},      {"suspect", 0},
                                                 {"agent-down", 0}, {"unreachable", 0},
                                                 {"dead", 0},       {"left", 0}};
-    for (const auto& node : all_nodes(cluster)) {
-        ++counts[std::string{to_string(standing_of(cluster, node))}];
+    for (const auto& member : listed_members(cluster, wall)) {
+        ++counts[std::string{to_string(member.standing)}];
     }
     return counts;
 }

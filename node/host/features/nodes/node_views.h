@@ -7,10 +7,11 @@
 
 namespace shoal::host {
 
-[[nodiscard]] std::vector<api::Node> view_nodes(const Sight& sight);
+[[nodiscard]] std::vector<api::Node> view_nodes(const Sight& sight, WallTime wall);
 [[nodiscard]] api::NodeDetails view_node(const Sight& sight, const NodeId& node);
 
 // Counts by standing, for status.
-[[nodiscard]] std::map<std::string, std::uint64_t> view_standings(const ClusterView& cluster);
+[[nodiscard]] std::map<std::string, std::uint64_t> view_standings(const ClusterView& cluster,
+                                                                  WallTime wall);
 
 }  // namespace shoal::host

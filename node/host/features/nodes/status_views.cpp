@@ -43,7 +43,7 @@ api::Status view_status(const Node& node, const Features& features) {
         out.disputes.push_back(display_name(cluster, other));
     }
     out.settled = cluster.settled();
-    out.nodes = view_standings(cluster);
+    out.nodes = view_standings(cluster, node.clock().wall());
     out.absent = view_absent(member->sight());
     out.network = view_network(member->sight());
     auto warnings = features.warnings(*member);
