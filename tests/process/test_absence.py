@@ -34,7 +34,7 @@ class Absence(ProcessTest):
         self.succeeds("up", "-y", "-d", "-p", "shop", "-", stdin=FILE)
         self.succeeds("up", "-y", "-d", "-p", "pr-1", "--ttl", "1h", "-", stdin=FILE)
         hour = (time.gmtime().tm_hour + 6) % 24  # No run is due now, or at the shifted times.
-        self.succeeds("run", "-d", "--name", "nightly", "--schedule", f"0 {hour} * * *", "example/task")
+        self.apply(a, name="nightly", image="example/task", schedule=[{"cron": f"0 {hour} * * *"}])
         b.kill()
         until(lambda: any(one["standing"] == "agent-down" and one["standing_s"] > 4 for one in self.get("nodes")),
               "a has recorded the absence", a)
