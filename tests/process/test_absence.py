@@ -19,7 +19,8 @@ class Absence(ProcessTest):
     def setUp(self):
         super().setUp()
         self.days = pathlib.Path(self.root, "days")
-        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={self.days}", "DAY_LATER_WALL=1"]
+        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={self.days}",
+                   "DAY_LATER_WALL=1"]
         self.a, self.b = self.joined(*(self.node(name, inside=shifted) for name in "ab"))
 
     def get(self, path):
@@ -45,7 +46,8 @@ class Absence(ProcessTest):
 
         b.start()
         self.all_see([a], b, "alive")
-        until(lambda: [one["name"] for one in self.get("secrets")] == ["route.shop.users"], "the preview is deleted", a, b)
+        until(lambda: [one["name"] for one in self.get("secrets")] == ["route.shop.users"],
+              "the preview is deleted", a, b)
         until(lambda: self.healthy_on(a, "nightly"), "the missed run starts after the first contact", a, b)
         b.kill()
         self.all_see([a], b, "agent-down")
