@@ -5,6 +5,24 @@
 #include <algorithm>
 
 namespace shoal::gateway {
+namespace {
+
+NodeId first_node_for(const placement::View& view, std::string_view subject,
+                      const std::vector<NodeId>& last) {
+    const auto rank = [&](const NodeId& node) {
+        return std::tuple{std::ranges::count(last, node) == 0, rendezvous_score(subject, node),
+                          node};
+    };
+    auto best = rank(view.self);
+    for (const auto& [node, peer] : view.peers) {
+        if (view.is_present(node) && view.facts.contains(node) && !view.older.contains(node)) {
+            best = std::max(best, rank(node));
+        }
+    }
+    return std::get<NodeId>(best);
+}
+
+}  // namespace
 
 std::map<std::string, WantedCertificate> wanted_certificates(const Table& table) {
     std::map<std::string, WantedCertificate> out;
@@ -21,12 +39,19 @@ std::map<std::string, WantedCertificate> wanted_certificates(const Table& table)
 }
 
 bool is_responsible(const placement::View& view, std::string_view subject) {
-    const auto own = std::pair{rendezvous_score(subject, view.self), view.self};
-    return !view.excluded && std::ranges::none_of(view.peers, [&](const auto& peer) {
-        const NodeId& node = peer.first;
-        return view.is_present(node) && view.facts.contains(node) && !view.older.contains(node) &&
-               std::pair{rendezvous_score(subject, node), node} > own;
-    });
+    const auto status = view.certificates.find(std::string{subject});
+    const auto last =
+        status == view.certificates.end() ? std::vector<NodeId>{} : status->second.cut_off;
+    return !view.excluded && first_node_for(view, subject, last) == view.self;
+}
+
+std::optional<placement::CertificateStatus> passed_on(const placement::View& view,
+                                                      const std::string& host,
+                                                      placement::CertificateStatus status) {
+    status.cut_off.push_back(view.self);
+    const NodeId next = first_node_for(view, host, status.cut_off);
+    if (std::ranges::count(status.cut_off, next) != 0) return std::nullopt;
+    return status;
 }
 
 bool is_order_due(const placement::CertificateStatus& status, const RenewalFacts& facts,
@@ -39,15 +64,25 @@ bool is_order_due(const placement::CertificateStatus& status, const RenewalFacts
 }
 
 placement::CertificateStatus after_failure(placement::CertificateStatus status,
-                                           const std::string& error, const std::string& attempt_tag,
-                                           WallTime now) {
+                                           const OrderFailure& failure,
+                                           const std::string& attempt_tag, WallTime now) {
     constexpr std::int64_t kFirstDelayMs = 60'000;
     constexpr std::int64_t kLongestDelayMs = std::int64_t{6} * 3'600'000;
     const auto earlier = status.attempt_tag == attempt_tag ? std::min(status.failures, 16U) : 0U;
-    status.error = error.substr(0, 400);
+    status.error = failure.error;
     status.failures = earlier + 1;
-    status.retry_at = {now.ms + std::min(kFirstDelayMs << earlier, kLongestDelayMs)};
+    const auto delay = std::min(kFirstDelayMs << earlier, kLongestDelayMs);
+    status.retry_at = {now.ms + std::max<std::int64_t>(delay, failure.retry_after.count() * 1000)};
     status.attempt_tag = attempt_tag;
+    status.awaits_host = failure.awaits_host;
+    if (failure.is_ca_unreachable) status.cut_off.clear();  // All nodes try again.
+    return status;
+}
+
+placement::CertificateStatus after_host_arrived(placement::CertificateStatus status) {
+    status.awaits_host = false;
+    status.retry_at = {};
+    status.failures = std::min(status.failures, 4U);
     return status;
 }
 

@@ -3,7 +3,9 @@
 
 #include "node/gateway/table.h"
 
+#include <chrono>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,8 +23,14 @@ struct WantedCertificate {
 [[nodiscard]] std::map<std::string, WantedCertificate> wanted_certificates(const Table& table);
 
 // Whether this node is the first present one for the subject. Both sides of a partition may have
-// such a node, which does no harm: the later result counts.
+// such a node, which does no harm: the later result counts. For a host, the nodes that could not
+// reach the CA come last.
 [[nodiscard]] bool is_responsible(const placement::View& view, std::string_view subject);
+
+// This node could not reach the CA. Returns the status that makes the next node responsible, or
+// nothing if all nodes have tried.
+[[nodiscard]] std::optional<placement::CertificateStatus> passed_on(
+    const placement::View& view, const std::string& host, placement::CertificateStatus status);
 
 struct RenewalFacts {
     bool is_outdated = false;   // The CA or the members have changed since it was issued.
@@ -33,11 +41,22 @@ struct RenewalFacts {
 [[nodiscard]] bool is_order_due(const placement::CertificateStatus& status,
                                 const RenewalFacts& facts, WallTime now);
 
+struct OrderFailure {
+    std::string error{};
+    std::chrono::seconds retry_after{0};  // as the CA has demanded
+    bool is_ca_unreachable = false;
+    bool awaits_host = false;  // The challenge failed, and the host does not lead to a gateway.
+};
+
 // The next attempt follows after one minute. The delay doubles up to six hours, and starts again
 // when the settings change.
 [[nodiscard]] placement::CertificateStatus after_failure(placement::CertificateStatus status,
-                                                         const std::string& error,
+                                                         const OrderFailure& failure,
                                                          const std::string& attempt_tag,
                                                          WallTime now);
+
+// The host has begun to lead to a gateway, so the next attempt is due. The CA may still have the
+// old address, and therefore the delay after that attempt is at most 16 minutes.
+[[nodiscard]] placement::CertificateStatus after_host_arrived(placement::CertificateStatus status);
 
 }  // namespace shoal::gateway

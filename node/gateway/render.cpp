@@ -54,7 +54,12 @@ std::string global_section(const Settings& settings, const NodeSetup& setup, boo
     out.add("log unix@", kLogSocket, " len 4096 format raw daemon");
     out.add("httpclient.ssl.verify none");  // It calls only a local socket, and needs no CAs.
     out.add("ssl-default-bind-options ssl-min-ver TLSv1.2");
-    if (uses_lua) out.add("lua-load-per-thread gateway.lua");
+    if (!uses_lua) return out.text();
+    // HAProxy 3.2 warns without this setting, and 3.0 rejects it.
+    out.add(".if version_atleast(3.2)");
+    out.add("tune.lua.bool-sample-conversion normal");
+    out.add(".endif");
+    out.add("lua-load-per-thread gateway.lua");
     return out.text();
 }
 

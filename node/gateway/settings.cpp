@@ -68,6 +68,11 @@ constexpr auto kSettingRules = std::to_array<SettingRule>({
          out.acme_directory = value;
          return value.starts_with("https://") && is_single_word(value);
      }},
+    {"acme-eab", "the name of a secret that contains KEY_ID:HMAC_KEY",
+     [](Settings& out, const std::string& value) {
+         out.acme_eab = value;
+         return is_single_word(value) && value.find_first_of(":/") == std::string::npos;
+     }},
     {"acme-email", "an email address",
      [](Settings& out, const std::string& value) {
          out.acme_email = value;
@@ -121,6 +126,7 @@ SettingTexts setting_texts(const Settings& settings) {
     return {
         {"acme-ca", settings.acme_ca},
         {"acme-directory", settings.acme_directory},
+        {"acme-eab", settings.acme_eab},
         {"acme-email", settings.acme_email},
         {"ca-names", join(settings.ca_names, ",")},
         {"hold", std::to_string(settings.hold_seconds) + "s"},
@@ -132,7 +138,7 @@ SettingTexts setting_texts(const Settings& settings) {
 }
 
 std::string newer_setting(const Settings& settings) {
-    for (const auto* name : {"hold", "max-headers", "proxy-protocol"}) {
+    for (const auto* name : {"acme-eab", "hold", "max-headers", "proxy-protocol"}) {
         if (setting_texts(settings).at(name) != setting_texts({}).at(name)) return name;
     }
     return {};

@@ -18,8 +18,9 @@ struct Settings {
     std::string acme_directory = "https://acme-v02.api.letsencrypt.org/directory";
     std::string acme_ca{};  // PEM; empty: the authorities of the system
     std::string acme_email{};
-    std::vector<std::string> ca_names{};        // suffixes in addition to the private ones
-    std::string ui{};                           // the host of the API
+    std::string acme_eab{};               // the name of the secret for an external account binding
+    std::vector<std::string> ca_names{};  // suffixes in addition to the private ones
+    std::string ui{};                     // the host of the API
     std::vector<std::string> proxy_protocol{};  // the load balancers that send the PROXY protocol
     std::uint32_t max_headers_kib = 32;
     std::uint32_t hold_seconds = 30;  // how long a request waits for a service with a volume

@@ -17,16 +17,29 @@ TEST(Renewal, IsDueWithAThirdOfTheLifeLeft) {
 }
 
 TEST(Renewal, FailuresBackOffUntilTheSettingsChange) {
-    auto status = after_failure({}, "refused", "old", {});
+    auto status = after_failure({}, {"refused"}, "old", {});
     EXPECT_EQ(status.retry_at.ms, 60'000);
-    status = after_failure(status, "refused", "old", {});
+    status = after_failure(status, {"refused"}, "old", {});
     EXPECT_EQ(status.retry_at.ms, 120'000);
     for (int i = 0; i < 100; ++i) {
-        status = after_failure(status, "refused", "old", {});
+        status = after_failure(status, {"refused"}, "old", {});
     }
     EXPECT_EQ(status.retry_at.ms, kDayMs / 4);
     EXPECT_FALSE(is_order_due(status, {.attempt_tag = "old"}, {1}));
     EXPECT_TRUE(is_order_due(status, {.attempt_tag = "new"}, {1}));
+}
+
+TEST(Renewal, IsDueWhenTheHostArrivesAndThenRetriedSoon) {
+    auto status = after_failure({.failures = 12}, {.awaits_host = true}, "", {});
+    EXPECT_FALSE(is_order_due(status, {}, {1}));
+    status = after_host_arrived(status);
+    EXPECT_TRUE(is_order_due(status, {}, {1}));
+    EXPECT_EQ(after_failure(status, {}, "", {}).retry_at.ms, 16 * 60'000);
+}
+
+TEST(Renewal, WaitsAsLongAsTheCaDemands) {
+    EXPECT_EQ(after_failure({}, {.retry_after = std::chrono::hours{24}}, "", {}).retry_at.ms,
+              kDayMs);
 }
 
 TEST(Expiry, IsAProblemWithASixthOfTheLifeLeftButAtMostTwoWeeks) {

@@ -34,6 +34,8 @@ class Guards(GatewayTest):
         routes = [{"host": "shop.test"}, {"host": "shop.test", "path": "/admin", "auth": {"basic": "users"}},
                   {"host": "api.test", "auth": {"bearer": "tokens"}}]
         self.route(*routes, files={"users": users, "tokens": "# comment\nfirst\n"})
+        with open(f"{self.first.dir}/gateway/haproxy.cfg", encoding="utf-8") as file:
+            self.assertRegex(file.read(), r"tune.lua.bool-sample-conversion normal\s+.endif\s+lua-load")
         spellings = ["/admin", "//admin", "/%61dmin/", "/x/../admin", "/x/%2e%2e/admin", "/admin%2Fx", "/admin;x",
                      "/admin/" + "x" * 9000, "/x%2F..%2Fadmin", "/admin/%zz"]
         self.assertEqual([self.status("shop.test", path) for path in spellings], [401] * 8 + [400] * 2)

@@ -14,6 +14,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.path == "/sign-me-up" and not self.server.has_failed.is_set():
             self.server.has_failed.set()
             return self.respond(500, [("Content-Length", len(PROBLEM))], PROBLEM)
+        if self.path == "/order-plz" and self.server.rate_limit:
+            problem = json.dumps({"detail": self.server.rate_limit}).encode()
+            return self.respond(429, [("Content-Length", len(problem)), ("Retry-After", 7200)], problem)
         # The server makes its URLs from the header Host, so they lead to this proxy.
         upstream = http.client.HTTPSConnection(self.server.upstream, context=self.server.trust)
         upstream.request(self.command, self.path, body, dict(self.headers))
@@ -38,6 +41,7 @@ class UnreliableCa(http.server.ThreadingHTTPServer):
         """The proxy and the server at the address `upstream` both use the files `certificate` and `key`."""
         super().__init__(("127.0.0.1", 0), Handler)
         self.upstream = upstream
+        self.rate_limit = ""  # the text with which it refuses orders
         self.trust = ssl.create_default_context(cafile=certificate)
         self.has_failed = threading.Event()
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -49,13 +49,12 @@ std::string media_type(std::string_view content_type) {
     return lower(trim(content_type.substr(0, content_type.find(';'))));
 }
 
-std::string presentable(std::string_view text) {
-    constexpr std::size_t kShown = 200;
+std::string presentable(std::string_view text, std::size_t length_max) {
     std::string out;
-    for (const char c : text.substr(0, kShown)) {
+    for (const char c : text.substr(0, length_max)) {
         out += c >= ' ' && c <= '~' ? c : '?';
     }
-    if (text.size() > kShown) out += "...";
+    if (text.size() > length_max) out += "...";
     return out;
 }
 

@@ -36,6 +36,6 @@ private:
 [[nodiscard]] std::string media_type(std::string_view content_type);
 
 // The part of a stranger's text that is fit to be shown: one line, printable, not long.
-[[nodiscard]] std::string presentable(std::string_view text);
+[[nodiscard]] std::string presentable(std::string_view text, std::size_t length_max = 200);
 
 }  // namespace shoal::host::registry

@@ -221,7 +221,8 @@ Outcome<Answer> Transfer::ask(const Question& question, const std::function<bool
             out = trouble(std::move(hop.error()));
             break;
         }
-        if (hop->next.empty() || question.method == Question::Method::Post) {
+        if (hop->next.empty() || !question.follows_redirects ||
+            question.method == Question::Method::Post) {
             out = std::move(hop->answer);
             break;
         }

@@ -38,6 +38,7 @@ struct Question {
     std::chrono::milliseconds connect_in{30'000};
     std::chrono::seconds stalled_after{30};
     std::size_t body_max = 64U << 10U;
+    bool follows_redirects = true;
     // Gets the bytes of a 200 or 206 as they come, instead of the answer's body.
     std::function<Outcome<void>(const Answer&, std::string_view)> take{};
 };

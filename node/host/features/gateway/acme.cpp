@@ -18,6 +18,9 @@ using registry::Question;
 constexpr std::chrono::seconds kConnectTimeout{10};
 constexpr std::chrono::seconds kOrderTimeout{120};
 constexpr std::chrono::seconds kServerErrorPause{1};
+constexpr std::chrono::seconds kHostTimeout{3};
+// The CA's text can end with a long link, such as the one that unpauses an account.
+constexpr std::size_t kProblemMax = 8192;
 
 json json_body(const Answer& answer) {
     return json::parse(answer.body, nullptr, false);
@@ -25,9 +28,13 @@ json json_body(const Answer& answer) {
 
 // The CA's own words, from a problem document (RFC 7807).
 Error ca_error(const json& problem, const std::string& otherwise) {
-    const auto detail = api::text_at(problem, "detail");
+    auto detail = api::text_at(problem, "detail");
+    if (api::text_at(problem, "type").ends_with(":externalAccountRequired")) {
+        detail += "; shoal gateway set acme-eab=SECRET";
+    }
     return {Errc::Refused,
-            "the CA reports: " + (detail.empty() ? otherwise : registry::presentable(detail))};
+            "the CA reports: " +
+                (detail.empty() ? otherwise : registry::presentable(detail, kProblemMax))};
 }
 
 Result<Answer> https_request(registry::Transfer& transfer, Question question, const std::string& ca,
@@ -48,13 +55,30 @@ Result<Answer> https_request(registry::Transfer& transfer, Question question, co
                     " is not trusted; for a private CA: shoal gateway set acme-ca=FILE");
 }
 
+// A JSON web signature. A null payload makes a "POST-as-GET".
+json signed_message(const json& header, const json& payload, const auto& sign) {
+    const auto head = to_base64url(header.dump(-1, ' ', false, json::error_handler_t::replace));
+    const auto body = payload.is_null() ? std::string{} : to_base64url(payload.dump());
+    return {{"protected", head},
+            {"payload", body},
+            {"signature", to_base64url(sign(head + "." + body))}};
+}
+
+// These names belong to IANA (RFC 2606), and never lead to a cluster.
+bool is_example_host(const std::string& host) {
+    const auto name = "." + host;
+    return name.ends_with(".example.com") || name.ends_with(".example.net") ||
+           name.ends_with(".example.org");
+}
+
 class AcmeClient {
 public:
-    AcmeClient(const shoal::gateway::Settings& settings, Key key, const StillWanted& wanted)
-        : settings_(settings), key_(std::move(key)), wanted_(wanted) {}
+    AcmeClient(const Settings& settings, Key key, const StillWanted& wanted, OrderFailure& failure)
+        : settings_(settings), key_(std::move(key)), wanted_(wanted), failure_(failure) {}
 
-    Result<void> log_in() {
+    Result<void> log_in(const AccountBinding& binding) {
         const auto directory = send({.url = settings_.acme_directory});
+        failure_.is_ca_unreachable = !directory;
         if (!directory) return fail(directory.error());
         directory_ = json_body(*directory);
         if (api::text_at(directory_, "newAccount").empty()) {
@@ -63,7 +87,13 @@ public:
         json account{{"termsOfServiceAgreed", true}};
         if (!settings_.acme_email.empty())
             account["contact"].push_back("mailto:" + settings_.acme_email);
-        const auto answer = post(api::text_at(directory_, "newAccount"), account);
+        const auto url = api::text_at(directory_, "newAccount");
+        if (!binding.key_id.empty()) {
+            account["externalAccountBinding"] = signed_message(
+                {{"alg", "HS256"}, {"kid", binding.key_id}, {"url", url}}, public_jwk(key_),
+                [&](const std::string& text) { return sign_hs256(binding.hmac_key, text); });
+        }
+        const auto answer = post(url, account);
         if (!answer) return fail(answer.error());
         account_url_ = answer->headers.get("location");
         // An account that exists is returned unchanged.
@@ -102,21 +132,17 @@ private:
             return wanted_() && std::chrono::steady_clock::now() < deadline_;
         });
         if (answer) nonce_ = answer->headers.get("replay-nonce");
+        failure_.retry_after =
+            answer && answer->status >= 400 ? answer->wait : std::chrono::seconds{0};
         return answer;
     }
 
-    // A null payload makes a "POST-as-GET".
     [[nodiscard]] std::string signed_body(const std::string& url, const json& payload) const {
-        constexpr auto kReplace = json::error_handler_t::replace;
         json header{{"alg", "ES256"}, {"nonce", nonce_}, {"url", url}};
         header[account_url_.empty() ? "jwk" : "kid"] =
             account_url_.empty() ? public_jwk(key_) : json(account_url_);
-        const auto head = to_base64url(header.dump(-1, ' ', false, kReplace));
-        const auto body = payload.is_null() ? std::string{} : to_base64url(payload.dump());
-        return json{{"protected", head},
-                    {"payload", body},
-                    {"signature", to_base64url(sign_es256(key_, head + "." + body))}}
-            .dump();
+        const auto sign = [&](const std::string& text) { return sign_es256(key_, text); };
+        return signed_message(header, payload, sign).dump();
     }
 
     // An internal error of the CA can be transient. For example, it occurs when two nodes create
@@ -179,18 +205,21 @@ private:
         }
     }
 
-    static Error failure_of(const json& object) {
+    Error failure_of(const json& object) {
         const auto status =
             "the status is '" + registry::presentable(api::text_at(object, "status")) + "'";
         for (const auto& challenge : api::member(object, "challenges")) {
-            if (challenge.contains("error")) return ca_error(challenge["error"], status);
+            if (!challenge.contains("error")) continue;
+            failure_.awaits_host = true;
+            return ca_error(challenge["error"], status);
         }
         return ca_error(api::member(object, "error"), status);
     }
 
-    const shoal::gateway::Settings& settings_;
+    const Settings& settings_;
     Key key_;
     const StillWanted& wanted_;
+    OrderFailure& failure_;
     std::chrono::steady_clock::time_point deadline_ =
         std::chrono::steady_clock::now() + kOrderTimeout;
     registry::Transfer transfer_;
@@ -201,14 +230,25 @@ private:
 
 }  // namespace
 
-Result<std::string> order_certificate(const shoal::gateway::Settings& settings,
-                                      const std::string& account_key, const std::string& host,
-                                      const StillWanted& wanted) {
-    auto key = read_private_key(account_key);
+Result<std::string> order_certificate(const CertificateOrder& order, const StillWanted& wanted,
+                                      OrderFailure& failure) {
+    auto key = read_private_key(order.account_key);
     if (!key) return fail(Errc::Malformed, "the key of the ACME account is damaged");
-    AcmeClient client{settings, std::move(key), wanted};
-    if (const auto done = client.log_in(); !done) return fail(done.error());
-    return client.order(host);
+    AcmeClient client{order.settings, std::move(key), wanted, failure};
+    auto pem = client.log_in(order.binding).and_then([&] { return client.order(order.host); });
+    // If the host leads here already, the challenge has failed for another reason.
+    failure.awaits_host = failure.awaits_host && !is_example_host(order.host) &&
+                          !leads_to_gateway(order.host, order.account_key);
+    return pem;
+}
+
+bool leads_to_gateway(const std::string& host, const std::string& account_key) {
+    const auto key = read_private_key(account_key);
+    const auto deadline = std::chrono::steady_clock::now() + kHostTimeout;
+    const auto answer = registry::Transfer{}.ask(
+        {.url = "http://" + host + "/.well-known/acme-challenge/shoal", .follows_redirects = false},
+        [&] { return std::chrono::steady_clock::now() < deadline; });
+    return key && answer && answer->body == "shoal." + thumbprint_of(key);
 }
 
 Result<std::string> fetch_key_set(const std::string& url, const std::string& ca,

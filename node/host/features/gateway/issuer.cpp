@@ -19,6 +19,10 @@ constexpr std::chrono::seconds kWritePause{3};
 // After this time, all gateways answer the challenges for a new host or account.
 constexpr std::chrono::seconds kChallengeDelay{2};
 constexpr std::chrono::seconds kKeySetInterval{600};
+// How often a host that does not lead here is tried: after the first failed order, and later.
+constexpr std::chrono::seconds kNewHostInterval{3};
+constexpr std::chrono::seconds kHostInterval{60};
+constexpr std::size_t kStoredErrorMax = 400;
 
 bool has_source(const Snapshot& snapshot, job::RouteTls source) {
     return std::ranges::any_of(snapshot.certificates,
@@ -68,16 +72,21 @@ void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
         check_host(host, snapshot, derived);
     }
     delete_expired(snapshot);
+    // This comes last, so that hosts which do not answer cannot keep orders from starting.
+    for (const auto& [host, pem] : snapshot.pems) {
+        watch_host(host, snapshot);
+    }
 }
 
 std::string Issuer::tag_of(const std::string& settings) const {
     return shoal::gateway::hash_text(settings) + revocation_suffix(member_.cluster());
 }
 
-bool Issuer::takes_turn(const std::string& subject, std::chrono::seconds interval) {
-    return !is_busy_ && !next_turns_.contains(subject) &&
+bool Issuer::takes_turn(const std::string& subject, std::chrono::seconds interval,
+                        const std::string& task) {
+    return !is_busy_ && !next_turns_.contains(task + subject) &&
            shoal::gateway::is_responsible(member_.cluster().view(), subject) &&
-           next_turns_.emplace(subject, member_.clock().now() + interval).second;
+           next_turns_.emplace(task + subject, member_.clock().now() + interval).second;
 }
 
 void Issuer::run(Work work, Done done) {
@@ -125,10 +134,13 @@ void Issuer::check_host(const std::string& host, const Snapshot& snapshot, const
         return;
     }
     if (is_custom) return;
+    const auto binding =
+        read_account_binding(member_.cluster(), settings).value_or(AccountBinding{});
     const shoal::gateway::RenewalFacts facts{
         .is_outdated = read_own_secret(member_.cluster(), kCertificateSecretPrefix + host).tag !=
                        tag_of(settings.acme_directory),
-        .attempt_tag = tag_of(to_text(encode_settings(settings).view()))};
+        .attempt_tag =
+            tag_of(to_text(encode_settings(settings).view()) + binding.key_id + binding.hmac_key)};
     const auto now = member_.clock().now();
     if (!is_order_due(status, facts, member_.clock().wall())) {
         due_since_.erase(host);
@@ -142,26 +154,27 @@ void Issuer::order(const std::string& host, const Snapshot& snapshot,
                    const std::string& attempt_tag) {
     const auto& settings = snapshot.wanted.settings;
     const auto issued = std::make_shared<CertificateStatus>();
-    auto work = [settings, account = snapshot.account_key, host, issued,
-                 is_wanted = is_wanted_]() -> Result<std::string> {
-        const auto certificate =
-            order_certificate(settings, account, host, [&] {
-                return is_wanted->load();
-            }).and_then([&](const std::string& pem) { return read_certificate(pem, host); });
+    const auto binding = read_account_binding(member_.cluster(), settings);
+    if (!binding) return record_failure(host, {binding.error().detail}, attempt_tag);
+    const auto failure = std::make_shared<OrderFailure>();
+    auto work = [request = CertificateOrder{settings, snapshot.account_key, *binding, host}, issued,
+                 failure, is_wanted = is_wanted_]() -> Result<std::string> {
+        const StillWanted wanted = [&] { return is_wanted->load(); };
+        auto pem = order_certificate(request, wanted, *failure);
+        if (!pem) return pem;
+        const auto certificate = read_certificate(*pem, request.host);
         if (!certificate) return fail(certificate.error());
         *issued = {certificate->not_before, certificate->not_after};
         return certificate->pem;
     };
-    run(std::move(work), [this, host, issued, attempt_tag,
+    run(std::move(work), [this, host, issued, failure, attempt_tag,
                           tag = tag_of(settings.acme_directory)](const Result<std::string>& pem) {
         const auto wall = member_.clock().wall();
         next_turns_[host] = member_.clock().now() + kWritePause;
         due_since_.erase(host);
         if (!pem) {
-            spdlog::warn("gateway: no certificate for {}: {}", host, pem.error().detail);
-            const auto before = stored_status(member_.cluster().view(), host);
-            return write_status(
-                host, shoal::gateway::after_failure(before, pem.error().detail, attempt_tag, wall));
+            failure->error = pem.error().detail;
+            return record_failure(host, *failure, attempt_tag);
         }
         spdlog::info("gateway: the certificate of {} is valid until {}", host,
                      show_time(issued->not_after));
@@ -172,6 +185,41 @@ void Issuer::order(const std::string& host, const Snapshot& snapshot,
         issued->retry_at = {wall.ms + pause};
         issued->attempt_tag = attempt_tag;
         write_status(host, *issued);
+    });
+}
+
+void Issuer::record_failure(const std::string& host, OrderFailure failure,
+                            const std::string& attempt_tag) {
+    spdlog::warn("gateway: no certificate for {}: {}", host, failure.error);
+    const auto& view = member_.cluster().view();
+    const auto before = stored_status(view, host);
+    const auto passed = shoal::gateway::passed_on(view, host, before);
+    if (failure.is_ca_unreachable && passed) return write_status(host, *passed);
+    const bool is_long = failure.error.size() > kStoredErrorMax;
+    failure.error = failure.error.substr(0, kStoredErrorMax) +
+                    (is_long ? "... (the rest is in the log of node " : " (on node ") +
+                    view.name_of(view.self) + ")";
+    const auto wall = member_.clock().wall();
+    const auto status = after_failure(before, failure, attempt_tag, wall);
+    spdlog::info("gateway: the next attempt for {} is in {} s", host,
+                 (status.retry_at.ms - wall.ms) / 1000);
+    write_status(host, status);
+}
+
+// This only shortens the wait for the next order. It is no condition for one, because a node behind
+// NAT may be unable to reach its own public address.
+void Issuer::watch_host(const std::string& host, const Snapshot& snapshot) {
+    const auto status = stored_status(member_.cluster().view(), host);
+    const auto interval = status.failures > 1 ? kHostInterval : kNewHostInterval;
+    if (!status.awaits_host || !takes_turn(host, interval, "watch ")) return;
+    auto work = [host, account = snapshot.account_key]() -> Result<std::string> {
+        if (leads_to_gateway(host, account)) return host;
+        return fail(Errc::Unavailable, "no gateway has answered");
+    };
+    run(std::move(work), [this, host, status](const Result<std::string>& answered) {
+        if (!answered || stored_status(member_.cluster().view(), host) != status) return;
+        spdlog::info("gateway: {} now leads to this cluster", host);
+        write_status(host, shoal::gateway::after_host_arrived(status));
     });
 }
 

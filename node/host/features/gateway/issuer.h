@@ -2,6 +2,7 @@
 // for the subjects for which this node is responsible, and one thing at a time.
 #pragma once
 
+#include "node/gateway/certificates.h"
 #include "node/host/features/gateway/materials.h"
 #include "node/host/features/gateway/stored.h"
 
@@ -31,8 +32,10 @@ private:
     using Done = std::function<void(const Result<std::string>&)>;
 
     [[nodiscard]] std::string tag_of(const std::string& settings) const;
-    // Returns true at most once in the interval, and only on the responsible node.
-    [[nodiscard]] bool takes_turn(const std::string& subject, std::chrono::seconds interval);
+    // Returns true at most once in the interval, and only on the responsible node. Each `task` for
+    // a subject has its own interval.
+    [[nodiscard]] bool takes_turn(const std::string& subject, std::chrono::seconds interval,
+                                  const std::string& task = {});
     void run(Work work, Done done);
     void write_secret(const std::string& name, const OwnSecret& secret);
     void write_status(const std::string& host, const placement::CertificateStatus& status);
@@ -41,6 +44,9 @@ private:
                                      Work make);
     void check_host(const std::string& host, const Snapshot& snapshot, const Derived& derived);
     void order(const std::string& host, const Snapshot& snapshot, const std::string& attempt_tag);
+    void record_failure(const std::string& host, shoal::gateway::OrderFailure failure,
+                        const std::string& attempt_tag);
+    void watch_host(const std::string& host, const Snapshot& snapshot);
     void check_key_set(const std::string& url, const Snapshot& snapshot);
     void delete_expired(const Snapshot& snapshot);
 

@@ -93,6 +93,15 @@ std::string sign_es256(const Key& key, std::string_view message) {
            p256_number(ECDSA_SIG_get0_s(signature.get()));
 }
 
+std::string sign_hs256(std::string_view key, std::string_view message) {
+    std::array<unsigned char, 32> mac{};
+    const bool is_signed =
+        EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr, key.data(), key.size(),
+                  reinterpret_cast<const unsigned char*>(message.data()), message.size(),
+                  mac.data(), mac.size(), nullptr) != nullptr;
+    return is_signed ? std::string(mac.begin(), mac.end()) : "";
+}
+
 std::string digest_with(const EVP_MD* algorithm, std::string_view bytes) {
     std::array<std::uint8_t, EVP_MAX_MD_SIZE> digest{};
     unsigned size = 0;

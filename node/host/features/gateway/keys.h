@@ -49,6 +49,8 @@ private:
 // Returns 64 bytes, or an empty string on failure.
 [[nodiscard]] std::string sign_es256(const Key& key, std::string_view message);
 
+[[nodiscard]] std::string sign_hs256(std::string_view key, std::string_view message);
+
 [[nodiscard]] std::string digest_with(const EVP_MD* algorithm, std::string_view bytes);
 [[nodiscard]] std::string sha256_of(std::string_view bytes);
 

@@ -105,6 +105,21 @@ Result<std::string> read_route_secret(const ClusterView& cluster, const std::str
     return fail(Errc::Denied, subject + "is limited to some nodes; store it with --all-nodes");
 }
 
+Result<AccountBinding> read_account_binding(const ClusterView& cluster, const Settings& settings) {
+    if (settings.acme_eab.empty()) return AccountBinding{};
+    const auto value = read_route_secret(cluster, "", settings.acme_eab);
+    if (!value) return fail(value.error().code, "acme-eab: " + value.error().detail);
+    const std::string text{trim(*value, " \r\n")};
+    const auto colon = text.rfind(':');
+    auto key = from_base64url(text.substr(colon + 1)).value_or("");
+    if (colon == 0 || colon == std::string::npos || key.empty()) {
+        return fail(Errc::Malformed,
+                    "acme-eab: the secret '" + settings.acme_eab +
+                        "' must contain KEY_ID:HMAC_KEY, with the key in base64url");
+    }
+    return AccountBinding{text.substr(0, colon), std::move(key)};
+}
+
 OwnSecret read_own_secret(const ClusterView& cluster, const std::string& name) {
     const auto record = agent::find_secret(cluster.store(), name);
     return record ? OwnSecret{to_text(record->value.view()), record->project} : OwnSecret{};

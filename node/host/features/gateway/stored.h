@@ -56,6 +56,15 @@ struct KeySet {
                                                     const std::string& job,
                                                     const std::string& name);
 
+// What a CA has issued to bind an ACME account to a customer (RFC 8555, section 7.3.4).
+struct AccountBinding {
+    std::string key_id{};  // empty: the settings name none
+    std::string hmac_key{};
+};
+
+[[nodiscard]] Result<AccountBinding> read_account_binding(const ClusterView& cluster,
+                                                          const Settings& settings);
+
 struct OwnSecret {
     std::string value{};  // empty: it is missing
     std::string tag{};

@@ -160,6 +160,10 @@ void put_settings(const Call& call) {
     if (const auto good = shoal::gateway::admit_settings({cluster.view(), settings}); !good) {
         return call.respond(error(good.error()));
     }
+    if (const auto binding = read_account_binding(cluster, settings);
+        !binding && changes.contains("acme-eab")) {
+        return call.respond(error(Errc::Malformed, binding.error().detail));
+    }
     // An older node would store the keys of the certificates without encryption.
     const auto common = placement::common_level(cluster.view(), call.clock().now());
     if (!settings.ui.empty() && common.held_by && common.level < kGatewayLevel) {
