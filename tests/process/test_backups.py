@@ -192,6 +192,16 @@ class Backups(BackupTest):
         self.refused(a, ["init", server.url, "--password-file", "-", "--ssh-key", server.key,
                          "--known-hosts", server.wrong_known_hosts], "host key")
 
+    def test_a_restic_that_keeps_retrying_its_first_request_is_stopped(self):
+        restic = Path(self.root, "restic")  # It prints what restic 0.18 does.
+        restic.write_text('#!/bin/sh\nfor why in $(seq 30) "wrong signature"; do\n'
+                          'echo "Stat(<config/>) returned error, retrying after 1s: Stat: $why"\n'
+                          'done >"$0.log"\ncat "$0.log" >&2\nexec sleep 900\n', encoding="ascii")
+        restic.chmod(0o755)
+        a = self.node("a").start(env={"PATH": f"{self.root}:{os.environ['PATH']}"})
+        self.assertEqual(a.cli("init").code, 0)
+        self.refused(a, ["init", self.target, "--password-file", "-", "--timeout", "60s"], "wrong signature")
+
     def test_restic_ends_with_the_agent(self):
         a, = self.cluster("a")
         (self.target / "cluster/keys").mkdir(parents=True)
@@ -206,6 +216,7 @@ class Backups(BackupTest):
             until(children, "restic runs", a)
             child, = children()
             self.assertNotIn(PASSWORD, child.read_text())
+            self.assertEqual(child.with_name("oom_score_adj").read_text(), "500\n")
             self.assertFalse(end())
             until(lambda: not child.exists() or not child.read_text(), "restic has ended", a)
             a.start()

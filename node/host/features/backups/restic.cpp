@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <sys/prctl.h>
@@ -19,6 +20,7 @@ namespace shoal::host::backup {
 namespace {
 
 constexpr std::size_t kShortId = 8;
+constexpr const char* kCannotOpen = "restic cannot open the target";
 
 struct ResticFiles {
     os::MemoryFile input, output, errors, key, hosts, ssh_log, pid;
@@ -40,6 +42,7 @@ constexpr auto kKnownFailures = std::to_array<KnownFailure>({
     {"/config: no such file", Errc::NotFound, "the target has no repository; is it mounted?"},
     {"config file: Lstat: file does not exist", Errc::NotFound, "the target has no repository"},
     {"config file: Stat: The specified", Errc::NotFound, "the target has no repository"},
+    {"Stat: The specified bucket does not exist", Errc::NotFound, "the target has no repository"},
     {"repository does not exist", Errc::NotFound, "the target has no repository"},
 });
 
@@ -64,15 +67,21 @@ Error lost_config(const Repository& repository) {
                 cure_by_moving(repository)};
 }
 
-Error restic_error(const Repository& repository, const std::string& verb,
+// restic prints its final error last.
+std::string without_middle(const std::string& text) {
+    constexpr std::size_t kPart = 500;
+    if (text.size() <= 2 * kPart) return text;
+    return text.substr(0, kPart) + "\n...\n" + text.substr(text.size() - kPart);
+}
+
+Error restic_error(const Repository& repository, const std::string& summary,
                    const os::ExitStatus& status, const std::string& text) {
     constexpr int kSourceUnreadable = 3;
     if (status.code == os::kNotExecuted) {
         return {Errc::Io, "restic cannot be started on the node; install the package restic"};
     }
-    const auto shown = redact(text, repository.target).substr(0, 1000);
-    const auto failure =
-        fmt::format("restic {} {}\n{}", verb, os::describe(status), trim(shown, " \n"));
+    const auto shown = without_middle(redact(text, repository.target));
+    const auto failure = fmt::format("{}\n{}", summary, trim(shown, " \n"));
     // The text names files of the volume then, and one of them may be called config.
     if (status.code == kSourceUnreadable) return {Errc::Io, failure};
     const auto says = [&](const char* sign) { return text.find(sign) != std::string::npos; };
@@ -121,6 +130,13 @@ Words restic_environment(const Repository& repository, const Scratch& scratch) {
     return out;
 }
 
+// A child inherits the agent's protection, with which the kernel would kill containers to make room
+// for restic. This runs between fork and exec.
+void volunteer_for_oom_kill() {
+    const os::Descriptor score{::open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)};
+    [[maybe_unused]] const auto written = ::write(score.get(), "500", 3);
+}
+
 os::Process::Started start_restic(const Words& command, Words environment, const ResticFiles& files,
                                   const std::string& directory) {
     std::vector<char*> variables;
@@ -132,6 +148,7 @@ os::Process::Started start_restic(const Words& command, Words environment, const
         const pid_t self = ::setsid();
         environ = variables.data();
         (void)::setpriority(PRIO_PROCESS, 0, 5);
+        volunteer_for_oom_kill();
         const bool is_ready = ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && ::getppid() == parent &&
                               ::write(files.pid.get(), &self, sizeof self) > 0 &&
                               ::chdir(directory.c_str()) == 0 &&
@@ -156,14 +173,34 @@ std::optional<std::uint64_t> restic_progress(const ResticFiles& files) {
     return (read + written) >> 20U;
 }
 
+std::string restic_messages(const ResticFiles& files) {
+    auto out = files.ssh_log.content() + files.errors.content();
+    std::erase(out, '\0');
+    return out;
+}
+
+// restic 0.18 retries its first request for 15 minutes, even if the server refuses the key. A
+// target that is only slow causes no such message, and so gets its time.
+bool cannot_open_target(const ResticFiles& files, std::chrono::nanoseconds elapsed) {
+    const auto messages = restic_messages(files);
+    int retries = 0;
+    for (const auto line : split(messages, '\n')) {
+        if (!line.starts_with("Stat(<config/")) continue;
+        retries = line.find("retrying") == std::string_view::npos ? 0 : retries + 1;
+    }
+    return retries >= (elapsed < std::chrono::seconds{20} ? 5 : 1);
+}
+
 // Returns why restic has to be killed, or an empty string once it has exited.
 std::string supervise(Worker& worker, const os::Process& process, const ResticFiles& files) {
     constexpr off_t kOutputMax = off_t{512} << 20U;
     constexpr off_t kSshLogMax = off_t{1} << 20U;
     std::optional<std::uint64_t> progress;
-    auto progressed = std::chrono::steady_clock::now();
+    const auto started = std::chrono::steady_clock::now();
+    auto progressed = started;
     while (!process.exits_within(std::chrono::milliseconds{200})) {
         const auto now = std::chrono::steady_clock::now();
+        if (cannot_open_target(files, now - started)) return kCannotOpen;
         const auto current = restic_progress(files);
         if (std::exchange(progress, current) != current) progressed = now;
         if (now - progressed > std::chrono::minutes{current ? 15 : 1440}) {
@@ -211,13 +248,13 @@ Result<std::string> run_restic(const Repository& repository, const Words& argume
     if (!process) return fail(io_error("starting", "restic"));
     if (auto why = supervise(repository.worker, *process, files); !why.empty()) {
         process->send_signal(SIGKILL);
-        return fail(Errc::Io, std::move(why));
+        if (why != kCannotOpen) return fail(Errc::Io, std::move(why));
+        return fail(restic_error(repository, why, {}, restic_messages(files)));
     }
     const auto status = process->wait();
     if (!status.failed() && status.wait_error == 0) return files.output.content();
-    auto errors = files.ssh_log.content() + files.errors.content();
-    std::erase(errors, '\0');
-    return fail(restic_error(repository, arguments.front(), status, errors));
+    const auto summary = fmt::format("restic {} {}", arguments.front(), os::describe(status));
+    return fail(restic_error(repository, summary, status, restic_messages(files)));
 }
 
 Result<void> check_empty_repository(const Repository& fresh) {
