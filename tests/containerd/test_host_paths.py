@@ -1,4 +1,5 @@
 """Paths of the host in containers: devices, read-only trees, and links that lead out of an allowed folder."""
+import glob
 import http.client
 import json
 import os
@@ -122,6 +123,28 @@ class HostPaths(ProcessTest):
                     print(family % (1 << 32))"""
         flags = [word for path in ("/usr", "/lib", "/lib64") for word in ("-v", f"{path}:{path}:ro")]
         self.assertEqual(self.output(flags, "/usr/bin/python3", "-c", script).split(), ["38", "40", "38", "40"])
+
+    def test_a_missing_timezone_file_is_made_from_the_link(self):
+        self.agent.terminate()
+        # Only the agent sees this /etc, which has no `timezone`.
+        self.agent.inside = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs none /etc && "
+                             'ln -s ../usr/share/zoneinfo/Asia/Tokyo /etc/localtime && exec "$@"', "sh"]
+        self.agent.start()
+        flags = ["-u", "1234", "-v", "/etc/timezone:/etc/timezone:ro"]
+        self.assertEqual(self.output(flags, "cat", "/etc/timezone"), "Asia/Tokyo\n")
+
+    def test_every_user_of_a_pod_can_write_to_a_claim(self):
+        def writer(user):
+            return {"name": f"user{user}", "image": "test/busybox:1", "command": ["sh", "-c", f": >/data/{user}"],
+                    "securityContext": {"runAsUser": user}, "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        pod = {"restartPolicy": "Never", "initContainers": [writer(0)], "containers": [writer(1234)],
+               "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}
+        text = "\n---\n".join(json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": "data"}, "spec": spec})
+                              for kind, spec in (("PersistentVolumeClaim", {}), ("Pod", pod)))
+        ran = self.agent.cli("up", "-y", "-d", "-p", "shop", "-f", "-", stdin=text.encode())
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: glob.glob(f"{self.agent.data}/volumes/*/shop_data/0/1234"), "both have written", self.agent)
+        self.assertRegex(self.output(["-v", "plain:/data:nocopy"], "ls", "-ld", "/data"), "^drwxr-xr-x")
 
 
 if __name__ == "__main__":

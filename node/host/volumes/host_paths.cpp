@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
+#include <fstream>
 #include <linux/openat2.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -135,6 +136,20 @@ Result<void> pin_subpath(const std::string& root, const std::string& subpath, bo
     if (errno != EXDEV) return fail(io_error("opening the subpath", subpath));
     return fail(Errc::Denied, "the subpath " + subpath +
                                   " has a symbolic link that is absolute or leaves the volume");
+}
+
+bool write_zone_name(const std::string& pin) {
+    constexpr std::string_view kZones = "zoneinfo/";
+    std::error_code error;
+    auto link = fs::read_symlink("/etc/localtime", error).string();
+    if (error == std::errc::no_such_file_or_directory) link = "zoneinfo/Etc/UTC";
+    const auto at = link.rfind(kZones);
+    if (at == std::string::npos) return false;
+    fs::create_directories(fs::path{pin}.parent_path(), error);
+    std::ofstream file{pin};
+    file << link.substr(at + kZones.size()) << '\n';
+    file.close();
+    return file && ::chmod(pin.c_str(), 0644) == 0;
 }
 
 void remove_pins(const std::string& folder) {

@@ -31,6 +31,10 @@ namespace shoal::host::volumes {
 [[nodiscard]] Result<void> pin_subpath(const std::string& root, const std::string& subpath,
                                        bool create, const std::string& pin);
 
+// Writes to `pin` what /etc/timezone would contain, which Debian 13 no longer has. Returns false if
+// that fails, or if /etc/localtime does not name a zone.
+[[nodiscard]] bool write_zone_name(const std::string& pin);
+
 // Unmounts and removes all pins in `folder`, and the folder. Never deletes what they lead to.
 void remove_pins(const std::string& folder);
 

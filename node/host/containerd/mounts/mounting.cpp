@@ -11,6 +11,7 @@
 #include "node/host/volumes/group_access.h"
 #include "node/host/volumes/host_paths.h"
 #include "node/host/volumes/scratch.h"
+#include "node/job/image_volumes.h"
 #include "node/job/shares.h"
 #include "node/os/process.h"
 
@@ -53,6 +54,7 @@ Result<void> make_volume(const std::string& where, const VolumeId& id, const std
     // One of before, when all of them were root's, may be of no use to whom it is for.
     if (!volumes::is_untouched(where, id)) return {};
     content.copy = false;
+    content.is_for_all_users = content.is_for_all_users && volumes::linked_to(where, id).empty();
     return fill_from_root(root, content, folder);
 }
 
@@ -70,6 +72,11 @@ struct MountResolver {
                                           mount.source + " (see the agent's --allow-bind)");
         }
         if (std::error_code ignored; !fs::exists(mount.source, ignored)) {
+            if (mount.source == "/etc/timezone" && mount.read_only &&
+                volumes::write_zone_name(pin)) {
+                mount.source = pin;
+                return mount;
+            }
             return fail(Errc::NotFound,
                         "this node has no " + mount.source + " to mount on " + mount.target);
         }
@@ -170,8 +177,13 @@ Awaitable<Result<void>> mount_share(Site& site, const ShareTask& task) {
     co_return share_outcome(task.share, child->wait(), output.content());
 }
 
+// Only manifests set this label. A field of the mount would restart the pods that exist.
+bool is_kubernetes_claim(const job::Template& container, const job::Mount& mount) {
+    return container.labels.contains(job::kImageVolumesLabel) && !mount.copy && !mount.implied;
+}
+
 // Creates the volume or mounts the share, so that the resolved path `folder` exists.
-Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& container,
+Awaitable<Result<void>> make_source(Site& site, const placement::StartContainer& request,
                                     const job::Mount& mount, const std::string& folder,
                                     const RootOf& root) {
     Result<void> out;
@@ -179,7 +191,7 @@ Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& co
         const ShareTask task{mount, folder, layers_of(root.layers)};
         out = co_await mount_share(site, task);
     } else if (mount.kind == MountKind::Scratch) {
-        const auto directory = volumes::scratch_directory(site.settings.scratch, container);
+        const auto directory = volumes::scratch_directory(site.settings.scratch, request.id);
         const FirstContent content{.path = mount.target, .copy = true, .user = root.user};
         const auto make = [directory, mount, folder, content, layers = root.layers] {
             auto made = volumes::make_scratch(directory, mount);
@@ -190,8 +202,11 @@ Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& co
         Disks::Errand errand{directory, "creating a scratch volume"};
         out = co_await on_disk(site.disks, std::move(errand), make);
     } else if (mount.kind == MountKind::Volume) {
-        const auto id = volume_of(mount, container);
-        FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
+        const auto id = volume_of(mount, request.id);
+        FirstContent content{.path = mount.target,
+                             .copy = mount.copy,
+                             .user = root.user,
+                             .is_for_all_users = is_kubernetes_claim(request.container, mount)};
         const auto make = [where = site.settings.volumes, id, folder, content = std::move(content),
                            layers = root.layers, must_exist = mount.external]() -> Result<void> {
             if (must_exist && !volumes::is_there(where, id)) {
@@ -318,7 +333,7 @@ Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer req
         auto mount = request.container.mounts[i];
         // The image's files belong at the target, which is not the root of such a source.
         if (!mount.subpath.empty()) mount.copy = false;
-        const auto made = co_await make_source(site, request.id, mount, resolved[i].source, root);
+        const auto made = co_await make_source(site, request, mount, resolved[i].source, root);
         if (!made) co_return fail(made.error());
         const auto pin = subpath_pin(site, id, i);
         const auto finished =

@@ -107,10 +107,8 @@ Result<void> copy_folder(const fs::path& from, const fs::path& to) {
     return facts ? take_over(*facts, from, to) : Result<void>{};
 }
 
-}  // namespace
-
-Result<void> fill_from_root(const Mounts& root, const FirstContent& content,
-                            const std::string& into) {
+Result<void> fill_like_image(const Mounts& root, const FirstContent& content,
+                             const std::string& into) {
     const auto layers = layers_of(root);
     const auto folder = find_in_root(layers, content.path);
     if (!folder || !S_ISDIR(folder->facts.st_mode)) {
@@ -125,6 +123,15 @@ Result<void> fill_from_root(const Mounts& root, const FirstContent& content,
         }
     }
     return take_over(folder->facts, fs::path{folder->layer} / folder->path, into);
+}
+
+}  // namespace
+
+Result<void> fill_from_root(const Mounts& root, const FirstContent& content,
+                            const std::string& into) {
+    auto filled = fill_like_image(root, content, into);
+    if (!filled || !content.is_for_all_users || ::chmod(into.c_str(), 0777) == 0) return filled;
+    return fail(io_error("changing", into));
 }
 
 }  // namespace shoal::host::ctrd

@@ -10,9 +10,10 @@
 namespace shoal::host::ctrd {
 
 struct FirstContent {
-    std::string path{};  // where the container has the volume
-    bool copy = true;    // false: take over only owner and mode
-    oci::User user{};    // the owner, if the image has no such folder
+    std::string path{};             // where the container has the volume
+    bool copy = true;               // false: take over only owner and mode
+    oci::User user{};               // the owner, if the image has no such folder
+    bool is_for_all_users = false;  // The mode is 0777, whatever the image has.
 };
 
 // Into an empty folder, with owners, modes and extended attributes; links on the way there lead
