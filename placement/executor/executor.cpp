@@ -100,7 +100,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .reload = run.reload,
             .run = promise.spec.run.time_ms,
             .detail_code = run.detail.code,
-            .stumbled_code = run.monitor.stumble().code};
+            .stumbled_code = run.monitor.stumble().code,
+            .started = run.started};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -124,6 +125,7 @@ void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState stat
     const bool adopted = run.running && run.state == ClaimState::Awarded;
     const Claim* told = adopted ? told_before(id) : nullptr;
     run.since = told != nullptr && told->state == state ? told->since : wall_;
+    if (told != nullptr) run.started = told->started;
     run.state = state;
     run.detail = std::move(detail);
     if (state != ClaimState::Healthy) {
@@ -215,6 +217,7 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     if (mounts_locked_volume(view_, promise->spec, id.slot.index))
         return stop(now, id, StopReason::VolumeMoved, out);
     if (waits_for_another(now, id, out)) return;
+    run.started = wall_;
     set_state(now, id, ClaimState::Starting, {}, out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;
     const bool is_pod = run.pod || job::is_pod(promise->spec.container);

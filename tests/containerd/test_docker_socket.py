@@ -92,6 +92,15 @@ class DockerSocket(ProcessTest):
             state = docker.get(f"/containers/{name}-0/json")["State"]
             self.assertEqual((state["ExitCode"], state["OOMKilled"]), (137, killed))
 
+        def started_at():
+            until(lambda: self.healthy_on(agent, "steady") and "/steady-0" in docker.names(""), "it runs", agent)
+            return docker.get("/containers/steady-0/json")["State"]["StartedAt"]
+        self.apply(agent, name="steady", **SLEEP)
+        started = started_at()
+        agent.terminate()
+        agent.start()
+        self.assertEqual(started_at(), started)
+
 
 if __name__ == "__main__":
     main()

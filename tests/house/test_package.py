@@ -40,6 +40,11 @@ class Package(unittest.TestCase):
         for mount in ("var-lib-shoal.mount", "var-lib-shoal-volumes.mount"):
             self.assertIn(mount, unit_values("shoal-containers.service", "After"))
 
+    def test_tailscale_stops_after_the_drain_the_agent_and_the_containers(self):
+        self.assertIn("tailscaled.service", unit_values("shoal-containers.service", "After"))
+        for unit in ("shoal.service", "shoal-drain.service"):
+            self.assertIn("shoal-containers.service", unit_values(unit, "After"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -176,6 +176,20 @@ class Api(ProcessTest):
         finally:
             connection.close()
 
+    def test_a_target_can_be_a_url_and_a_response_has_a_date(self):
+        port = free_port()
+        a = self.founded("--http", f"127.0.0.1:{port}")
+        with open(os.path.join(a.data, "api-token"), encoding="ascii") as file:
+            bearer = "Bearer " + file.read().strip()
+        # The host of the target counts, and not the header.
+        for target, header, status in (("localhost", "other.invalid", 200), ("other.invalid", "localhost", 403)):
+            connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+            self.addCleanup(connection.close)
+            connection.request("GET", f"HTTP://{target}/v1/status", headers={"Authorization": bearer, "Host": header})
+            response = connection.getresponse()
+            self.assertEqual(response.status, status)
+            self.assertRegex(response.headers["Date"], r"^\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$")
+
     def test_tcp_wants_the_token_the_right_host_and_no_web_page(self):
         port = free_port()
         a = self.founded("--http", f"127.0.0.1:{port}")

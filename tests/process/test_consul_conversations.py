@@ -47,6 +47,20 @@ class Conversations(FacesTest):
                 self.assertGreater(index, before, f"the wait ended without news: {found}")
             changed.result()
 
+    def test_the_index_of_values_outlasts_a_restart(self):
+        a, = self.with_faces("a")
+        for key in ("a", "b"):
+            self.put(a, f"/v1/kv/config/{key}", "1")
+
+        def indexes():
+            return self.read(a, "/v1/kv/config/?recurse")[0], self.read(a, "/v1/kv/none/?recurse", 404)[0]
+        before = indexes()
+        a.terminate()
+        a.start()
+        self.assertEqual(indexes(), before)
+        self.follow(a, "/v1/kv/config/?recurse", lambda: self.send(a.consul, "DELETE", "/v1/kv/config/a"),
+                    lambda found: len(found) == 1)
+
     def test_traefik(self):
         a, b = self.begin()
         self.assertIn("traefik.enable=true", self.read(a, "/v1/catalog/services")[1]["shop-web"])

@@ -144,6 +144,23 @@ class DockerApi(DockerTest):
         with docker.open("/containers/json?size=1") as response:
             self.assertEqual(response.headers["X-Shoal-Ignored"], "size")
 
+    def test_the_start_time_stays_and_lines_have_distinct_times(self):
+        a, = self.with_sockets("a")
+        ready = os.path.join(self.root, "ready")
+        self.apply(a, name="web", image="fake/checked:" + ready, health={"start_period_ms": 600_000})
+
+        def started_at(health):
+            until(lambda: a.docker.names(filters(health=[health], status=["running"])), f"it is {health}", a)
+            return a.docker.get("/containers/web-0/json")["State"]["StartedAt"]
+        started = started_at("starting")
+        append(ready, b"")
+        self.assertEqual(started_at("healthy"), started)
+
+        self.start(name="talk", image="fake/talk")
+        append(self.replica_on(a, "talk")[1], b"same\n" * 12)
+        lines = [line for _, line in a.docker.logs("/containers/talk-0/logs?stdout=1&timestamps=1&tail=12")]
+        self.assertEqual((len(lines), lines), (12, sorted(set(lines))))
+
     def test_logs_and_stats_come_from_the_node_of_the_replica(self):
         a, b = self.with_sockets("a", "b")
         self.start(**WEB)

@@ -7,11 +7,23 @@
 
 #include <asio/post.hpp>
 
+#include <array>
+#include <ctime>
 #include <exception>
 #include <utility>
 
 namespace shoal::host::http {
 namespace {
+
+// RFC 9110 section 5.6.7. The agent never leaves the C locale, whose names these are.
+std::string current_http_date() {
+    const std::time_t now = std::time(nullptr);
+    std::tm parts{};
+    ::gmtime_r(&now, &parts);
+    std::array<char, 40> text{};
+    return {text.data(),
+            std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts)};
+}
 
 std::string_view text_of(ByteView bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
@@ -221,6 +233,8 @@ void Connection::send(Response response, Ending ending) {
     set_deadline(server_->limits.send_timeout);
     const auto weak = weak_from_this();
     const auto upgrade = response.upgrade;
+    response.headers.erase("date");  // of a response that another node has made
+    response.headers["Date"] = current_http_date();
     auto [head, body] =
         encode_response(std::move(response), ending, head_only_ ? Part::HeadOnly : Part::All);
     write_pieces(

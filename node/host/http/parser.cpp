@@ -34,6 +34,20 @@ std::optional<Refusal> check_framing(const Head& head) {
     return std::nullopt;
 }
 
+// Reduces "http://HOST/PATH" to its path, and returns HOST (RFC 9112 section 3.2.2). Any other
+// target stays as it is.
+std::string take_authority(std::string& target) {
+    const auto scheme = lower(target.substr(0, 8));
+    if (!scheme.starts_with("http://") && scheme != "https://") return {};
+    const auto begin = target.find("//") + 2;
+    const auto end = target.find_first_of("/?#", begin);
+    auto authority = target.substr(begin, end - begin);
+    if (authority.empty() || authority.find_first_of("@,") != std::string::npos) return {};
+    target.erase(0, end);
+    if (!target.starts_with('/')) target.insert(target.begin(), '/');
+    return authority;
+}
+
 }  // namespace
 
 Parsed RequestParser::next() {
@@ -56,11 +70,14 @@ std::optional<Refusal> RequestParser::check_head() {
     if (expect != nullptr && lower(*expect) != "100-continue") {
         return Refusal{417, "unsupported", "the only supported Expect value is '100-continue'", {}};
     }
-    auto target = parse_target(head.target, repeated_);
+    auto path = head.target;
+    const auto authority = take_authority(path);
+    auto target = parse_target(path, repeated_);
     if (!target) return malformed(target.error().detail);
     wants_continue_ = expect != nullptr && head.has_body();
     request_ = {head.method, std::move(target->path), std::move(target->query), head.headers, {},
                 {}};
+    if (!authority.empty()) request_.headers["host"] = authority;
     return std::nullopt;
 }
 

@@ -31,9 +31,24 @@ std::uint64_t modify_index_of(const store::Version& version) {
     return static_cast<std::uint64_t>(version.wall.ms) * kPerMs + version.gen % kPerMs;
 }
 
-// That one, or all that begin like it. `newest` gets the highest index, also of deleted ones.
+struct ValueIndexes {
+    std::uint64_t newest = 0;  // the highest ModifyIndex
+    // X-Consul-Index follows from the stored versions, so a restart of the agent keeps it. Unlike
+    // `newest`, it also changes when an earlier write arrives late or wins a conflict. It begins
+    // above the times in milliseconds that older agents have sent, so an upgrade does not lower it.
+    std::uint64_t of_all = std::uint64_t{1} << 42U;
+
+    void add(const store::Version& version) {
+        constexpr std::uint64_t kPerGeneration = 65'536;
+        newest = std::max(newest, modify_index_of(version));
+        of_all += version.gen * kPerGeneration +
+                  static_cast<std::uint64_t>(version.wall.ms) % kPerGeneration;
+    }
+};
+
+// That one, or all that begin like it. `indexes` also counts the deleted ones.
 std::vector<Value> values_of(const ClusterView& cluster, const std::string& key, bool all,
-                             std::uint64_t* newest = nullptr) {
+                             ValueIndexes* indexes = nullptr) {
     std::vector<Value> out;
     const std::string from = std::string{agent::kKvPrefix} + key;
     const auto& map = cluster.store().map();
@@ -43,7 +58,7 @@ std::vector<Value> values_of(const ClusterView& cluster, const std::string& key,
         const auto* version = map.find(at->first);
         if (version == nullptr) continue;
         const auto index = modify_index_of(*version);
-        if (newest != nullptr) *newest = std::max(*newest, index);
+        if (indexes != nullptr) indexes->add(*version);
         if (version->tombstone) continue;
         out.push_back({at->first.substr(agent::kKvPrefix.size()), index, version->body});
     }
@@ -116,11 +131,15 @@ void read(const FaceCall& call, const std::string& sent) {
         }
         return to_response(out);
     };
-    std::uint64_t newest = 0;
-    if (call.has("index")) values_of(call.cluster(), key, all, &newest);
+    const auto indexes = [&node = call.node, key, all] {
+        ValueIndexes out;
+        values_of(node.member()->cluster(), key, all, &out);
+        return out;
+    };
     answer_when_new(
         call, {std::string{agent::kKvPrefix} + key},
-        [make](const Directory::Respond& respond) { respond(make()); }, newest);
+        [make](const Directory::Respond& respond) { respond(make()); },
+        call.has("index") ? indexes().newest : 0, [indexes] { return indexes().of_all; });
 }
 
 // Returns a callback for `count` writes. It answers after the last one, with an error if any

@@ -80,9 +80,10 @@ bool is_default_scope(const std::string& name) {
 }
 
 void answer_when_new(const FaceCall& call, const Changes::Prefixes& prefixes, MakeResponse make,
-                     std::uint64_t modify_index) {
+                     std::uint64_t modify_index, std::function<std::uint64_t()> index_of) {
     auto& changes = call.node.changes();
-    const auto now = changes.last(prefixes);
+    if (!index_of) index_of = [&changes, prefixes] { return changes.last(prefixes); };
+    const auto now = index_of();
     const auto seen = parse_number<std::uint64_t>(call.word("index")).value_or(0);
     const auto asked = call.has("wait") ? parse_wait(call.word("wait")) : kWaitMost;
     if (!asked) {
@@ -94,11 +95,11 @@ void answer_when_new(const FaceCall& call, const Changes::Prefixes& prefixes, Ma
         return read_now(call.node, make, now, consistent, call.respond);
     }
     const auto wait = asked->count() == 0 ? kWaitMost : std::min(*asked, kWaitMost);
-    changes.await(prefixes, now, wait,
-                  [&changes, &node = call.node, prefixes, make = std::move(make), consistent,
-                   respond = call.respond] {
+    changes.await(prefixes, changes.last(prefixes), wait,
+                  [&node = call.node, index_of = std::move(index_of), make = std::move(make),
+                   consistent, respond = call.respond] {
                       if (node.member() == nullptr) return;  // It has left its cluster.
-                      read_now(node, make, changes.last(prefixes), consistent, respond);
+                      read_now(node, make, index_of(), consistent, respond);
                   });
 }
 

@@ -21,9 +21,10 @@ using MakeResponse = std::function<void(const Directory::Respond& respond)>;
 
 // Answers what `make` gives: at once, or, if the client names the number of what it has seen
 // (`index`), as soon as something below the prefixes has changed since. `modify_index` is a second
-// number that stands for the present state; 0: there is none.
+// number that stands for the present state; 0: there is none. Without `index_of`, the index is
+// the number of the last change, which a restart of the agent changes.
 void answer_when_new(const FaceCall& call, const Changes::Prefixes& prefixes, MakeResponse make,
-                     std::uint64_t modify_index = 0);
+                     std::uint64_t modify_index = 0, std::function<std::uint64_t()> index_of = {});
 
 // The value of a boolean parameter; an empty one is true. Nothing: it is none.
 [[nodiscard]] std::optional<bool> parse_switch(const std::string& text);

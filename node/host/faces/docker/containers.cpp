@@ -18,6 +18,11 @@ namespace {
 
 using nlohmann::json;
 
+// Log viewers read from this time on. An older node reports only the last change of state.
+WallTime start_of(const placement::Claim& claim) {
+    return claim.started.ms == 0 ? claim.since : claim.started;
+}
+
 // nginx-proxy routes by these, and without NETWORK_ACCESS it makes an internal host public.
 bool is_routing_variable(std::string_view name) {
     constexpr auto kNames = std::to_array<std::string_view>(
@@ -151,7 +156,8 @@ std::int32_t exit_code_of(const Container& container) {
 std::string status_of(const Container& container, WallTime now) {
     if (container.state == "created") return "Created";
     if (container.state == "dead") return "Dead";
-    const auto age = time_since(container.claim.since, now);
+    const auto age =
+        time_since(container.is_running() ? start_of(container.claim) : container.claim.since, now);
     if (!container.is_running()) {
         return (container.has_ended() ? "Exited (" : "Restarting (") +
                std::to_string(exit_code_of(container)) + ") " + age + " ago";
@@ -175,7 +181,7 @@ const std::string& listed_members(const Scope& scope, const Container& container
                           {"Image", shown.image},
                           {"ImageID", image_id(shown.image)},
                           {"Command", join(command_line(shown), " ")},
-                          {"Created", container.claim.since.ms / 1000},
+                          {"Created", start_of(container.claim).ms / 1000},
                           {"State", container.state},
                           {"Ports", listed_ports(container)},
                           {"Labels", labels_of(container)},
@@ -214,6 +220,7 @@ bool is_out_of_memory(const placement::Claim& claim) {
 json state_json(const Scope& scope, const Container& container) {
     const auto& claim = container.claim;
     const bool has_stopped = !container.is_running() && container.state != "created";
+    const bool has_started = container.is_running() || (has_stopped && claim.started.ms != 0);
     // The detail of a claim can quote the output of a check.
     const bool shows_output = scope.options.shows_environment;
     json out = {{"Status", container.state},
@@ -224,7 +231,7 @@ json state_json(const Scope& scope, const Container& container) {
                 {"Dead", container.state == "dead"},
                 {"ExitCode", exit_code_of(container)},
                 {"Error", shows_output && has_stopped ? claim.detail : ""},
-                {"StartedAt", docker_time(container.is_running() ? claim.since : WallTime{})},
+                {"StartedAt", docker_time(has_started ? start_of(claim) : WallTime{})},
                 {"FinishedAt", docker_time(has_stopped ? claim.since : WallTime{})}};
     if (container.shown_health().empty()) return out;
     json log = json::array();
@@ -335,7 +342,7 @@ void inspect_container(const Query& query) {
         {"NanoCpus", std::uint64_t{shown.need.cpu_milli} * 1'000'000}};
     query.reply({{"Id", container->id},
                  {"Name", "/" + container->names.front()},
-                 {"Created", docker_time(container->claim.since)},
+                 {"Created", docker_time(start_of(container->claim))},
                  {"Path", path},
                  {"Args", arguments},
                  {"Image", image_id(shown.image)},

@@ -122,6 +122,8 @@ private:
         bool is_listed = true;
         bool may_write = true;
         bool has_caught_up = false;
+        WallTime last_time{};
+        std::uint32_t repeats = 0;  // of `last_time`
         Alarm pause;
     };
 
@@ -274,8 +276,20 @@ private:
         return text;
     }
 
+    // The lines of about a second share their time, and Loki drops a line that repeats both the
+    // text and the time. So the nanoseconds count these lines.
+    static std::string distinct_time(Source& source, WallTime at) {
+        const bool is_repeated = std::exchange(source.last_time, at) == at;
+        source.repeats = is_repeated ? (source.repeats + 1) % 1'000'000 : 0;
+        auto out = docker_time(at);
+        if (!out.ends_with("000000Z")) return out;
+        const auto count = std::to_string(source.repeats);
+        out.resize(out.size() - 1 - count.size());
+        return out + count + "Z";
+    }
+
     // Returns false if it has met a line after `until`.
-    bool send_lines(const Source& source, const json& lines) {
+    bool send_lines(Source& source, const json& lines) {
         std::string frames;
         bool is_in_time = true;
         for (const auto& line : lines) {
@@ -284,7 +298,7 @@ private:
             if (!is_in_time) break;
             const bool is_stderr = api::text_at(line, "stream") == "stderr";
             if (is_stderr ? !options_.has_stderr : !options_.has_stdout) continue;
-            std::string text = options_.has_timestamps ? docker_time(at).append(" ") : "";
+            std::string text = options_.has_timestamps ? distinct_time(source, at).append(" ") : "";
             text.append(source.details).append(content_of(line));
             add_frame(frames, is_stderr ? FrameType::Stderr : FrameType::Stdout, text);
         }

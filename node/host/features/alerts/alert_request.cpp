@@ -41,6 +41,9 @@ json plain_alert_body(const placement::SendAlert& send, const std::string& clust
             {"subject", send.subject},
             {"text", escaped_for_slack(alert.message)},
             {"message", alert.message},
+            // Discord requires `content`, of at most 2000 characters, and would obey "@everyone".
+            {"content", alert.message.substr(0, 2000)},
+            {"allowed_mentions", {{"parse", json::array()}}},
             {"at", show_time(alert.at)},
             {"cluster", cluster},
             {"node", alert.node},

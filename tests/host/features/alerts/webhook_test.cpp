@@ -39,6 +39,13 @@ TEST(AlertBody, EscapesOnlyTheTextThatSlackShows) {
     EXPECT_EQ(body.at("message").get<std::string>(), "<!channel> & more");
 }
 
+TEST(AlertBody, HasContentForDiscordThatMentionsNobody) {
+    const placement::SendAlert send{.alert = {.message = std::string(3000, 'x')}};
+    const auto body = nlohmann::json::parse(alert_request(send, "c1", {}).body);
+    EXPECT_EQ(body.at("content").get<std::string>(), std::string(2000, 'x'));
+    EXPECT_EQ(body.at("allowed_mentions").dump(), R"({"parse":[]})");
+}
+
 TEST(AlertBody, ResolvesAnOutageAtAlertmanagerWithTheSameLabels) {
     placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager},
                               .subject = "shop/web",
