@@ -1,6 +1,7 @@
 #include "cli/run.h"
 
 #include "cli/frame/commands.h"
+#include "cli/images/restart.h"
 #include "cli/nodes/offers.h"
 
 #include <utility>
@@ -27,6 +28,7 @@ void add_commands(Program& program) {
     add_stats_command(program);
     add_inspect_command(program);
     add_scale_commands(program);
+    add_restart_command(program);
     add_release_commands(program);
     add_abort_command(program);
     add_history_commands(program);

@@ -1,5 +1,7 @@
 // `shoal scale NAME=N...`, `stop`, `start`, `restart` and `rm NAME...`: how much of jobs runs, for
 // several at once, and waiting.
+#include "cli/jobs/scale.h"
+
 #include "cli/data/volume_recovery.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
@@ -27,12 +29,6 @@
 
 namespace shoal::cli {
 namespace {
-
-struct ScaleArguments {
-    std::vector<std::string> words{};
-    bool detach = false;
-    bool force = false;
-};
 
 // Several writes, one after another. One that fails does not keep the others from being tried: each
 // is a wish of its own.
@@ -121,7 +117,7 @@ constexpr Verb kStop{"stop", "stopped",
                      "stop all replicas of jobs and keep the jobs; 'start' runs them again"};
 constexpr Verb kStart{"start", "started",
                       "start jobs that are stopped, or whose replicas have all exited or failed"};
-constexpr Verb kRestart{"restart", "restarting", "restart jobs with a rolling update"};
+constexpr Verb kRestart{"restart", "restarting", ""};
 
 // Returns the jobs that may depend on the job: those of its project, or all if it has no project.
 Outcome<std::vector<Job>> possible_dependents(Context& context, const std::string& name) {
@@ -217,10 +213,20 @@ void warn_of_canary_restarts(Context& context, const std::vector<std::string>& n
     }
 }
 
+// All jobs get their new images in one release, which one rollback undoes.
+Request refresh_request(const std::string& name, const std::string& release) {
+    return {.wanted = "restart job '" + name + "'",
+            .method = "POST",
+            .path = job_path(name) + "/refresh",
+            .query = {{"release", release}, {"message", "restart --pull"}},
+            .body = Json::object()};
+}
+
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
     const auto jobs = jobs_to_change(context, arguments.words, verb.word);
     if (!jobs) return failed(jobs.error());
+    const auto release = arguments.pull ? context.world.draw_id() : "";
     Written done;
     for (const auto& job : *jobs) {
         const auto action = verb_for_job(context, verb, job, arguments.words);
@@ -229,6 +235,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
             continue;
         }
         const auto request = [&](const std::string& name) {
+            if (arguments.pull) return refresh_request(name, release);
             return Request{.wanted = fmt::format("{} job '{}'", verb.word, name),
                            .method = "POST",
                            .path = job_path(name) + "/" + action->word,
@@ -270,6 +277,10 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 
 }  // namespace
 
+Outcome<Exit> restart_jobs(Context& context, const ScaleArguments& arguments) {
+    return turn(context, kRestart, arguments);
+}
+
 void add_scale_commands(Program& program) {
     auto arguments = std::make_shared<ScaleArguments>();
     auto scaling =
@@ -281,7 +292,7 @@ void add_scale_commands(Program& program) {
     scaling.add_flag("-d,--detach", arguments->detach,
                      "do not wait until the replicas are healthy");
 
-    for (const auto* verb : {&kStop, &kStart, &kRestart}) {
+    for (const auto* verb : {&kStop, &kStart}) {
         auto turning = program.command(
             program.root(), verb->word, verb->help,
             [arguments, verb](Context& context) { return turn(context, *verb, *arguments); },

@@ -89,6 +89,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/jobs/{name}/stop", Permission::ManageJob},
     {"POST", "/v1/jobs/{name}/start", Permission::ManageJob},
     {"POST", "/v1/jobs/{name}/restart", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/refresh", Permission::ManageJob},
     {"POST", "/v1/jobs/{name}/run", Permission::ManageJob},
     {"POST", "/v1/jobs/{name}/renew", Permission::ManageJob},
     {"POST", "/v1/jobs/{name}/pause", Permission::ManageJob},

@@ -70,6 +70,11 @@ void read_containers(Pod& pod) {
     compose::Service& service = pod.workload.service;
     const auto policy = containers.front()["imagePullPolicy"].choice("IfNotPresent Always Never");
     if (policy != "IfNotPresent") service.pull_policy = lower(policy);
+    if (policy == "Always") {
+        spec.report().remark_once(containers.front()["imagePullPolicy"].mark(),
+                                  "imagePullPolicy: 'shoal up' and 'shoal restart --pull' ask the "
+                                  "registry; other restarts and scheduled runs keep the image");
+    }
     std::set<std::string> names;
     const auto read = [&](const Field& container) {
         const Field own_policy = container["imagePullPolicy"];

@@ -169,6 +169,25 @@ class LookUps(RegistryTest):
         registry.server_close()
         self.assertIn("using the image that is already known", up(0, "--pull"))
 
+    def test_only_a_restart_with_pull_follows_the_tags(self):
+        registry = self.registry()
+        old = registry.manifest["digest"]
+        names = [f"{registry.host}/{name}" for name in ("x:1", "y:1", "z")]
+        self.apply(self.agent, name="web", image=names[0], replicas=0,
+                   containers=[{"name": "tagged", "image": names[1]}, {"name": "fixed", "image": f"{names[2]}@{old}"}])
+        new = registry.add(MANIFEST, **json.loads(registry.content[old]), annotations={"version": "2"})
+        registry.tag("1", new)
+
+        def digests_after(code, *words):
+            self.ends(code, *words, "-d", "web")
+            job = self.job(self.agent, "web")
+            return [one["image"].partition("@")[2] for one in (job, *job["containers"])]
+        self.assertEqual(digests_after(0, "restart"), [old] * 3)
+        self.assertEqual(digests_after(0, "restart", "--pull"), [new["digest"], new["digest"], old])
+        self.assertEqual(digests_after(0, "rollback", "-y"), [old] * 3)
+        registry.refusal = lambda request: (403, b"", {})
+        self.assertEqual(digests_after(1, "restart", "--pull"), [old] * 3)
+
     def test_a_wait_is_shown(self):
         host = self.registry(lambda request: (429, b"", {"Retry-After": 50})).host
         pull = self.agent.api("POST", "/v1/pulls", {"image": f"{host}/x:1"})[1]["id"]

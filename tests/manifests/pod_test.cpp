@@ -12,6 +12,12 @@ std::string data_objects() {
            object("Secret", "keys", "data: {P: b2xk, Q: cQ==}, stringData: {P: new}");
 }
 
+TEST(Pod, ThePullPolicyAlwaysGetsARemark) {
+    EXPECT_THAT(loaded(workload({.container = "imagePullPolicy: Always,"})).remarks,
+                ::testing::Contains(::testing::Field(&compose::Problem::what,
+                                                     ::testing::HasSubstr("restart --pull"))));
+}
+
 TEST(Pod, ContainersHaveRolesAndTheirOwnItems) {
     const auto pod = template_with(
         {.pod =

@@ -35,6 +35,8 @@ class Hooks(ProcessTest):
         first = self.epoch(a, "shop/web/pre-1")
         self.up(a, shop(1, pre_start=[PASSES]))
         self.assertEqual(a.cli("restart", "-d", "shop").out.count("restarting"), 1)
+        status, refusal = a.api("POST", "/v1/jobs/shop/web/refresh", {})
+        self.assertEqual((status, refusal["error"]["hint"]), (409, "shoal up --pull"))
         self.assertEqual(self.epoch(a, "shop/web/pre-1"), first)
 
         ran = self.up(a, shop(2, pre_start=[PASSES]))

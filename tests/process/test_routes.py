@@ -204,7 +204,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/stats", query="?nodes=all")
         self.settles(a, "GET /v1/stats", lambda usage: usage["disks"], query="?disks=true")
         self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})
-        for verb in ("restart", "stop", "start"):
+        for verb in ("restart", "refresh", "stop", "start"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "shop/web", body={})
         self.ask(a, "DELETE /v1/jobs/{name}", "shop/web")
 

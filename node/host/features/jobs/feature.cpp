@@ -38,6 +38,7 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
     {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
     {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas with a rolling update", restart_job},
+    {"POST", "/v1/jobs/{name}/refresh", Who::Member, "acks:number submission:text release:text user:text message:text", "{}", "Written name:text", "restarts a job with the images that the cluster now knows for its tags", refresh_job},
     {"POST", "/v1/jobs/{name}/run", Who::Member, kOfWrite, "at?:text no_deps?:flag", "Written name:text", "requests a run of a scheduled or manual job", request_run},
     {"POST", "/v1/jobs/{name}/renew", Who::Member, kOfWrite, "ttl_ms?:number", "Written name:text", "restarts the time to live of a job", renew_job},
     {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},

@@ -20,6 +20,7 @@ void renew_job(const Call& call);
 void pause_job(const Call& call);
 void resume_job(const Call& call);
 void promote_job(const Call& call);
+void refresh_job(const Call& call);
 void weigh_job(const Call& call);
 void delete_job(const Call& call);
 

@@ -31,22 +31,6 @@ bool is_image_lost(const ClusterView& cluster, const std::string& image) {
            images::holders_of(cluster, digest).empty();
 }
 
-// Puts the content of stored files back into the job, as a client would have sent it.
-OperationResult<void> inline_stored_files(const Sight& sight, job::Spec& spec) {
-    for (job::File& file : spec.container.files) {
-        if (!file.is_stored()) continue;
-        auto content = agent::stored_content(file.stored, sight.cluster.store());
-        if (!content || sight.signer.digest(content->view()) != file.stored.digest) {
-            return reject(Errc::Conflict,
-                          spec.name + ": this node lacks the content of the file " + file.target,
-                          "use another node, or deploy the earlier file");
-        }
-        file.content = std::move(*content);
-        file.stored = {};
-    }
-    return {};
-}
-
 OperationResult<void> prepare_restored_job(const Member& member, job::Spec& spec) {
     const Sight sight = member.sight();
     for (const auto& image : job::pod_images(spec.container)) {
@@ -197,6 +181,21 @@ void find_next_image(Member& member, const std::shared_ptr<RollbackRun>& run, st
 }
 
 }  // namespace
+
+OperationResult<void> inline_stored_files(const Sight& sight, job::Spec& spec) {
+    for (job::File& file : spec.container.files) {
+        if (!file.is_stored()) continue;
+        auto content = agent::stored_content(file.stored, sight.cluster.store());
+        if (!content || sight.signer.digest(content->view()) != file.stored.digest) {
+            return reject(Errc::Conflict,
+                          spec.name + ": this node lacks the content of the file " + file.target,
+                          "use another node, or deploy the earlier file");
+        }
+        file.content = std::move(*content);
+        file.stored = {};
+    }
+    return {};
+}
 
 OperationResult<PreparedRollback> prepare_rollback(const Member& member,
                                                    const ReleaseHistory& history,

@@ -44,4 +44,7 @@ struct RollbackRequest {
 void carry_out_rollback(Member& member, const RollbackRequest& request, PreparedRollback prepared,
                         const RollbackCallback& done);
 
+// Puts the content of stored files back into the job, as a client would have sent it.
+[[nodiscard]] OperationResult<void> inline_stored_files(const Sight& sight, job::Spec& spec);
+
 }  // namespace shoal::host::jobs

@@ -1,0 +1,57 @@
+#include "cli/images/restart.h"
+
+#include "cli/images/pull.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/jobs/scale.h"
+#include "node/api/image_name.h"
+
+#include <memory>
+#include <set>
+
+namespace shoal::cli {
+namespace {
+
+// Asks the registries for the tags of the jobs. Images that were built or loaded have no registry.
+Outcome<void> pull_tags_of(Context& context, const std::vector<std::string>& words) {
+    const auto names = jobs_to_change(context, words, "restart");
+    if (!names) return failed(names.error());
+    std::set<std::string> tags;
+    for (const auto& name : *names) {
+        const auto job = fetch_job(context.client, name, "restart job '" + name + "'");
+        if (!job) return failed(job.error());
+        tags.insert(api::unpinned(job->image));
+        for (const auto& container : job->containers) {
+            tags.insert(api::unpinned(container.image));
+        }
+    }
+    const auto known = known_images(context);
+    if (!known) return failed(known.error());
+    std::vector<WantedImage> wanted;
+    for (const auto& tag : tags) {
+        if (known->contains(tag) && !known->at(tag).from_registry) continue;
+        wanted.push_back({.name = tag, .anew = true});
+    }
+    return know_images(context, wanted);
+}
+
+Outcome<Exit> run_restart(Context& context, const ScaleArguments& arguments) {
+    const auto pulled = arguments.pull ? pull_tags_of(context, arguments.words) : Outcome<void>{};
+    if (!pulled) return failed(pulled.error());
+    return restart_jobs(context, arguments);
+}
+
+}  // namespace
+
+void add_restart_command(Program& program) {
+    auto arguments = std::make_shared<ScaleArguments>();
+    auto command =
+        program.command(program.root(), "restart", "restart jobs with a rolling update",
+                        [arguments](Context& context) { return run_restart(context, *arguments); },
+                        {.acks = true, .objects = Objects::Jobs});
+    command.add_option("NAME", arguments->words, "job or project").required();
+    command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas");
+    command.add_flag("--pull", arguments->pull,
+                     "use the images that the jobs' tags now have in their registries");
+}
+
+}  // namespace shoal::cli
