@@ -66,9 +66,9 @@ class Obstacles(AcmeTest):
         address, root = self.start_pebble(self.first, externalAccountBindingRequired=True,
                                           externalAccountMACKeys={"customer": key})
         self.until(lambda: self.point_names_at(self.network + "200") is None, "the name leads elsewhere")
-        self.assertIn("is missing", self.shoal("gateway", "set", "acme-eab=eab", code=2).err)
+        self.assertIn("is missing", self.shoal("gateway", "set", "acme-eab=eab", code=1).err)
         self.shoal("secret", "put", "eab", stdin=key.encode())
-        self.assertIn("KEY_ID:HMAC_KEY", self.shoal("gateway", "set", "acme-eab=eab", code=2).err)
+        self.assertIn("KEY_ID:HMAC_KEY", self.shoal("gateway", "set", "acme-eab=eab", code=1).err)
         self.shoal("secret", "put", "eab", stdin=f"customer:{key}\n".encode())
         self.shoal("gateway", "set", "acme-eab=eab")
         self.use_ca(f"https://{address}/dir")
