@@ -186,6 +186,12 @@ void Cluster::pause(Host host) {
     if (!machine(host).runs() || machine(host).paused) return;
     ++counters_.pauses;
     machine(host).paused = true;
+    machine(host).stalled = false;
+}
+
+void Cluster::stall(Host host) {
+    pause(host);
+    machine(host).stalled = true;
 }
 
 void Cluster::resume(Host host) {
@@ -194,6 +200,7 @@ void Cluster::resume(Host host) {
     m.paused = false;
     m.steady_since = now_;
     const auto instance = m.instance;
+    if (m.stalled) step(m, agent::Tick{wall(m)});  // Its timer can fire before it reads a socket.
     for (auto& input : std::exchange(m.backlog, {})) {
         if (!m.runs() || m.instance != instance) return;
         step(m, input);

@@ -101,7 +101,8 @@ public:
     bool join_anew(Host host);
     void kill_agent(Host host);  // containers run on
     void kill_host(Host host);   // containers die too
-    void pause(Host host);
+    void pause(Host host);       // like a virtual machine: it completes no handshake
+    void stall(Host host);       // pauses only the agent
     void resume(Host host);
     // The runtime goes away, for that reason, or is back (empty); what runs runs on.
     void trouble_runtime(Host host, const std::string& why);

@@ -103,6 +103,11 @@ void Cluster::probe(Machine& from, const agent::ProbeStream& effect) {
             answer.reach = membership::Reach::Answered;
             answer.heard_our_datagrams = true;
             wait = network_.delay() + network_.delay();
+        } else if (there == Call::Passes && target.paused && target.stalled) {
+            answer.connected = true;
+            auto opened = answer;
+            opened.interim = true;
+            schedule(now_ + network_.delay() * 2, ForNode{from.host, from.instance, opened});
         }
     }
     schedule(now_ + wait, ForNode{from.host, from.instance, answer});

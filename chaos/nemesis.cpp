@@ -234,7 +234,11 @@ void Nemesis::one_way() {
 
 void Nemesis::pause() {
     const Host victim = any();
-    cluster_.pause(victim);
+    if (cluster_.counters().pauses % 2 == 0) {
+        cluster_.stall(victim);
+    } else {
+        cluster_.pause(victim);
+    }
     cluster_.at(cluster_.now() + between(50, 15'000), [this, victim] { cluster_.resume(victim); });
 }
 

@@ -57,6 +57,7 @@ struct Machine {
 
     Power power = Power::HostDown;
     bool paused = false;
+    bool stalled = false;  // if paused: only the agent is, and its host accepts connections
     bool leaving = false;  // was told to leave, and is not back
     bool left = false;
     bool lost = false;           // never comes back

@@ -16,6 +16,21 @@ using std::chrono::seconds;
 constexpr std::size_t kInquiriesMax = 64;
 constexpr std::size_t kAccusersMax = 4;  // more shorten nothing
 constexpr Duration kCountEvery = seconds{1};
+constexpr Duration kHandshakeWait = std::chrono::milliseconds{450};  // as long as a witness waits
+// With so many probes under way, as after a large partition, suspects get none of their own.
+constexpr std::size_t kOpenProbesMax = 256;
+
+// What the accuser has found itself; nothing while a stalled agent has its grace period.
+std::optional<Reach> own_finding(Instant now, const Inquiry& inquiry, const Stalls& stalls) {
+    if (inquiry.refused) return Reach::Refused;
+    return stalls.judge(now, inquiry.question.target, inquiry.started);
+}
+
+// Whether the claim about a stalled agent already says all that witnesses could confirm.
+bool is_stall_known(Instant now, const Claim& claim, const Stalls& stalls) {
+    const auto reach = stalls.judge(now, claim.about, now);
+    return reach != Reach::Silent && claim.health >= (reach ? Health::AgentDown : Health::Suspect);
+}
 
 }  // namespace
 
@@ -39,6 +54,7 @@ void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& 
     // A node whose local health is bad accuses nobody (Lifeguard), and neither does one that hears
     // nobody. A refusal, however, is not this node's fault.
     if (!refused && (!awareness_.may_accuse() || hears_nobody())) return;
+    if (!refused && is_stall_known(now, *entry->claim, stalls_)) return;
     const Quorum quorum = quorum_of(electorate(now));
     if (quorum.needed == 0) {
         if (refused) {
@@ -59,7 +75,8 @@ void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& 
                     .needed = quorum.needed,
                     .waiting_for = witnesses_of(*entry->claim, roster_, quorum, now),
                     .again_at = now + config_.vote_deadline / 2,
-                    .ends = now + config_.vote_deadline};
+                    .ends = now + config_.vote_deadline,
+                    .started = now};
     for (const Witness& witness : inquiry.waiting_for) {
         ask_witness(inquiry, witness.node, out);
     }
@@ -118,14 +135,15 @@ void Membership::hear(Instant now, const Receive& from, const VoteReply& reply, 
 void Membership::certify(Instant now, const Inquiry& inquiry, Effects& out) {
     const Entry* entry = roster_.find(inquiry.question.target);
     if (entry == nullptr || entry->claim->incarnation != inquiry.question.incarnation) return;
-    const bool refused = inquiry.refused ||
+    const auto ours = own_finding(now, inquiry, stalls_);
+    if (!ours) return conclude_alone(now, inquiry, out);
+    const bool refused = ours == Reach::Refused ||
                          std::any_of(inquiry.elected.begin(), inquiry.elected.end(),
                                      [](const Vote& vote) { return vote.reach == Reach::Refused; });
     Claim verdict = *entry->claim;
     verdict.health = refused ? Health::AgentDown : Health::Dead;
     verdict.accusation = Accusation{self(), inquiry.question.number, inquiry.elected};
-    const Reach ours = inquiry.refused ? Reach::Refused : Reach::Silent;
-    verdict.accusation->votes.push_back(sign_vote(inquiry.question, ours, signer_));
+    verdict.accusation->votes.push_back(sign_vote(inquiry.question, *ours, signer_));
     take(now, std::move(verdict), true, out);
 }
 
@@ -135,7 +153,8 @@ void Membership::conclude_alone(Instant now, const Inquiry& inquiry, Effects& ou
     const NodeId& node = inquiry.question.target;
     const Entry* entry = roster_.find(node);
     if (entry == nullptr || entry->claim->incarnation != inquiry.question.incarnation) return;
-    if (inquiry.refused) {
+    const auto ours = own_finding(now, inquiry, stalls_);
+    if (ours == Reach::Refused) {
         find_out(now, node, Finding::Refused, out);
         return;
     }
@@ -144,7 +163,7 @@ void Membership::conclude_alone(Instant now, const Inquiry& inquiry, Effects& ou
         return is_present(one) && one.claim->about != node;
     });
     const Quorum around = quorum_of(static_cast<std::size_t>(others) + 2);
-    if (around.needed > 0 && inquiry.votes() >= around.needed) {
+    if (ours && around.needed > 0 && inquiry.votes() >= around.needed) {
         find_out(now, node, Finding::Silent, out);
         // Tell the others on this side of a cut, so that each need not find out by itself.
         suspect(now, *entry, out);
@@ -217,7 +236,16 @@ void Membership::suspect(Instant now, const Entry& entry, Effects& out) {
     learn(now, std::move(accused), out);
 }
 
+void Membership::Suspicion::end_at(Instant now, Instant end) {
+    end = std::max(end, not_before);
+    if (probed && end <= ends) return;  // The probe gets its full time.
+    probed.reset();
+    ends = end;
+    probe_at = std::max(end - kHandshakeWait, now + Duration{1});
+}
+
 void Membership::give_time(Instant now, const Claim& suspect) {
+    stalls_.accused(now, suspect.about);
     Suspicion& suspicion =
         suspicions_.try_emplace(suspect.about, Suspicion{.since = now}).first->second;
     if (suspect.accusation && suspicion.accusers.size() < kAccusersMax) {
@@ -228,7 +256,7 @@ void Membership::give_time(Instant now, const Claim& suspect) {
     }
     const std::size_t members = roster_.staying() + 1;
     const Duration shortest = suspicion_time(config_.suspicion_factor, members, config_.period);
-    suspicion.ends = suspicion.since + shrunk(shortest, suspicion.accusers.size(), members);
+    suspicion.end_at(now, suspicion.since + shrunk(shortest, suspicion.accusers.size(), members));
 }
 
 // This node hears nobody at all. All others become unreachable to it, whatever its own health.
@@ -240,7 +268,7 @@ void Membership::doubt_everybody(Instant now) {
         if (!is_present(entry)) continue;
         Suspicion& one =
             suspicions_.try_emplace(entry.claim->about, Suspicion{.since = now}).first->second;
-        one.ends = std::min(one.ends, now + time);
+        one.end_at(now, std::min(one.ends, now + time));
     }
 }
 
@@ -261,12 +289,28 @@ void Membership::believe_again(Instant now) {
 
 void Membership::expire_suspicions(Instant now, Effects& out) {
     std::vector<NodeId> due;
-    for (const auto& [node, suspicion] : suspicions_) {
-        if (suspicion.ends <= now) due.push_back(node);
+    for (const auto& [node, one] : suspicions_) {
+        if ((one.probed ? one.ends : one.probe_at) <= now) due.push_back(node);
     }
     for (const NodeId& node : due) {
-        suspicions_.erase(node);
-        find_out(now, node, Finding::Silent, out);
+        Suspicion& one = suspicions_.at(node);
+        const Entry* entry = roster_.find(node);
+        if (entry == nullptr) {
+            suspicions_.erase(node);
+        } else if (!one.probed) {
+            one.probed = now;
+            one.ends = now + kHandshakeWait;
+            if (questions_.size() < kOpenProbesMax)
+                (void)probe_stream(*entry->claim, Purpose::Probe, out);
+        } else if (const auto reach = stalls_.judge(now, node, *one.probed)) {
+            suspicions_.erase(node);
+            find_out(now, node, reach == Reach::Refused ? Finding::Refused : Finding::Silent, out);
+        } else {
+            stalls_.accused(now, node);
+            one.not_before = stalls_.grace_ends(now, node);
+            one.end_at(now, one.not_before);
+            suspect(now, *entry, out);
+        }
     }
 }
 
@@ -299,6 +343,7 @@ void Membership::alive_again(Instant now, Entry& entry, Effects& out) {
         find_out(now, node, Finding::None, out);
     }
     suspicions_.erase(node);
+    stalls_.cleared(node);
     if (!is_accused(*entry.claim)) return;
     if (entry.claim->health == Health::Suspect) give_time(now, *entry.claim);
     const auto [last, first] = told_.try_emplace(node, now);

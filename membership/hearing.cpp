@@ -177,6 +177,9 @@ void Membership::take(Instant now, const Shared<Claim>& claim, bool tell_others,
         old->boot != claim->boot) {
         inquiries_.erase(node);
     }
+    if (old->incarnation != claim->incarnation || claim->health == Health::Left) {
+        stalls_.cleared(node);
+    }
     if (claim->health == Health::Suspect && entry.finding == Finding::None) {
         give_time(now, *claim);
     } else {

@@ -21,6 +21,7 @@ constexpr Duration kRememberEvery = seconds{1};    // later changes are written 
 constexpr Duration kRememberRetry = seconds{10};   // all of it, on a disk that was full
 constexpr Duration kReserveRetry = seconds{1};
 constexpr Duration kSeekFor = seconds{30};  // datagrams are lost, and names take their time
+constexpr Duration kStallShownFor = seconds{5};
 constexpr std::size_t kGreetedMax = 16;
 const char* const kIncarnationRow = "membership/incarnation";
 
@@ -40,7 +41,7 @@ Incarnation read_incarnation(ByteView bytes) {
     return out < kIncarnationMax ? out : 0;
 }
 
-Member member_of(const Entry& entry) {
+Member member_of(const Entry& entry, const Stalls& stalls, Instant now) {
     return {.claim = *entry.claim,
             .standing = standing_of(entry),
             .since = entry.since.instant(),
@@ -50,7 +51,10 @@ Member member_of(const Entry& entry) {
             .link = entry.link,
             .heard = entry.heard.instant(),
             .streams_blocked = entry.streams_blocked,
-            .exclusion = entry.exclusion()};
+            .exclusion = entry.exclusion(),
+            .stalled = standing_of(entry) != Standing::Alive && entry.link != Reach::Refused &&
+                       stalls.accepts_connections(entry.claim->about,
+                                                  std::max(now, Instant{}) - kStallShownFor)};
 }
 
 bool anybody_present(const Roster& roster) {
@@ -108,11 +112,10 @@ Effects Membership::step(Instant now, const Input& input) {
 }
 
 Instant Membership::wakeup() const {
-    Instant next = std::min({period_ends_, gossip_at_, seeds_at_, leave_ends_, memory_at_,
-                             retry_reserve_at_, absent_at_});
+    Instant next = std::min(period_ends_, absent_at_);
     if (probe_) next = std::min({next, probe_->ask_others_at, probe_->ends});
     for (const auto& [node, suspicion] : suspicions_) {
-        next = std::min(next, suspicion.ends);
+        next = std::min(next, suspicion.probed ? suspicion.ends : suspicion.probe_at);
     }
     for (const auto& [sequence, relay] : relays_) {
         next = std::min(next, relay.nack_at);
@@ -126,7 +129,8 @@ Instant Membership::wakeup() const {
     for (const auto& [node, one] : examinations_) {
         next = std::min({next, one.ping_at, one.ends, one.forget_at});
     }
-    return next;
+    return std::min({std::max(next, stalls_.resumes_at()), gossip_at_, seeds_at_, leave_ends_,
+                     memory_at_, retry_reserve_at_});
 }
 
 std::vector<Member> Membership::members() const {
@@ -134,7 +138,7 @@ std::vector<Member> Membership::members() const {
     out.reserve(roster_.entries().size() + 1);
     out.push_back(*find(self()));
     for (const Entry& entry : roster_.entries()) {
-        out.push_back(member_of(entry));
+        out.push_back(member_of(entry, stalls_, last_step_));
     }
     std::sort(out.begin(), out.end(),
               [](const Member& a, const Member& b) { return a.claim.about < b.claim.about; });
@@ -147,7 +151,7 @@ std::optional<Member> Membership::find(NodeId node) const {
     }
     const Entry* entry = roster_.find(node);
     if (entry == nullptr) return std::nullopt;
-    return member_of(*entry);
+    return member_of(*entry, stalls_, last_step_);
 }
 
 const Endpoint* Membership::endpoint_of(const NodeId& node) const {
@@ -165,6 +169,7 @@ void Membership::on(Instant now, const Start& start, Effects& out) {
     ours.zone = zone_of(start.zone);
     self_claim_ = std::move(ours);
     has_seeds_ = start.has_seeds;
+    stalls_.set_grace(std::clamp(start.stall_grace, Duration{}, kStallGraceMax));
     started_at_ = seeks_since_ = now;
     for (const Entry& entry : roster_.entries()) {
         report_change(entry, std::nullopt, out);
@@ -331,6 +336,12 @@ void Membership::on(Instant now, const Tick& /*tick*/, Effects& out) {
     }
     if (!speaking_) return;
     if (seeds_at_ <= now) retry_seeds(now, out);
+    if (!stalls_.postpones(now, wakeup())) follow_deadlines(now, out);
+    if (gossip_at_ <= now) gossip(now, out);
+    if (memory_at_ <= now) flush_memory(now, out);  // What was learnt just now.
+}
+
+void Membership::follow_deadlines(Instant now, Effects& out) {
     expire_suspicions(now, out);
     follow_inquiries(now, out);
     follow_examinations(now, out);
@@ -347,8 +358,6 @@ void Membership::on(Instant now, const Tick& /*tick*/, Effects& out) {
         // All known members may be gone for good while the names of the seeds lead to new ones.
         if (has_seeds_ && seeds_at_ == kNever && !anybody_present(roster_)) retry_seeds(now, out);
     }
-    if (gossip_at_ <= now) gossip(now, out);
-    if (memory_at_ <= now) flush_memory(now, out);  // What was learnt just now.
 }
 
 // ---- what is written down

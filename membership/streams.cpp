@@ -15,6 +15,14 @@ constexpr Duration kBreakCheckEvery = seconds{1};
 // So many failures in a row before people are told of a firewall.
 constexpr std::uint8_t kNoticeAfter = 5;
 
+void note_handshake(Instant now, const StreamProbed& probed, const Entry* entry, Stalls& stalls) {
+    stalls.probed(now, probed);
+    // This node may have missed the suspicion, or a new process may hang as it starts.
+    if (probed.connected && entry != nullptr && !is_present(*entry)) {
+        stalls.accused(now, probed.peer);
+    }
+}
+
 }  // namespace
 
 std::uint64_t Membership::probe_stream(const Claim& target, Purpose purpose, Effects& out) {
@@ -38,10 +46,12 @@ void Membership::on(Instant now, const StreamBroken& broken, Effects& out) {
 void Membership::on(Instant now, const StreamProbed& probed, Effects& out) {
     const auto asked = questions_.find(probed.question);
     if (!speaking_ || asked == questions_.end() || asked->second.peer != probed.peer) return;
+    Entry* entry = roster_.find(probed.peer);
+    note_handshake(now, probed, entry, stalls_);
+    if (probed.interim) return;
     const StreamQuestion question = asked->second;
     questions_.erase(asked);
     if (question.purpose == Purpose::Examination) return stream_examined(now, probed, out);
-    Entry* entry = roster_.find(probed.peer);
     if (entry == nullptr) return;
     const bool of_probe = probe_ && probe_->stream_question == probed.question;
     // For a present member, pings decide what its link is like.
@@ -67,7 +77,8 @@ void Membership::on(Instant now, const StreamProbed& probed, Effects& out) {
             // The agent was down already, and now its host is silent, too: its containers are gone
             // with it.
             const bool host_too = standing_of(*entry) == Standing::AgentDown &&
-                                  question.incarnation == entry->claim->incarnation;
+                                  question.incarnation == entry->claim->incarnation &&
+                                  stalls_.judge(now, probed.peer, now) == Reach::Silent;
             // Without witnesses, this node's own finding changes.
             if (host_too && entry->finding == Finding::Refused) {
                 find_out(now, probed.peer, Finding::Silent, out);

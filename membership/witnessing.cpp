@@ -57,7 +57,8 @@ void Membership::hear(Instant now, const Receive& from, const VoteRequest& reque
             .insert_or_assign(request.target, Examination{.incarnation = request.incarnation,
                                                           .at = at,
                                                           .askers = {asker},
-                                                          .ping_at = now})
+                                                          .ping_at = now,
+                                                          .started = now})
             .first->second;
     const Claim target{.about = request.target, .incarnation = request.incarnation, .endpoint = at};
     (void)probe_stream(target, Purpose::Examination, out);
@@ -96,7 +97,7 @@ void Membership::stream_examined(Instant now, const StreamProbed& probed, Effect
 }
 
 void Membership::follow_examinations(Instant now, Effects& out) {
-    std::vector<std::pair<NodeId, Reach>> over;
+    std::vector<std::pair<NodeId, std::optional<Reach>>> over;
     for (auto at = examinations_.begin(); at != examinations_.end();) {
         Examination& one = at->second;
         if (one.forget_at <= now) {
@@ -104,12 +105,18 @@ void Membership::follow_examinations(Instant now, Effects& out) {
             continue;
         }
         if (one.ping_at <= now) examine(now, at->first, one, out);
-        if (one.ends <= now)
-            over.emplace_back(at->first, one.refused ? Reach::Refused : Reach::Silent);
+        if (one.ends <= now) {
+            over.emplace_back(at->first, one.refused ? Reach::Refused
+                                                     : stalls_.judge(now, at->first, one.started));
+        }
         ++at;
     }
     for (const auto& [node, reach] : over) {
-        found(now, node, reach, out);
+        if (reach) {
+            found(now, node, *reach, out);
+        } else {
+            examinations_.erase(node);  // A stalled agent gets no vote during its grace period.
+        }
     }
 }
 

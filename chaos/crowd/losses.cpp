@@ -95,7 +95,7 @@ std::vector<Scenario> losses() {
          40, process_death, known_at_once},
         {"ten-crashes", "ten hosts fall silent at once", "p50 2.5 s, p99 4 s", 1000, 2, 100,
          ten_at_once, known_in_seconds},
-        {"stopped", "a process is stopped for 20 s and goes on", "p99 4 s, heals 10 s", 300, 2, 20,
+        {"stopped", "a machine is stopped for 20 s and goes on", "p99 4 s, heals 10 s", 300, 2, 20,
          stopped, known_while_stopped},
     };
 }

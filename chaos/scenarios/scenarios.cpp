@@ -26,6 +26,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
         {"shares", run_shares, 30},
+        {"stalls", run_stalls, 7},
         {"platforms", run_platforms, 30},
         {"history", run_history, 4},
         {"hooks", run_hooks, 6},
@@ -60,7 +61,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"volume-moves", run_volume_level<VolumeFaults::Moves>, 16},
         {"volume-conflicts", run_volume_level<VolumeFaults::Takeovers>, 16},
         {"volume-disks", run_volume_level<VolumeFaults::Disks>, 16},
-        {"volume-takeovers", run_volume_takeovers, 42},
+        {"volume-takeovers", run_volume_takeovers, 44},
         {"volume-identity", run_volume_identity, 20},
     };
     return kAll;

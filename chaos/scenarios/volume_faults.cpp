@@ -119,7 +119,7 @@ private:
                 m.wall_skew_ms = static_cast<std::int64_t>(random().below(7'200'000)) - 3'600'000;
                 return;
             case 4:
-                say(host, "its agent is paused");
+                say(host, "is paused");
                 cluster().pause(host);
                 return after(duration, [this, host] { cluster().resume(host); });
             default:

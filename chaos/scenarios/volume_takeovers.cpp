@@ -56,6 +56,16 @@ public:
         cluster().run_for(seconds{60});
     }
 
+    // The verdict takes longer than max_loss.
+    void holder_hangs() {
+        jobs().standby.max_loss_ms = 40'000;
+        prepare();
+        cluster().stall(first_);
+        cluster().run_for(seconds{60});
+        expect_takeover();
+        cluster().resume(first_);
+    }
+
     void copy_is_too_old() {
         jobs().standby.max_loss_ms = 40'000;
         prepare();
@@ -351,6 +361,7 @@ std::optional<Violation> run_volume_takeovers(const ScenarioOptions& options) {
         {&TakeoverRun::volumes_are_removed},
         {&TakeoverRun::holder_leaves},
         {&TakeoverRun::former_holder_is_released, 2},
+        {&TakeoverRun::holder_hangs},
     });
     const auto& story = kStories.at(options.seed % kStories.size());
     return TakeoverRun{story.nodes, options}.run(story);

@@ -23,4 +23,5 @@ runtime: containerd
 # allow-privileged: true            # accept jobs that request host privileges, such as capabilities or devices
 # strict-permits: true              # run privileged jobs only in the version that this node's socket received
 # drain-on-shutdown: 30s            # maximum time to move replicas away at shutdown; 0 moves none
+# stall-grace: 10s                  # time to wait for a stalled agent on another node
 # log-level: info

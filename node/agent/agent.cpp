@@ -182,8 +182,8 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
     wall_.time = start.wall;
     wall_.read_at = wall_.told_at = now;
     errands_.push_back(trust::Input{trust::Start{}});
-    errands_.push_back(
-        membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
+    errands_.push_back(membership::Input{
+        membership::Start{start.advertised, start.has_seeds, start.facts.zone, start.stall_grace}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
     maintenance_.start(now, wall_.time, read_settings(store_, self_));
     errands_.push_back(placement::Input{placement::Start{

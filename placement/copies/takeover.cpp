@@ -14,6 +14,15 @@ namespace {
 // After a partition has healed, the holder needs a moment to refute its death.
 constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 constexpr Duration kTakeoverStagger = std::chrono::seconds{10};
+// With the default stall-grace, a hung host is dead this long after the suspicion at the latest.
+constexpr Duration kHangVerdictMax = std::chrono::seconds{65};
+
+// A host that hangs is lost at the first suspicion. If the verdict has taken longer, only its agent
+// was down, and its containers have kept writing.
+Instant time_of_loss(const PeerView& holder) {
+    const Instant suspected = holder.suspected_at.value_or(holder.since);
+    return holder.since - suspected <= kHangVerdictMax ? suspected : holder.since;
+}
 
 // True if the holder was forgotten, and no node has a state of the volumes as new as the copy.
 bool is_orphaned(const View& view, const CopyRecord& copy) {
@@ -145,7 +154,7 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
                         holder.standing == Standing::Unreachable && !holder.left_out;
     if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, step.now, holder);
     if (out.obstacle.empty())
-        out.obstacle = doubt_about_copy(step, *group, copy, fresh_at, holder.since);
+        out.obstacle = doubt_about_copy(step, *group, copy, fresh_at, time_of_loss(holder));
     out.allowed = out.obstacle.empty() && step.now - holder.since >= *patience;
     return out;
 }

@@ -213,8 +213,12 @@ void View::see(Instant now, const PeerChanged& changed) {
     if (changed.standing != Standing::Left) ++staying;
     if (!is_new && present(peer.standing)) --present_peers;
     if (present(changed.standing)) ++present_peers;
-    peer = {changed.standing, same ? peer.since : now, changed.announced, changed.left_out,
-            changed.revoked};
+    if (present(changed.standing) && !same) {
+        peer.suspected_at =
+            changed.standing == Standing::Suspect ? std::optional{now} : std::nullopt;
+    }
+    peer = {changed.standing, same ? peer.since : now, changed.announced,
+            changed.left_out, changed.revoked,         peer.suspected_at};
 }
 
 std::vector<Held> View::claims_of(const SlotId& slot) const {

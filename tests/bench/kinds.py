@@ -15,9 +15,10 @@ class Shoal:
                       r"(?:(has joined|is a member|is alive again|was restarted)|is (?:agent-down|dead))\b")
     ready = "answers at unix://"
 
-    def __init__(self, folder, program):
+    def __init__(self, folder, program, flags=()):
         self.folder = folder
         self.program = program
+        self.flags = list(flags)
         self.token = os.path.join(folder, "token")
         self.addresses = {}
 
@@ -29,7 +30,7 @@ class Shoal:
         self.addresses[f"n{number}"] = address
         out = [self.program, "agent", "--runtime", "none", "--name", f"n{number}", "--bind", address, "--advertise",
                address, "--data-dir", os.path.join(self.folder, f"n{number}"), "--socket", self._socket(number)]
-        return out + (["--init"] if address == seed else ["--join", seed, "--token-file", self.token])
+        return out + self.flags + (["--init"] if address == seed else ["--join", seed, "--token-file", self.token])
 
     def seed_is_up(self):
         """Whoever comes next needs what lets it in."""

@@ -1,4 +1,4 @@
-"""Inside the world: `membership_rounds.py [--quick] [--shoal-only] [--revocation] [--nodes N,...]`.
+"""Inside the world: `membership_rounds.py [--quick] [--shoal-only] [--revocation | --busy] [--nodes N,...]`.
 
 In each round a cluster of every kind is started, left alone for a while, and loses members, one kind
 after the other and in changing order: the machine's moods hit all of them.
@@ -10,6 +10,7 @@ import os
 import random
 import signal
 import statistics
+import subprocess
 import sys
 import tempfile
 
@@ -36,7 +37,9 @@ def options():
     parser = argparse.ArgumentParser(prog="bench membership", allow_abbrev=False)
     parser.add_argument("--quick", action="store_true", help="one round, one loss of each sort")
     parser.add_argument("--shoal-only", action="store_true", help="without serf beside it")
-    parser.add_argument("--revocation", action="store_true", help="instead, time `node revoke` in secured clusters")
+    instead = parser.add_mutually_exclusive_group()
+    instead.add_argument("--busy", action="store_true", help="instead, start beside a busy loop on every core")
+    instead.add_argument("--revocation", action="store_true", help="instead, time `node revoke` in secured clusters")
     parser.add_argument("--nodes", default="10,50,100", help="sizes of the clusters; default: %(default)s")
     parser.add_argument("--idle", type=float, help="seconds of rest in each round; default: 30, quick: 10")
     out = parser.parse_args()
@@ -105,8 +108,28 @@ def measure_revocations(size, told, folder, network):
         raise Failed(f"of {size} agents some never knew of a revocation")
 
 
+def start_beside_busy_loops(size, told, folder, network):
+    """The target is that no agent is declared dead or agent-down."""
+    loops = [subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "sh", "-c", "while :; do :; done"])
+             for _ in os.sched_getaffinity(0)]
+    try:
+        for _ in range(told.rounds):
+            with Agents(Shoal(tempfile.mkdtemp(dir=folder), os.environ["SHOAL"]), size, network) as agents:
+                seconds = agents.start()
+                agents.rest(told.idle)
+                say(f"{size} agents beside {len(loops)} busy loops: all know all {seconds:.1f} s; "
+                    f"{len(agents.wrong)} declared dead or agent-down (target: 0)")
+                if agents.wrong:
+                    raise Failed(f"live agents were declared gone: {', '.join(agents.wrong)}")
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
 def kinds(told, folder):
-    out = [Shoal(tempfile.mkdtemp(dir=folder), os.environ["SHOAL"])]
+    # SIGSTOP stands for a power cut, after which no kernel would accept connections.
+    out = [Shoal(tempfile.mkdtemp(dir=folder), os.environ["SHOAL"], ["--stall-grace", "0"])]
     return out if told.shoal_only else [*out, Serf(os.environ["SERF"])]
 
 
@@ -141,8 +164,8 @@ def main():
     say(f"medians; {os.cpu_count()} cores for all agents together")
     with tempfile.TemporaryDirectory(prefix="shoal-bench-") as folder:
         for size in told.nodes:
-            if told.revocation:
-                measure_revocations(size, told, folder, network)
+            if told.revocation or told.busy:
+                (start_beside_busy_loops if told.busy else measure_revocations)(size, told, folder, network)
                 continue
             samples = collections.defaultdict(lambda: collections.defaultdict(list))
             for number in range(told.rounds):

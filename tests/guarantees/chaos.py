@@ -46,6 +46,7 @@ def parse_options():
     steps.add_argument("--actions", type=positive, default=20, help="how many actions a seed has (default: 20)")
     steps.add_argument("--play", type=lambda text: text.split(","), default=[], metavar="ACTION,..",
                        help="play these actions instead of random ones")
+    steps.add_argument("--pauses", type=positive, help="only pause agents, this many times, for up to 8 seconds")
     kind = parser.add_mutually_exclusive_group()
     kind.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
                       help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
@@ -56,12 +57,14 @@ def parse_options():
     options = parser.parse_args()
     if options.releases and (options.teams or options.nodes == 5):
         parser.error("--releases needs one to three nodes, and excludes --teams")
+    if options.pauses and (options.teams or options.releases):
+        parser.error("--pauses excludes --teams and --releases")
     known = team_names if options.teams else release_names if options.releases else names
     if unknown := set(options.play) - set(known):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
     if options.play and options.nodes == 5:
         parser.error("--play needs one to three nodes")
-    options.actions = len(options.play) or options.actions
+    options.actions = options.pauses or len(options.play) or options.actions
     options.end = time.time() + 60 * (options.minutes or math.inf)
     return options
 
@@ -89,7 +92,9 @@ def describe_failure(options, result):
         flags += " --teams"
     if options.releases:
         flags += " --releases"
-    if options.nodes == 5:
+    if options.pauses:
+        flags += f" --pauses {options.pauses}"
+    elif options.nodes == 5:
         flags += f" --actions {options.actions}"
     elif result["actions"]:
         flags += f" --play {','.join(result['actions'])}"

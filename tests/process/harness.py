@@ -220,6 +220,8 @@ def until(condition, what, *nodes, deadline=DEADLINE):
 
 
 class ProcessTest(unittest.TestCase):
+    agent_flags = ()  # for all nodes that the test makes from then on
+
     def setUp(self):
         # Short: the path of a UNIX socket holds 107 bytes.
         self.root = tempfile.mkdtemp(prefix="shoal-")
@@ -243,8 +245,13 @@ class ProcessTest(unittest.TestCase):
 
     def node(self, name, **options):
         node = Node(self.root, name, **options)
+        node.flags += self.agent_flags
         self.nodes.append(node)
         return node
+
+    def without_stall_grace(self):
+        """SIGSTOP then looks like a power cut, although the kernel still accepts the agent's connections."""
+        self.agent_flags = ["--stall-grace", "0"]
 
     def token_of(self, node):
         ran = node.cli("token", "-q")

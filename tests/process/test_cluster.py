@@ -48,6 +48,7 @@ class Cluster(ProcessTest):
             self.all_see(nodes, node, "alive")
 
     def test_a_stopped_process_is_dead_to_all_and_returns_when_it_goes_on(self):
+        self.without_stall_grace()
         a, b, c = self.cluster("a", "b", "c")
         b.signal(signal.SIGSTOP)
         self.all_see([a, c], b, "dead")
@@ -56,6 +57,7 @@ class Cluster(ProcessTest):
         self.all_see([b], a, "alive")
 
     def test_of_two_nobody_can_say_that_the_other_is_dead(self):
+        self.without_stall_grace()
         a, b = self.cluster("a", "b")
         b.signal(signal.SIGSTOP)
         self.all_see([a], b, "unreachable")

@@ -323,6 +323,7 @@ class DockerApi(DockerTest):
             until(lambda: a.docker.names(filters(health=["none"])) == BOTH, "both get connections", a)
 
     def test_a_followed_log_goes_on_when_a_dead_node_returns(self):
+        self.without_stall_grace()
         a, b, _ = self.with_sockets("a", "b", "c")
         self.start(name="web", image="fake/talk", constraints=["node.name == b"])
         path = self.replica_on(b, "web")[1]

@@ -75,6 +75,7 @@ class MemberList(FacesTest):
             self.assertNotIn("shoal2-", node.read_log())
 
     def test_a_join_while_the_maker_is_away_does_not_use_the_token_later(self):
+        self.without_stall_grace()
         a, b = self.secured("a", "b")
         c, d = self.node("c").start(), self.node("d").start()
         once = self.ok(a, "token", "--uses", "1", "-o", "json").json()

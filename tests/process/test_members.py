@@ -52,6 +52,7 @@ class Members(ProcessTest):
             socket.create_connection(("127.0.0.1", a.port)).close()
 
     def test_a_frozen_agent_is_named_with_who_reaches_it(self):
+        self.without_stall_grace()
         a, b, _ = self.cluster("a", "b", "c")
         self.all_reached(a, 3)
         b.signal(signal.SIGSTOP)

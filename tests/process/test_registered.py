@@ -100,6 +100,7 @@ class Registered(FacesTest):
         until(lambda: not self.services(a), "also after a restart", a)
 
     def test_a_lost_host_is_not_ready_and_its_return_undoes_no_deregistration(self):
+        self.without_stall_grace()
         lost = self.node("b", flags=["--bind", "127.0.0.2", "--advertise", "127.0.0.2"])
         lost.ip = "127.0.0.2"
         a, b = self.joined(self.node("a"), lost)
@@ -134,6 +135,7 @@ class Registered(FacesTest):
         until(lambda: self.services(a), "its node still holds it", a, b)
 
     def test_a_service_of_a_dead_node_is_deregistered_although_it_is_not_listed(self):
+        self.without_stall_grace()
         a, b, c = self.cluster("a", "b", "c")
         self.register(b, "api", check={"kind": "ttl", "every_ms": 600000})
         until(lambda: self.services(a), "the other node knows it", a)

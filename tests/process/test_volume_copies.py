@@ -173,6 +173,7 @@ class VolumeCopies(ProcessTest):
         self.says(a, "status", 0, "warning: volume data.0: the standby b is")
 
     def test_a_takeover_keeps_the_other_data_until_it_is_used_or_removed(self):
+        self.without_stall_grace()
         a, b = self.with_standby()
         file_of(a).write_text("second")
         self.says(a, "volume use data --node b --force", 2, "lacks all later writes", "add -y")

@@ -121,9 +121,9 @@ Result<void> Member::open(const Secret& key) {
     }
     reporter_.set_remembering(true);
     const auto found = volumes::list(birth_.volume_path);
-    machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
-                                dependencies_.clock.wall(), found,
-                                volumes::stored_records(birth_.volume_path, found)});
+    machine_->feed(agent::Start{
+        birth_.advertised, !birth_.seeds.empty(), birth_.facts, dependencies_.clock.wall(), found,
+        volumes::stored_records(birth_.volume_path, found), birth_.stall_grace});
     reporter_.set_remembering(false);
     volumes_.keeper.empty();
     volumes_.monitor->begin();

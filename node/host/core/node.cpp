@@ -134,7 +134,8 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .environment = options_.container_environment,
                         .disks = std::make_shared<Disks>(loop_.get_executor()),
                         .disk_key = *disk_key,
-                        .is_secured = data_.is_secured(membership.cluster)};
+                        .is_secured = data_.is_secured(membership.cluster),
+                        .stall_grace = std::chrono::milliseconds{options_.stall_grace_ms}};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
         {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,

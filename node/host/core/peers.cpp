@@ -94,9 +94,9 @@ TransportEvents Peers::transport_events() {
     };
     on.on_probe = [this](const membership::StreamProbed& answer) {
         if (answer.question == 0) return;  // Ours, of a seed: see ResolveSeeds.
-        dependencies_.feed(agent::StreamProbed{answer.peer, answer.question, answer.reach,
-                                               answer.heard_our_datagrams});
+        dependencies_.feed(answer);
     };
+    on.on_probe_progress = on.on_probe;
     on.on_reject = [this](const Endpoint& at, Reject reason, ProtoRange theirs) {
         const auto text = describe(reason, at, theirs);
         if (reason == Reject::Busy) {

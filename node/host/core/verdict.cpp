@@ -119,6 +119,10 @@ std::string exclusion_detail(const Sight& sight, const membership::Member& membe
 
 std::string detail_of(const Sight& sight, const membership::Member& member) {
     if (auto excluded = exclusion_detail(sight, member); !excluded.empty()) return excluded;
+    if (member.stalled &&
+        (member.standing == Standing::Suspect || member.standing == Standing::AgentDown)) {
+        return "its host accepts connections, but its agent does not respond";
+    }
     std::optional<Jury> jury;
     if (member.standing == Standing::Unreachable) jury = jury_of(sight, member);
     return detail_of(member.standing, verdict_of(sight, member), jury);

@@ -188,6 +188,17 @@ Result<void> apply_drain_on_shutdown(AgentOptions& options, const std::string& v
     return {};
 }
 
+Result<void> apply_stall_grace(AgentOptions& options, const std::string& value) {
+    const auto grace = api::parse_duration(value, std::chrono::minutes{10});
+    if (!grace) return bad("stall-grace", value, "a duration of at most 10m, such as 10s, or 0");
+    options.stall_grace_ms = static_cast<std::uint32_t>(grace->count());
+    return {};
+}
+
+std::string duration_setting(std::uint32_t ms) {
+    return ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms";
+}
+
 Apply boolean(const char* word, bool AgentOptions::*member) {
     return [word, member](AgentOptions& options, const std::string& value) -> Result<void> {
         const auto on = api::parse_bool(value);
@@ -290,6 +301,9 @@ const std::vector<Entry>& entries() {
           "maximum time to move replicas away before a shutdown or a leave; 0 moves none (default "
           "30s)"},
          apply_drain_on_shutdown},
+        {{"stall-grace", "DURATION",
+          "time to wait for an unresponsive agent whose host accepts connections (default 10s)"},
+         apply_stall_grace},
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
         {{"init", "", "create a new cluster unless this node is already in one", false, false},
          boolean("init", &AgentOptions::init)},
@@ -422,9 +436,8 @@ std::string print_config(const AgentOptions& options) {
     list("face", faces);
     if (options.gateway != "on") line("gateway", options.gateway);
     line("domain", options.domain);
-    const auto drain_ms = options.drain_on_shutdown_ms;
-    line("drain-on-shutdown", drain_ms % 1000 == 0 ? std::to_string(drain_ms / 1000) + "s"
-                                                   : std::to_string(drain_ms) + "ms");
+    line("drain-on-shutdown", duration_setting(options.drain_on_shutdown_ms));
+    line("stall-grace", duration_setting(options.stall_grace_ms));
     line("log-level", options.log_level);
     out << YAML::EndMap;
     return std::string{out.c_str()} + "\n";

@@ -11,7 +11,8 @@
 namespace shoal::host {
 namespace {
 
-constexpr int kBacklog = 1024;
+// While the agent is stalled, the probes of other nodes collect in this queue.
+constexpr int kBacklog = 4096;
 // A port free for TCP may be taken for UDP; with port 0 another is tried.
 constexpr int kTries = 16;
 constexpr int kReceiveBuffer = 4 << 20;

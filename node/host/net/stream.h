@@ -36,7 +36,8 @@ public:
         std::function<void(Stream&)> on_goodbye{};  // the peer will send nothing more
         std::function<void(Stream&)> on_drained{};  // all that was queued is with the kernel
         std::function<void(Stream&, const StreamEnd&)> on_end{};
-        std::function<void()> on_dropped{};  // by drop(); for the owner who did not call it
+        std::function<void()> on_dropped{};    // by drop(); for the owner who did not call it
+        std::function<void()> on_connected{};  // the TCP handshake of dial() is complete
     };
 
     // Starts at once; handlers are called later.

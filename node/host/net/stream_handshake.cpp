@@ -41,8 +41,12 @@ std::shared_ptr<Stream> Stream::dial(const StreamContext& context, const Endpoin
     out->session_.caller = true;
     out->session_.wanted = wanted;
     out->session_.purpose = purpose;
-    out->start_timer(timeout);
-    asio::post(context.loop, [out] { out->connect(); });
+    // The time starts with the attempt, which an overloaded loop can delay beyond the timeout.
+    asio::post(context.loop, [out, timeout] {
+        if (out->ended_) return;
+        out->start_timer(timeout);
+        out->connect();
+    });
     return out;
 }
 
@@ -71,7 +75,6 @@ void Stream::start_timer(std::chrono::milliseconds timeout) {
 }
 
 void Stream::connect() {
-    if (ended_) return;
     const auto address = to_address(at_.ip);
     if (!address) return end({EndKind::Unreachable, address.error().detail, {}, {}, {}});
     const asio::ip::tcp::endpoint target{*address, at_.port};
@@ -86,6 +89,8 @@ void Stream::connect() {
         self->handshake_.call(self->raw_);
         self->pump();
         self->read_frames();
+        const auto handlers = self->handlers_;
+        if (!self->ended_ && handlers->on_connected) handlers->on_connected();
     });
 }
 

@@ -45,6 +45,7 @@ private:
         Endpoint at{};
         std::uint64_t question = 0;
         Clock::time_point deadline{};
+        bool connected = false;  // see StreamProbed
     };
 
     struct Pending {
@@ -86,7 +87,7 @@ private:
 
     // transport_probe.cpp
     void try_probe(const Probing& probing);
-    void probe_ended(const Probing& probing, const Stream& stream, const StreamEnd& end);
+    void probe_ended(Probing probing, const Stream& stream, const StreamEnd& end);
     void retry_probe(const Probing& probing);
     void report(const Probing& probing, membership::Reach reach, bool heard);
 

@@ -3,6 +3,8 @@
 // `Refused` is evidence of a dead agent on a live host, so only a connect that the host itself
 // refuses counts. A connection that opens and then breaks may be a process dying or one too busy to
 // take another: it is tried again until the deadline, and a dead process refuses then.
+// A connection that stays open without an answer shows a stalled agent on a live host. It is
+// reported as soon as it opens, because witnesses vote before the deadline.
 #include "node/host/net/transport_impl.h"
 
 #include <algorithm>
@@ -14,6 +16,11 @@ namespace {
 using membership::Reach;
 
 constexpr std::chrono::milliseconds kProbeRetryAfter{50};
+
+membership::StreamProbed probe_progress(const NodeId& peer, std::uint64_t question,
+                                        bool connected) {
+    return {.peer = peer, .question = question, .connected = connected, .interim = true};
+}
 
 }  // namespace
 
@@ -33,9 +40,14 @@ void Transport::Impl::try_probe(const Probing& probing) {
         if (probing.peer.is_zero()) tell(events_.on_answered, probing.at, stream.peer(), heard);
         report(probing, Reach::Answered, heard);
     };
-    handlers.on_end = [this, serial, probing](Stream& stream, const StreamEnd& end) {
+    const auto attempt = std::make_shared<Probing>(probing);
+    handlers.on_connected = [this, attempt] {
+        attempt->connected = true;
+        tell(events_.on_probe_progress, probe_progress(attempt->peer, attempt->question, true));
+    };
+    handlers.on_end = [this, serial, attempt](Stream& stream, const StreamEnd& end) {
         streams_.erase(serial);
-        probe_ended(probing, stream, end);
+        probe_ended(*attempt, stream, end);
     };
     const auto left =
         std::chrono::duration_cast<std::chrono::milliseconds>(probing.deadline - Clock::now());
@@ -44,11 +56,13 @@ void Transport::Impl::try_probe(const Probing& probing) {
                              std::max(left, std::chrono::milliseconds{1}), std::move(handlers)));
 }
 
-void Transport::Impl::probe_ended(const Probing& probing, const Stream& stream,
-                                  const StreamEnd& end) {
+void Transport::Impl::probe_ended(Probing probing, const Stream& stream, const StreamEnd& end) {
     const bool busy = end.kind == EndKind::Rejected && end.reject == Reject::Busy;
+    // A proxy in front of a dead host accepts connections too, but then it closes them.
+    probing.connected = busy || (probing.connected && end.kind == EndKind::TimedOut);
     if ((end.kind == EndKind::Broken || busy) &&
         Clock::now() + kProbeRetryAfter < probing.deadline) {
+        tell(events_.on_probe_progress, probe_progress(probing.peer, probing.question, busy));
         return retry_probe(probing);
     }
     // If only an address was given (as by `join`), a person waits to hear why it did not work.
@@ -67,7 +81,8 @@ void Transport::Impl::retry_probe(const Probing& probing) {
 }
 
 void Transport::Impl::report(const Probing& probing, Reach reach, bool heard) {
-    tell(events_.on_probe, membership::StreamProbed{probing.peer, probing.question, reach, heard});
+    tell(events_.on_probe, membership::StreamProbed{probing.peer, probing.question, reach, heard,
+                                                    probing.connected && reach == Reach::Silent});
 }
 
 }  // namespace shoal::host

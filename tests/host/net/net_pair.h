@@ -90,6 +90,7 @@ public:
     std::vector<Received> messages{};
     std::vector<NodeId> broken{};
     std::vector<membership::StreamProbed> probes{};
+    std::vector<bool> probe_connected{};
     std::vector<Reject> rejects{};
     std::vector<std::string> unreachable{};
     std::vector<NodeId> wrong_nodes{};
@@ -110,6 +111,9 @@ private:
         };
         out.on_stream_broken = [this](const NodeId& peer) { broken.push_back(peer); };
         out.on_probe = [this](const membership::StreamProbed& answer) { probes.push_back(answer); };
+        out.on_probe_progress = [this](const auto& told) {
+            probe_connected.push_back(told.connected);
+        };
         out.on_reject = [this](const Endpoint&, Reject reason, ProtoRange) {
             rejects.push_back(reason);
         };

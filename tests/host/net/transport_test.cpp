@@ -252,6 +252,8 @@ TEST_F(TransportTest, ProbesAListenerThatNeverAnswers) {
     a.transport->probe({1, 1}, {"127.0.0.1", mute.local_endpoint().port()}, 10);
     ASSERT_TRUE(until([&] { return !a.probes.empty(); }));
     EXPECT_EQ(a.probes[0].reach, Reach::Silent);
+    EXPECT_TRUE(a.probes[0].connected);
+    EXPECT_EQ(a.probe_connected, std::vector{true});
 }
 
 TEST_F(TransportTest, ProbesAListenerThatHangsUp) {
@@ -272,6 +274,7 @@ TEST_F(TransportTest, ProbesAListenerThatHangsUp) {
     ASSERT_TRUE(until([&] { return !a.probes.empty(); }));
     EXPECT_EQ(a.probes[0].reach, Reach::Silent) << "a connection was made, so nobody refused";
     EXPECT_GT(hung_up, 1) << "it must try again before it gives up";
+    EXPECT_FALSE(a.probe_connected.at(1)) << "a closed connection shows no stalled agent";
 }
 
 TEST_F(TransportTest, LearnsWhoAnswersAtAnAddressAloneBeItAClone) {

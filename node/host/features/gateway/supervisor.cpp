@@ -230,7 +230,9 @@ std::set<std::string> Supervisor::take_lost_addresses(const Snapshot& snapshot) 
     for (auto& [node, addresses] : addresses_) {
         const auto peer = view.peers.find(node);
         const auto standing = peer == view.peers.end() ? Standing::Alive : peer->second.standing;
-        if (standing == Standing::Suspect) current[node].merge(addresses);
+        if (standing == Standing::Suspect || standing == Standing::AgentDown) {
+            current[node].merge(addresses);
+        }
         if (standing != Standing::Dead && standing != Standing::Unreachable) continue;
         std::ranges::set_difference(addresses, current[node], std::inserter(out, out.end()));
     }

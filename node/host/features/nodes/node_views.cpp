@@ -43,6 +43,7 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
     const auto verdict = verdict_of(sight, member);
     const auto excluded = exclusion_detail(sight, member);
     out.detail = excluded.empty() ? detail_of(member.standing, verdict) : excluded;
+    if (member.stalled) out.detail = detail_of(sight, member);
     out.exclusion = exclusion_name(cluster.trust().list().exclusion_of(node));
     if (verdict) out.verdict = view_verdict(*verdict);
     placement::NodeFacts facts;
