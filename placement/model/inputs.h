@@ -39,10 +39,11 @@ struct Start {
     bool alone = false;                  // the roster holds no other member: coordinate at once
     std::vector<VolumeId> volumes{};     // whose directories are there
     std::vector<GroupVolume> records{};  // those that are stored beside the directories
+    WallTime holds_runs_before{};        // see View
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.facts, v.alone, v.volumes, v.records);
+    return std::tie(v.facts, v.alone, v.volumes, v.records, v.holds_runs_before);
 }
 
 // The runtime's first complete list after boot. Until it came nothing is started or bid.
@@ -297,6 +298,15 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
+// The warnings about limits that are nearly reached, by the note of the node that they concern.
+struct NearLimits {
+    std::map<std::string, std::string> warnings{};
+};
+
+auto fields(Is<NearLimits> auto& v) {
+    return std::tie(v.warnings);
+}
+
 using Input =
     Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
                         PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
@@ -304,6 +314,6 @@ using Input =
                         LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
                         OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
                         SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-                        VolumeExamined, GatewayPorts, ReleaseSeen>>;
+                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits>>;
 
 }  // namespace shoal::placement
