@@ -1,5 +1,6 @@
 #include "node/host/daemon/option_table.h"
 
+#include "membership/types.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
@@ -189,8 +190,10 @@ Result<void> apply_drain_on_shutdown(AgentOptions& options, const std::string& v
 }
 
 Result<void> apply_stall_grace(AgentOptions& options, const std::string& value) {
-    const auto grace = api::parse_duration(value, std::chrono::minutes{10});
-    if (!grace) return bad("stall-grace", value, "a duration of at most 10m, such as 10s, or 0");
+    const auto grace = api::parse_duration(value, std::chrono::days{1});
+    if (!grace || *grace > membership::kStallGraceMax) {
+        return bad("stall-grace", value, "a duration of at most 10m, such as 10s, or 0");
+    }
     options.stall_grace_ms = static_cast<std::uint32_t>(grace->count());
     return {};
 }
