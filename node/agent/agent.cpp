@@ -186,8 +186,8 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
     upkeep_.absences->start(now, start.wall);
     const bool is_state_old = absences().time_without_contact(now) >= kBuriedAfter;
     errands_.push_back(trust::Input{trust::Start{}});
-    errands_.push_back(
-        membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
+    errands_.push_back(membership::Input{
+        membership::Start{start.advertised, start.has_seeds, start.facts.zone, start.stall_grace}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
     maintenance_.start(now, wall_.time, read_settings(store_, self_));
     errands_.push_back(placement::Input{placement::Start{
