@@ -175,6 +175,10 @@ Check port(const Patient& patient) {
                                "selects another port",
                                number));
     }
+    if (const auto lost = warnings_of_kind(patient.status, "address"); !lost.empty()) {
+        return bad("port", lost.front(),
+                   "see \"Advertised address\" in docs/reference/configuration.md");
+    }
     if (patient.status.state == "revoked" || patient.status.state == "excluded") {
         return warning("port", "not checked, because the other nodes refuse this node",
                        "shoal status");

@@ -76,7 +76,17 @@ Trouble no_tcp(const Node& from, const Node& to) {
     return half_open(from, to, "tcp", "TCP", "UDP");
 }
 
+void add_tcp_troubles(const std::vector<Node>& nodes, const Node& silent,
+                      std::vector<Trouble>& out) {
+    for (const Node& node : nodes) {
+        if (node.address_warning.empty() && loses_tcp(node, silent))
+            out.push_back(no_tcp(node, silent));
+    }
+}
+
 void judge_pair(const Node& one, const Node& other, std::vector<Trouble>& out) {
+    // A lost address explains every failure, and advice about firewalls would mislead.
+    if (!one.address_warning.empty() || !other.address_warning.empty()) return;
     const bool there = reaches(one, other);
     const bool back = reaches(other, one);
     if (!there && !back) {
@@ -106,6 +116,7 @@ const Received<api::LinkTo>& link_between(const Links::Node& from, const Links::
 
 void Links::answered(const api::Node& node, const Json& links) {
     Node one{node.id, node.name, node.address, {}, {}};
+    one.address_warning = api::read_response<api::NodeLinks>(links).address_warning;
     for (const auto& link : read_list<Received<api::LinkTo>>(member(links, "links"))) {
         one.to.emplace(link.id, link);
     }
@@ -143,11 +154,11 @@ Trouble Links::judge(const Node& silent) const {
 std::vector<Trouble> Links::troubles() const {
     std::vector<Trouble> out;
     for (auto one = nodes_.begin(); one != nodes_.end(); ++one) {
+        if (!one->address_warning.empty())
+            out.push_back({"address", {}, one->name, one->address_warning});
         if (!one->silence.empty()) {
             out.push_back(judge(*one));
-            for (const Node& node : nodes_) {
-                if (loses_tcp(node, *one)) out.push_back(no_tcp(node, *one));
-            }
+            add_tcp_troubles(nodes_, *one, out);
             continue;
         }
         for (auto other = std::next(one); other != nodes_.end(); ++other) {

@@ -16,7 +16,7 @@ namespace shoal::cli {
 class Links {
 public:
     struct Trouble {
-        std::string kind{};  // "no-answer", "cut", "one-way", "udp", "tcp"
+        std::string kind{};  // "no-answer", "cut", "one-way", "udp", "tcp", "address"
         std::string from{};  // who does not reach; empty: everybody's matter
         std::string to{};
         std::string text{};
@@ -36,6 +36,7 @@ public:
         std::string address{};
         std::string silence{};                              // why it could not be asked
         std::map<std::string, Received<api::LinkTo>> to{};  // by id, as it says itself
+        std::string address_warning{};
     };
 
     [[nodiscard]] const std::vector<Node>& nodes() const { return nodes_; }

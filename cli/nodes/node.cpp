@@ -6,6 +6,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
+#include "node/api/responses/hosts.h"
 
 #include <fmt/format.h>
 
@@ -68,6 +69,7 @@ std::string notes(const api::Node& node, std::string_view separator = ", ") {
     for (const auto& note : {exclusion, maintenance_note(node), health(node), blocked(node)}) {
         if (!note.empty()) out.push_back(note);
     }
+    if (!node.disk_warning.empty()) out.emplace_back("disk filling");
     return join(out, separator);
 }
 
@@ -117,7 +119,40 @@ Outcome<View> node_list(Context& context) {
     return View{json_of(*nodes), column(*nodes, &ClusterNode::name), list(context, *nodes), {}};
 }
 
-std::string detail(const Context& context, const api::NodeDetails& node) {
+// Only the node itself has these figures. An absent or older node reports none.
+Outcome<api::HostStats> fetch_host_stats(Client& client, const api::Node& node) {
+    if (!api::is_present(node.standing)) return api::HostStats{};
+    Request request{
+        .wanted = "ask " + node.name, .path = "/v1/stats", .query = {{"hosts", "true"}}};
+    request.timeout = std::min(std::chrono::milliseconds{2000}, client.settings().timeout);
+    const auto stats = client.call_at(node.id, request);
+    if (!stats) return failed(stats.error());
+    return api::read_response<api::HostStats>(stats->body);
+}
+
+void add_host_rows(const Outcome<api::HostStats>& stats, Table& table) {
+    if (!stats) table.row({{"host"}, {"not measured: " + stats.error().happened, Tone::Warning}});
+    if (!stats || stats->hosts.empty()) return;
+    const auto& usage = stats->hosts.front();
+    table.row({{"host load"},
+               {fmt::format("{:.2f} {:.2f} {:.2f} on {}", usage.load1, usage.load5, usage.load15,
+                            counted(usage.cpus, "CPU"))}});
+    table.row({{"host memory"},
+               {fmt::format("{} of {} available", human_size(usage.memory_available_bytes),
+                            human_size(usage.memory_bytes))}});
+    for (const auto& disk : usage.disks) {
+        auto text =
+            fmt::format("{} of {} free", human_size(disk.free_bytes), human_size(disk.size_bytes));
+        if (disk.inodes != 0)
+            text += fmt::format(", {}% of inodes free", disk.free_inodes * 100 / disk.inodes);
+        table.row({{disk.use + " disk"},
+                   {text + ", at " + disk.path,
+                    disk.low_space || disk.low_inodes ? Tone::Warning : Tone::Plain}});
+    }
+}
+
+std::string detail(const Context& context, const api::NodeDetails& node,
+                   const Outcome<api::HostStats>& stats) {
     Table table;
     table.row({{"name"}, {node.name}});
     table.row({{"id"}, {node.id}});
@@ -139,6 +174,7 @@ std::string detail(const Context& context, const api::NodeDetails& node) {
     table.row({{"runtime"}, {node.runtime ? "yes" : "none (does not run jobs)"}});
     table.row({{"cpus"}, {committed_cpus(node)}});
     table.row({{"memory"}, {committed_memory(node)}});
+    add_host_rows(stats, table);
     auto text = context.printed(table);
 
     if (node.slots.empty()) return text;
@@ -175,7 +211,11 @@ std::string round_trip(const api::Link& node) {
 Outcome<View> node_view(Context& context, const std::string& name) {
     const auto node = fetch_node(context.client, name, "inspect node '" + name + "'");
     if (!node) return failed(node.error());
-    return View{node->json, {node->name}, detail(context, *node), {}};
+    const auto stats = fetch_host_stats(context.client, *node);
+    View view{node->json, {node->name}, detail(context, *node, stats), {}};
+    if (stats && !stats->hosts.empty())
+        view.document.emplace("host", api::write_response(stats->hosts.front()));
+    return view;
 }
 
 void add_node_commands(Program& program) {

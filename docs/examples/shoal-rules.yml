@@ -42,6 +42,10 @@ groups:
         expr: max by (volume) (shoal_volume_backup_failing) > 0
         for: 5m
         annotations: {summary: "the backup of volume {{ $labels.volume }} has failed or is overdue"}
+      - alert: ShoalDiskFilling
+        expr: shoal_node_disk_filling == 1
+        for: 5m
+        annotations: {summary: "the disk for {{ $labels.use }} on {{ $labels.node }} is filling"}
       - alert: ShoalWebhookFailing
         expr: max by (webhook) (shoal_webhook_failing) == 1
         for: 5m

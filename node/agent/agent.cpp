@@ -442,6 +442,10 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         ++facts_.devices_came;
         publish_facts();
     }
+    if (told.disk_warning) {
+        facts_.disk_warning = *told.disk_warning;
+        publish_facts();
+    }
     if (!told.devices) return;
     if (placement_.view().is_helped_by(*told.devices) ||
         completes_devices_of_pod(placement_.view(), *told.devices)) {

@@ -185,6 +185,15 @@ OutageReading OutageMonitor::check_node(const View& view, const NodeId& node, In
     return out;
 }
 
+OutageReading OutageMonitor::check_disks(const View& view, const NodeFacts& facts, Instant now) {
+    const bool is_filling = !facts.disk_warning.empty();
+    auto out = read(view, is_filling, kVolumeAlertAfter, now);
+    out.message =
+        "node " + facts.name +
+        (is_filling ? " is " + facts.disk_warning : " has enough room on its disks again");
+    return out;
+}
+
 OutageReading OutageMonitor::check_volumes(const View& view, const job::Spec& spec, AlertKind kind,
                                            const std::optional<VolumeProblem>& problem,
                                            Instant now) {

@@ -41,6 +41,7 @@ class OutageMonitor {
 public:
     [[nodiscard]] OutageReading check_job(const View& view, const job::Spec& spec, Instant now);
     [[nodiscard]] OutageReading check_node(const View& view, const NodeId& node, Instant now);
+    [[nodiscard]] OutageReading check_disks(const View& view, const NodeFacts& facts, Instant now);
     // `kind` is one of kVolumeAlerts.
     [[nodiscard]] OutageReading check_volumes(const View& view, const job::Spec& spec,
                                               AlertKind kind,

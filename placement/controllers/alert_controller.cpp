@@ -13,8 +13,8 @@ AlertKind outage_kind_of(const std::string& note) {
 }
 
 bool is_subscriber(const Webhook& webhook, const std::string& note, AlertKind kind) {
-    const bool in_scope = webhook.project.empty() || series_of(kind) == AlertKind::NodeDown ||
-                          job::project_of(note) == webhook.project;
+    const bool in_scope =
+        webhook.project.empty() || is_about_node(kind) || job::project_of(note) == webhook.project;
     return in_scope && webhook.subscribes(kind);
 }
 
@@ -63,6 +63,7 @@ AlertController::Readings AlertController::read(const std::string& note, Watch& 
     const Alert* last = newest_alert(view_.notes.joined(note).alerts, outage_kind_of(note));
     watch.damper.apply(reading, last, now);
     watch.next = reading.changes_at;
+    if (const auto node = node_of_note(note)) read_disks(*node, watch, now, out);
     if (spec != nullptr) read_volumes(*spec, watch, now, out);
     if (spec != nullptr) read_certificates(*spec, watch, now, out);
     if (const auto node = node_of_note(note)) read_export(*node, watch, now, out);
@@ -77,6 +78,20 @@ void AlertController::read_export(const NodeId& node, Watch& watch, Instant now,
     VolumeWatch& backup = watch.volumes[kKind];
     out[kKind] = backup.monitor.check_export(view_, node, wall_, now);
     backup.damper.apply(out[kKind], last, now);
+    watch.next = std::min(watch.next, out[kKind].changes_at);
+}
+
+void AlertController::read_disks(const NodeId& node, Watch& watch, Instant now,
+                                 Readings& out) const {
+    constexpr AlertKind kKind = AlertKind::DiskFilling;
+    const auto facts = view_.facts.find(node);
+    if (facts == view_.facts.end() || !view_.is_present(node)) return;
+    const Alert* last = newest_alert(view_.notes.joined(node_note(node)).alerts, kKind);
+    if (facts->second.disk_warning.empty() && last == nullptr && !watch.volumes.contains(kKind))
+        return;
+    VolumeWatch& disks = watch.volumes[kKind];
+    out[kKind] = disks.monitor.check_disks(view_, facts->second, now);
+    disks.damper.apply(out[kKind], last, now);
     watch.next = std::min(watch.next, out[kKind].changes_at);
 }
 

@@ -15,7 +15,7 @@ SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 18
+    HOSTS = 20
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -53,6 +53,23 @@ class Changes(Wired):
         self.second.agent.start("--bind", moved, "--advertise", moved)
         self.by_tunnel(web, far)
         self.holds(line)
+
+    def test_a_running_agent_follows_the_address_of_its_host(self):
+        agent = self.second.agent
+        usual, configured = agent.command, ("--bind", "--advertise", "127.0.0.1", self.second.host.address)
+        agent.command = lambda *extra: [word for word in usual(*extra) if word not in configured]
+        web, far = self.begin()
+        self.by_tunnel(web, far)
+        before = self.second.containers()
+        moved = "10.99.0.202"
+        on_host(self.second, "sh", "-ec", f"ip -4 address flush dev eth0; ip address add {moved}/24 dev eth0; "
+                                          f"ip route add default via {lab.OUTSIDE}")
+        self.until(lambda: any(node["address"].startswith(moved) and node["standing"] == "alive"
+                               for node in self.first.agent.api("GET", "/v1/nodes")[1]), "the new address is known")
+        self.by_tunnel(web, far)
+        self.assertEqual(self.second.containers(), before)
+        self.first.shoal("restart", "shop/far")
+        self.by_tunnel(web, self.replica("shop/far"))
 
     def test_a_node_without_a_tunnel_is_reached_by_host_ports(self):
         self.second.agent.flags += ["--tunnel-port", "0"]

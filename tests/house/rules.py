@@ -32,7 +32,7 @@ DETERMINISM = {
 ON_A_THREAD = """
     containerd/common/gateway_connections.cpp
     features/imports/docker_check.cpp features/imports/docker_daemon.cpp
-    copies/file_edits.cpp copies/originals.cpp features/replicas/disk_usage.cpp
+    copies/file_edits.cpp copies/originals.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
     containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp
@@ -56,7 +56,7 @@ IN_MEMORY = """
     containerd/containerd_runtime.cpp containerd/exec/fifo.cpp containerd/mounts/mounting.cpp
     containerd/mounts/own_files.cpp containerd/exec/process_group.cpp containerd/client/tasks.cpp core/node_setup.cpp
     images/unkept.cpp oci/devices.cpp features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp
-    containerd/mounts/socket_mounts.cpp daemon/docker_sockets.cpp""".split()
+    containerd/mounts/socket_mounts.cpp daemon/docker_sockets.cpp core/host_usage.cpp""".split()
 # On the loop all the same: to be mended, or for tests alone.
 ON_THE_LOOP = """
     containerd/images/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp

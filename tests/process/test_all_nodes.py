@@ -73,19 +73,21 @@ class AllNodes(ProcessTest):
         b.kill()
         until(lambda: list(self.get(a, "/v1/stats?nodes=all")["missing"]) == ["b"], "b is missing", a)
 
-    def test_resource_usage_has_the_disks_on_request(self):
+    def test_resource_usage_has_the_hosts_on_request(self):
         a, _ = self.cluster("a", "b")
-        disks = {}
+        hosts = {}
 
         def have_both_reported():
-            disks.update({one["node"]: one for one in self.get(a, "/v1/stats?nodes=all&disks=true").get("disks", [])})
-            return disks.keys() == {"a", "b"}
+            hosts.update({one["node"]: one for one in self.get(a, "/v1/stats?nodes=all&hosts=true").get("hosts", [])})
+            return [len(one["disks"]) for one in hosts.values()] == [2, 2]
 
         until(have_both_reported, "both nodes report their disks", a)
-        found = disks["b"]
-        self.assertEqual(found["use"], "volumes")
-        self.assertTrue(0 < found["free_bytes"] <= shutil.disk_usage(self.root).total - found["used_bytes"], found)
-        self.assertEqual(a.api("GET", "/v1/stats?disks=some")[0], 400)
+        host = hosts["b"]
+        self.assertTrue(0 < host["memory_available_bytes"] < host["memory_bytes"], host)
+        self.assertEqual([disk["use"] for disk in host["disks"]], ["data", "volumes"])
+        for disk in host["disks"]:
+            self.assertTrue(0 < disk["free_bytes"] <= disk["size_bytes"] <= shutil.disk_usage(self.root).total, disk)
+        self.assertEqual(a.api("GET", "/v1/stats?hosts=some")[0], 400)
 
     def test_one_watch_has_several_prefixes(self):
         a, = self.cluster("a")

@@ -202,7 +202,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/logs", query="?project=shop")
         self.ask(a, "GET /v1/logs/{name}", "shop/web", "?nodes=all")
         self.ask(a, "GET /v1/stats", query="?nodes=all")
-        self.settles(a, "GET /v1/stats", lambda usage: usage["disks"], query="?disks=true")
+        self.settles(a, "GET /v1/stats", lambda usage: usage["hosts"][0]["disks"], query="?hosts=true")
         self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})
         for verb in ("restart", "stop", "start"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "shop/web", body={})

@@ -77,7 +77,11 @@ describe("the web page in an outage", () => {
   it("shows replicas, disks, ports and the sizes of another node's volumes", async () => {
     await page.locator("[data-node=n3]", { hasText: /reserved.*iB free.*mq\/broker\.0/ }).waitFor();
     await show(page, "nodes");
-    await page.getByRole("row", { name: /^n2 .*B of .*B of / }).waitFor();
+    await page.getByRole("row", { name: /^n2 .*B \d+\.\d\d .*B of .*B of / }).waitFor();
+    await inspect(page, "nodes");
+    await show(page, "nodes/n2");
+    await page.locator("main", { hasText: /Load.*CPU.*Memory available.*Free for images/ }).waitFor();
+    await inspect(page, "node");
     await show(page, "projects");
     await page.getByRole("row", { name: /broker healthy 1 of 1 n3 1883:1883 \d+:9001/ }).waitFor();
     await inspect(page, "projects");
@@ -185,5 +189,14 @@ describe("the web page in an outage", () => {
     await button(dialog, "Restore").click();
     await outcome(`Done. The volume is on ${node}, and its replicas are healthy`);
     await awaitContent("saved");
+  });
+
+  it("lets a deploy token use a kept copy", async () => {
+    const team = await browser.open(await browser.link("--role", "deploy"));
+    await show(team, `volumes/${VOLUME}`);
+    await button(team.getByRole("row", { name: `${(await holder()).node} kept` }), "Use copy").click();
+    assert.equal(await button(team, "Take over").count(), 0);
+    await button(team.getByRole("dialog"), "Use copy").click();
+    await team.locator(".operation", { hasText: "Done." }).waitFor();
   });
 });

@@ -46,11 +46,14 @@ describe("the release of a project", () => {
   afterEach(() => assert.deepEqual([...browser.faults.splice(0), ...failed.splice(0)], []));
   after(() => browser.close());
 
-  it("is not requested for a settled project that has none", async () => {
+  it("is not requested for a project that has none, even while a replica waits", async () => {
     await show(page, "projects/plain?tab=releases");
     await page.getByRole("row", { name: "1 current" }).waitFor();
     await show(page, "services/plain/web");
     assert.equal(await page.getByRole("link", { name: "Release 1" }).count(), 0);
+    await shoal("run", "-d", "--name", "plain/waiting", "--constraint", "node.name==none", "test/busybox:1");
+    await show(page, "projects/plain");
+    await page.getByRole("row", { name: /waiting .*0 of 1/ }).waitFor();
   });
 
   it("shows what happens to each service", async () => {

@@ -1,4 +1,5 @@
 // The table of fields of each response. A table must follow those of the types that it uses.
+#include "node/api/responses/hosts.h"
 #include "node/api/responses/jobs.h"
 #include "node/api/responses/nodes.h"
 #include "node/api/responses/table.h"
@@ -112,7 +113,7 @@ static Table table_of(ReleasedJob& v) {
 
 static Table table_of(PastRelease& v) {
     return table("PastRelease", ROW(release), ROW(number), ROW(at), ROW(user), ROW(node),
-                 ROW(message), ROW(state), ROW(jobs));
+                 ROW(message), ROW(state), ROW(jobs), ROW(has_rollout).optional());
 }
 
 static Table table_of(ChangedField& v) {
@@ -222,7 +223,7 @@ static Table table_of(LinkTo& v) {
 }
 
 static Table table_of(NodeLinks& v) {
-    return table("NodeLinks", ROW(node), ROW(id), ROW(links));
+    return table("NodeLinks", ROW(node), ROW(id), ROW(links), ROW(address_warning).optional());
 }
 
 static Table table_of(Vote& v) {
@@ -244,7 +245,7 @@ static Table table_of(Node& v) {
                  ROW(counts_for_level), ROW(incarnation), ROW(draining), ROW(capacity),
                  ROW(committed), ROW(replicas), ROW(runtime), ROW(routes), ROW(privileged),
                  ROW(binds), ROW(share_servers), ROW(detail), ROW(verdict).or_null(),
-                 ROW(exclusion).optional());
+                 ROW(exclusion).optional(), ROW(disk_warning).optional());
 }
 
 static Table table_of(NodeReplica& v) {
@@ -267,6 +268,20 @@ static Table table_of(NodeDetails& v) {
 static Table table_of(Drain& v) {
     return table("Drain", base<Maintenance>(v), ROW(name), ROW(standing), ROW(remark),
                  ROW(replicas), ROW(finished));
+}
+
+static Table table_of(DiskUsage& v) {
+    return table("DiskUsage", ROW(use), ROW(path), ROW(size_bytes), ROW(free_bytes), ROW(inodes),
+                 ROW(free_inodes), ROW(low_space), ROW(low_inodes));
+}
+
+static Table table_of(HostUsage& v) {
+    return table("HostUsage", ROW(node), ROW(cpus), ROW(load1), ROW(load5), ROW(load15),
+                 ROW(memory_bytes), ROW(memory_available_bytes), ROW(disks));
+}
+
+static Table table_of(HostStats& v) {
+    return table("HostStats", ROW(hosts));
 }
 
 static Table table_of(Seed& v) {
@@ -361,7 +376,8 @@ static Shapes shapes_of() {
 const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
-                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
+                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
+                  HostUsage>();
     return kShapes;
 }
 
@@ -369,6 +385,8 @@ const Shapes& response_shapes() {
 template const Codec& codec_of<Drain>();
 template const Codec& codec_of<EndingSlot>();
 template const Codec& codec_of<Explanation>();
+template const Codec& codec_of<HostStats>();
+template const Codec& codec_of<HostUsage>();
 template const Codec& codec_of<JobDetails>();
 template const Codec& codec_of<JobLine>();
 template const Codec& codec_of<JobRun>();

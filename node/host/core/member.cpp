@@ -149,16 +149,20 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                                 reporter_, Peers::Dependencies{view, feed, events_.relay});
 
     const auto folders = [this] {
-        std::vector<WatchedFolder> out{{birth_.data_dir, birth_.state_path + "/CURRENT"}};
+        std::vector<WatchedFolder> out{
+            {birth_.data_dir, birth_.state_path + "/CURRENT", "data"},
+            {.path = birth_.volume_path, .use = "volumes", .is_essential = false}};
         const Images* all = runtime() == nullptr ? nullptr : runtime()->images();
-        if (all != nullptr) out.push_back({all->storage()});
+        if (all != nullptr) out.push_back({.path = all->storage(), .use = "images"});
         return out;
     };
     space_ = std::make_unique<SpaceWatch>(
         dependencies_.loop, birth_.disks,
-        SpaceWatch::World{.folders = folders,
-                          .changed = [this](const std::string& wrong) { space_changed(wrong); },
-                          .oldest_write = [this] { return journal_->waiting_since(); }});
+        SpaceWatch::World{
+            .folders = folders,
+            .changed = [this](const std::string& wrong) { space_changed(wrong); },
+            .oldest_write = [this] { return journal_->waiting_since(); },
+            .filling = [this](const std::string& text) { publish({.disk_warning = text}); }});
 
     images_ = std::make_unique<MemberImages>(
         dependencies_.loop, birth_.spool_path,

@@ -11,6 +11,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <sstream>
 #include <utility>
 
@@ -35,6 +36,15 @@ Result<void> write_lines(const std::string& path, const std::vector<std::string>
         text += line + "\n";
     }
     return write_private_file(path, to_bytes(text));
+}
+
+// The lines of the file `address`: the address, and the interface that has it or had it last.
+std::vector<std::string> address_lines(const std::string& address,
+                                       const std::vector<std::string>& before) {
+    const auto all = list_interfaces();
+    const auto own = std::ranges::find(all, address, &Interface::ip);
+    if (own != all.end()) return {address, own->name};
+    return !before.empty() && before.front() == address ? before : std::vector{address};
 }
 
 }  // namespace
@@ -135,6 +145,8 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .disks = std::make_shared<Disks>(loop_.get_executor()),
                         .disk_key = *disk_key,
                         .is_secured = data_.is_secured(membership.cluster)};
+    const auto lines = address_lines(*address, before);
+    if (lines.size() > 1) birth.interface_name = lines[1];
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
         {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,
@@ -149,8 +161,8 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
     if (events_.observer.begin) events_.observer.begin(*member_);
     // An address that is guessed while the host lacks its usual one holds for this start alone.
     const bool told = is_told(options_.advertise) || is_told(options_.bind);
-    if (before == std::vector{*address} || (!before.empty() && !told)) return {};
-    if (const auto kept = write_lines(address_file, {*address}); !kept) {
+    if (before == lines || (!before.empty() && before.front() != *address && !told)) return {};
+    if (const auto kept = write_lines(address_file, lines); !kept) {
         spdlog::warn("the next start will not know this node's address: {}", kept.error().detail);
     }
     return {};
@@ -224,6 +236,19 @@ Result<Node::Entered> Node::enter_admitted(Membership wanted, const std::vector<
     if (begun) return look_for(seeds);
     events_.end(1, "cannot continue with the new identity: " + begun.error().detail);
     return fail(begun.error());
+}
+
+void Node::change_address(const std::string& address) {
+    const auto kept = write_lines(data_.state_path() + "/address", address_lines(address, {}));
+    if (!kept) return spdlog::warn("cannot change the address: {}", kept.error().detail);
+    spdlog::info("the host's address has changed from {} to {}", advertised_.ip, address);
+    Membership same{membership_.value().cluster, membership_->name, membership_->key.clone()};
+    drop_member();
+    logs_.reset();
+    keep_logs();
+    const auto begun = become_member(std::move(same), read_lines(seeds_path()), Known::Before);
+    if (begun) return go_on_leaving();
+    events_.end(1, "cannot continue at the new address: " + begun.error().detail);
 }
 
 // The releases that could read a backup cannot connect to the cluster any more.

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstddef>
 #include <fcntl.h>
+#include <filesystem>
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include <utility>
@@ -32,19 +34,53 @@ void touch(const WatchedFolder& folder) {
     ::close(file);
 }
 
-std::optional<Space> space_of(const std::string& folder) {
+std::optional<api::DiskUsage> measure_disk(const WatchedFolder& folder) {
     struct statvfs facts {};
 
-    if (folder.empty() || ::statvfs(folder.c_str(), &facts) != 0) return std::nullopt;
-    const auto used = facts.f_blocks - facts.f_bfree;
-    const auto usable =
-        std::min<std::uint64_t>((used + facts.f_bavail) * facts.f_frsize, kCountedBytesMax);
-    if (usable == 0) return std::nullopt;  // Not a disk.
-    const auto available = std::min<std::uint64_t>(facts.f_bavail * facts.f_frsize, usable);
-    return Space{folder, 100.0 * static_cast<double>(available) / static_cast<double>(usable)};
+    for (auto at = std::filesystem::absolute(folder.path); ::statvfs(at.c_str(), &facts) != 0;
+         at = at.parent_path()) {
+        if (folder.is_essential || errno != ENOENT || !at.has_relative_path()) return std::nullopt;
+    }
+    const auto size = (facts.f_blocks - facts.f_bfree + facts.f_bavail) * facts.f_frsize;
+    if (size == 0) return std::nullopt;  // Not a disk.
+    return api::DiskUsage{.use = folder.use,
+                          .path = folder.path,
+                          .size_bytes = size,
+                          .free_bytes = facts.f_bavail * facts.f_frsize,
+                          .inodes = facts.f_files,
+                          .free_inodes = facts.f_favail};
+}
+
+double percent_free(std::uint64_t available, std::uint64_t total) {
+    if (available >= total) return 100;
+    return 100.0 * static_cast<double>(available) / static_cast<double>(total);
+}
+
+double percent_free(const api::DiskUsage& disk) {
+    return percent_free(disk.free_bytes, std::min(disk.size_bytes, kCountedBytesMax));
 }
 
 }  // namespace
+
+void mark_shortages(api::DiskUsage& disk, const api::DiskUsage& previous) {
+    const auto limit = [](bool was_low) {
+        return was_low ? SpaceWatch::kRelievedPercent : SpaceWatch::kShortPercent;
+    };
+    disk.low_space = percent_free(disk) < limit(previous.low_space);
+    disk.low_inodes = percent_free(disk.free_inodes, disk.inodes) < limit(previous.low_inodes);
+}
+
+// The text is replicated whenever it changes, so it contains no figures.
+std::string filling_warning(const std::vector<api::DiskUsage>& disks) {
+    std::string space;
+    std::string inodes;
+    for (const auto& disk : disks) {
+        if (disk.low_space) space += (space.empty() ? " of disk space for " : ", ") + disk.use;
+        if (disk.low_inodes) inodes += (inodes.empty() ? " of inodes for " : ", ") + disk.use;
+    }
+    if (space.empty() && inodes.empty()) return {};
+    return "running out" + space + (space.empty() || inodes.empty() ? "" : ", and") + inodes;
+}
 
 std::string low_sentence(const std::vector<Space>& spaces, bool was_low) {
     const auto fullest = std::min_element(
@@ -77,20 +113,33 @@ void SpaceWatch::ask(const WatchedFolder& folder, Moment now) {
     auto& known = known_[folder.path];
     if (known.asked) return;
     known.asked = now;
-    const auto look = [folder]() -> Result<std::optional<Space>> {
-        touch(folder);
-        return space_of(folder.path);
+    known.is_essential = folder.is_essential;
+    using Measured = Result<std::optional<api::DiskUsage>>;
+    const auto look = [folder]() -> Measured {
+        if (folder.is_essential) touch(folder);
+        return measure_disk(folder);
     };
     disks_->run({"space at " + folder.path, "checking a disk"}, look,
-                [this, path = folder.path](const Result<std::optional<Space>>& space) {
-                    known_[path] = {.space = space.value_or(std::nullopt)};
+                [this, &known](const Measured& measured) {
+                    const auto previous =
+                        std::exchange(known.usage, measured.value_or(std::nullopt));
+                    if (known.usage) mark_shortages(*known.usage, api::or_empty(previous));
+                    known.asked.reset();
                     judge(std::chrono::steady_clock::now());
                 });
 }
 
+std::vector<api::DiskUsage> SpaceWatch::usage() const {
+    std::vector<api::DiskUsage> out;
+    for (const auto& [path, known] : known_) {
+        if (known.usage) out.push_back(*known.usage);
+    }
+    return out;
+}
+
 std::string SpaceWatch::silence(Moment now) const {
     for (const auto& [path, known] : known_) {
-        if (known.asked && now - *known.asked >= kPatience) {
+        if (known.is_essential && known.asked && now - *known.asked >= kPatience) {
             return "waits for the disk of " + path;
         }
     }
@@ -102,7 +151,7 @@ std::string SpaceWatch::silence(Moment now) const {
 void SpaceWatch::judge(Moment now) {
     std::vector<Space> spaces;
     for (const auto& [path, known] : known_) {
-        if (known.space) spaces.push_back(*known.space);
+        if (known.is_essential && known.usage) spaces.push_back({path, percent_free(*known.usage)});
     }
     short_ = std::any_of(spaces.begin(), spaces.end(),
                          [](const Space& one) { return one.free_percent < kShortPercent; });
@@ -112,6 +161,8 @@ void SpaceWatch::judge(Moment now) {
     const auto silent = silence(now);
     const auto state = !silent.empty() ? State::Silent : low_ ? State::Full : State::Well;
     if (std::exchange(state_, state) != state) world_.changed(silent.empty() ? full : silent);
+    const auto warning = filling_warning(usage());
+    if (std::exchange(filling_, warning) != warning && world_.filling) world_.filling(warning);
 }
 
 }  // namespace shoal::host

@@ -1,7 +1,8 @@
-// Watches the disks of this node: that of its data directory and that of containerd. While one is
-// full or does not answer, the node takes no further work.
+// Watches the disks of this node: those of its data directory, its volumes and containerd. While
+// an essential one is full or does not answer, the node takes no further work.
 #pragma once
 
+#include "node/api/responses/hosts.h"
 #include "node/host/sys/alarm.h"
 #include "node/host/sys/disks.h"
 
@@ -26,7 +27,9 @@ struct Space {
 
 struct WatchedFolder {
     std::string path{};
-    std::string file{};  // in it, to be read from the disk itself; may be empty
+    std::string file{};        // in it, to be read from the disk itself; may be empty
+    std::string use{};         // see api::DiskUsage
+    bool is_essential = true;  // false: it is only measured, and may not exist yet
 };
 
 class SpaceWatch {
@@ -39,6 +42,8 @@ public:
         std::function<void(const std::string& wrong)> changed{};
         // Since when the journal has waited for its disk; may be empty.
         std::function<std::optional<Moment>()> oldest_write{};
+        // Receives each new result of filling_warning(); may be empty.
+        std::function<void(const std::string& warning)> filling{};
     };
 
     static constexpr std::chrono::seconds kEvery{2};
@@ -47,8 +52,9 @@ public:
     static constexpr std::chrono::milliseconds kPatience{1900};
     static constexpr double kLowPercent = 5;
     static constexpr double kEnoughPercent = 6;  // higher, so that the state does not flutter
-    static constexpr double kShortPercent = 10;  // unused images may be removed
-    static constexpr double kRoomyPercent = 20;  // there is room for more than this node needs
+    static constexpr double kShortPercent = 10;  // unused images may be removed; a warning begins
+    static constexpr double kRelievedPercent = 12;  // the warning ends
+    static constexpr double kRoomyPercent = 20;     // there is room for more than this node needs
 
     SpaceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, World world);
 
@@ -62,12 +68,16 @@ public:
 
     [[nodiscard]] bool is_roomy() const { return roomy_; }
 
+    // The last measurement of each folder.
+    [[nodiscard]] std::vector<api::DiskUsage> usage() const;
+
 private:
     enum class State : std::uint8_t { Well, Full, Silent };
 
     struct Known {
         std::optional<Moment> asked{};  // and not answered yet
-        std::optional<Space> space{};
+        std::optional<api::DiskUsage> usage{};
+        bool is_essential = true;
     };
 
     void ask(const WatchedFolder& folder, Moment now);
@@ -78,6 +88,7 @@ private:
     Alarm alarm_;
     std::map<std::string, Known> known_;  // by path
     State state_ = State::Well;           // as last told
+    std::string filling_;                 // as last told
     bool low_ = false;
     bool short_ = false;
     bool roomy_ = false;
@@ -85,6 +96,12 @@ private:
 
 // The sentence for the fullest of these, or nothing. `was_low`: it takes more to be well again.
 [[nodiscard]] std::string low_sentence(const std::vector<Space>& spaces, bool was_low);
+
+// Sets `low_space` and `low_inodes`, which depend on those of the previous measurement.
+void mark_shortages(api::DiskUsage& disk, const api::DiskUsage& previous);
+
+// For example "running out of inodes for data, volumes"; empty if nothing is low.
+[[nodiscard]] std::string filling_warning(const std::vector<api::DiskUsage>& disks);
 
 // Each of these has room for more than is used here: for spare copies of images, say.
 [[nodiscard]] bool are_roomy(const std::vector<Space>& spaces);

@@ -35,7 +35,7 @@ namespace shoal::host {
 
 std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     std::vector<std::unique_ptr<Feature>> all;
-    all.push_back(std::make_unique<NodesFeature>());
+    all.push_back(std::make_unique<NodesFeature>(loop, node));
     all.push_back(std::make_unique<MembersFeature>(loop, node));
     all.push_back(std::make_unique<AuditFeature>(loop, node));
     all.push_back(std::make_unique<JobsFeature>());

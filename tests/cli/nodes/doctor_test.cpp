@@ -141,6 +141,15 @@ TEST_F(Doctor, NeverAdvisesAptOnAHostWithoutIt) {
     }
 }
 
+TEST_F(Doctor, FailsIfTheHostHasLostTheAdvertisedAddress) {
+    auto status = good_status();
+    status["warning_details"].push_back({{"kind", "address"}, {"text", "the address is lost"}});
+    node_.answers("GET /v1/status", status.dump());
+    const auto ran = run({"doctor"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.out, HasSubstr("the address is lost"));
+}
+
 TEST_F(Doctor, WarnsThatSELinuxLabelsAreNotSet) {
     node_.answers("GET /v1/status", good_status().dump());
     facts_.selinux_enforcing = true;

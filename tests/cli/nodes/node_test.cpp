@@ -189,6 +189,15 @@ TEST_F(Reachability, NamesWhatWorksOneWayOnlyAndWhatToOpen) {
         "them?\n");
 }
 
+TEST_F(Reachability, BlamesALostAddressAndNoFirewall) {
+    node_.answers("GET /v1/nodes", json{node("a"), node("b")}.dump());
+    node_.answers("GET /v1/links", R"({"address_warning": "a has lost its address"})");
+    say(std::vector<json>(1, link("a", "silent")));
+    const auto ran = run({"node", "reachability"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_EQ(ran.out, "a has lost its address\n");
+}
+
 TEST_F(Reachability, TellsALinkThatIsBlockedBothWaysFromEachEndOnce) {
     node_.answers("GET /v1/nodes", json{node("a"), node("b")}.dump());
     say({link("b", "answered", "out")});

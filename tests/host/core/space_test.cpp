@@ -31,6 +31,21 @@ TEST(Space, IsEnoughForSpareCopiesFromTwentyPerCent) {
     EXPECT_FALSE(are_roomy({{"/a", 90}, {"/b", 19.9}}));
 }
 
+TEST(Space, IsFillingBelowTenPerCentUntilTwelveAreFree) {
+    api::DiskUsage disk{.use = "data", .size_bytes = 4000ULL << 30U};  // It counts as 100 GiB.
+    const auto warning_at = [&](std::uint64_t gib) {
+        const auto previous = disk;
+        disk.free_bytes = gib << 30U;
+        mark_shortages(disk, previous);
+        return filling_warning({disk});
+    };
+    EXPECT_EQ(warning_at(10), "");
+    EXPECT_EQ(warning_at(9), "running out of disk space for data");
+    disk.inodes = 100;
+    EXPECT_EQ(warning_at(11), "running out of disk space for data, and of inodes for data");
+    EXPECT_EQ(warning_at(12), "running out of inodes for data");
+}
+
 class Watched : public ::testing::Test {
 protected:
     using Moment = SpaceWatch::Moment;

@@ -2,7 +2,9 @@
 import type { JobStatus } from "./responses.gen";
 
 export type {
+  DiskUsage as Disk,
   Explanation,
+  HostUsage,
   JobLine as Job,
   JobRun as Run,
   JobSlot as Slot,

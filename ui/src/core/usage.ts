@@ -1,20 +1,12 @@
 // The resource usage of all replicas. The cluster keeps no history, so this one begins with the screen.
 import { useEffect, useState } from "preact/hooks";
 import { path, request } from "./api";
-import { groupBy } from "./format";
 import { pause, whileHidden } from "./live";
-import type { Resources, Usage } from "./types";
-
-export interface Disk {
-  node: string;
-  use: "volumes" | "images";
-  used_bytes: number;
-  free_bytes: number;
-}
+import type { HostUsage, Resources, Usage } from "./types";
 
 export interface UsageSample {
   /** By node. */
-  disks?: Map<string, Disk[]>;
+  hosts?: Map<string, HostUsage>;
   byReplica: Map<string, Resources>;
   byNode: Map<string, Resources>;
   history: Resources[];
@@ -51,16 +43,16 @@ export function useUsage({ job, node }: { job?: string; node?: string } = {}): U
   useEffect(() => {
     const stop = new AbortController();
     const where = node
-      ? path`/v1/stats?node=${node}&disks=true`
+      ? path`/v1/stats?node=${node}&hosts=true`
       : job
         ? path`/v1/stats?nodes=all&job=${job}`
-        : "/v1/stats?nodes=all&disks=true";
+        : "/v1/stats?nodes=all&hosts=true";
     void (async () => {
       let earlier = new Map<string, Usage>();
       let history: Resources[] = [];
       while (!stop.signal.aborted) {
         await whileHidden();
-        type Stats = { node?: string; at_ns?: number; containers: Usage[]; disks?: Disk[] };
+        type Stats = { node?: string; at_ns?: number; containers: Usage[]; hosts?: HostUsage[] };
         const stats = await request<Stats>({ path: where, signal: stop.signal }).catch(() => undefined);
         if (!stats) {
           await pause(2000);
@@ -72,7 +64,7 @@ export function useUsage({ job, node }: { job?: string; node?: string } = {}): U
           at_ns: stats.at_ns ?? one.at_ns,
         }));
         const next = sampleOf(containers, earlier, history);
-        if (!stop.signal.aborted) setSample({ ...next, disks: groupBy(stats.disks ?? [], (disk) => disk.node) });
+        if (!stop.signal.aborted) setSample({ ...next, hosts: new Map(stats.hosts?.map((one) => [one.node, one])) });
         history = next.history;
         earlier = new Map(containers.map((one) => [usageKey(one), one]));
         await pause(next.byNode.size > 20 ? 10_000 : 2000);

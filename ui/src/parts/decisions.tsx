@@ -7,7 +7,7 @@ import type { ClusterNode } from "../core/types";
 import { bestStandby, canUse, groupOf, isHeldBack, isPresent, type Volume } from "../core/volumes";
 import { type Action, ActionButton } from "./action";
 import { Panel } from "./basics";
-import { accept, restore, takeOver, undoMove } from "./volume_actions";
+import { accept, restore, roleToUse, takeOver, undoMove } from "./volume_actions";
 
 export interface Decision {
   volume: Volume;
@@ -108,8 +108,10 @@ function remedies(volume: Volume, nodes: ClusterNode[]): Action[] {
 export function Decisions({ decisions }: { decisions: Decision[] }) {
   const nodes = useApi<ClusterNode[]>("/v1/nodes").data;
   if (decisions.length === 0 || !nodes) return null;
+  const mayDecide =
+    can("admin") || decisions.some(({ volume }) => volume.copies.some((copy) => can(roleToUse(volume, copy))));
   return (
-    <Panel title="Decisions" tools={!can("admin") && <span class="faint">Only an administrator can decide.</span>}>
+    <Panel title="Decisions" tools={!mayDecide && <span class="faint">Only an administrator can decide.</span>}>
       <ul class="attention decisions">
         {decisions.map(({ volume, cause, advice, waiting }) => (
           <li key={volume.name}>

@@ -1,6 +1,5 @@
 import { size } from "../core/format";
-import type { ClusterNode, Resources } from "../core/types";
-import type { Disk } from "../core/usage";
+import type { ClusterNode, Disk, HostUsage, Resources } from "../core/types";
 
 export const amount = (kind: keyof Resources, value: number): string =>
   kind === "cpus" ? `${+value.toFixed(2)}` : size(value);
@@ -24,23 +23,24 @@ export function Meter({ node, kind, used }: { node: ClusterNode; kind: keyof Res
   );
 }
 
-const capacityOf = (disk: Disk): number => disk.used_bytes + disk.free_bytes;
+export const freeSpace = (disk: Disk): string => `${size(disk.free_bytes)} of ${size(disk.size_bytes)}`;
 
-export const freeSpace = (disk?: Disk): string => (disk ? `${size(disk.free_bytes)} of ${size(capacityOf(disk))}` : "");
+const isLow = (disk: Disk): number => Number(disk.low_space || disk.low_inodes);
 
-export const fullest = (disks: Disk[] = []): Disk | undefined =>
-  disks.toSorted((a, b) => a.free_bytes - b.free_bytes)[0];
+export const fullest = (host?: HostUsage): Disk | undefined =>
+  host?.disks.toSorted((a, b) => isLow(b) - isLow(a) || a.free_bytes - b.free_bytes)[0];
 
 export function DiskMeter({ disk }: { disk?: Disk }) {
   if (!disk) return <span class="faint">–</span>;
   const text = `Disk: ${freeSpace(disk)} free`;
+  const used = disk.size_bytes - disk.free_bytes;
   return (
     <span class="measure" role="img" aria-label={text} title={text}>
       <span>
-        {size(disk.used_bytes)} <span class="faint">of {size(capacityOf(disk))}</span>
+        {size(used)} <span class="faint">of {size(disk.size_bytes)}</span>
       </span>
       <span class="meter">
-        <i class="used" style={{ width: `${(100 * disk.used_bytes) / (capacityOf(disk) || 1)}%` }} />
+        <i class="used" style={{ width: `${(100 * used) / disk.size_bytes}%` }} />
       </span>
       <span class="faint">{size(disk.free_bytes)} free</span>
     </span>

@@ -3,7 +3,7 @@ import { ApiError, path } from "../core/api";
 import { type BackupReport, queryBackups } from "../core/backups";
 import { command, duration, relativeTime } from "../core/format";
 import type { Goal } from "../core/operations";
-import type { ClusterNode } from "../core/types";
+import type { ClusterNode, Role } from "../core/types";
 import { bestStandby, type Copy, groupOf, isPresent, readVolume, type Volume } from "../core/volumes";
 import type { Action } from "./action";
 import type { Choices } from "./fields";
@@ -63,6 +63,12 @@ function takeoverRisk(volume: Volume, copy: Copy): string | undefined {
   return `${volume.node} is alive, and "${command("volume", "mv", volume.name, copy.node)}" would lose no writes.`;
 }
 
+/** The agent also refuses a deploy token if another project shares the volume, which that token cannot see. */
+export function roleToUse(volume: Volume, copy: Copy): Role {
+  const isKept = copy.state === "kept" || volume.state === "copies-only";
+  return isKept && !volume.path && !copy.host_directories?.length ? "deploy" : "admin";
+}
+
 export function takeOver(volume: Volume, copy: Copy): Action {
   const risk = takeoverRisk(volume, copy);
   const isStandby = volume.standbys.some((one) => one === copy);
@@ -70,6 +76,7 @@ export function takeOver(volume: Volume, copy: Copy): Action {
   const flags = [...(copy.id ? ["--copy", copy.id] : ["--stale"]), ...(risk ? ["--force"] : [])];
   return {
     ...dangerous(isStandby ? "Take over" : "Use copy", volume),
+    role: roleToUse(volume, copy),
     effect: (
       <Consequences
         loss={lossByCopy(copy)}

@@ -75,7 +75,7 @@ function NodeRow({
   usage: UsageSample;
   hasNames: boolean;
 }) {
-  const disk = fullest(usage.disks?.get(node.name));
+  const disk = fullest(usage.hosts?.get(node.name));
   // A node that reports a disk and no container is idle.
   const used = usage.byNode.get(node.name) ?? (disk && { cpus: 0, memory: 0 });
   return (

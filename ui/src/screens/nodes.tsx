@@ -1,8 +1,8 @@
 import { path } from "../core/api";
-import { byName, duration, matches } from "../core/format";
+import { byName, duration, matches, size } from "../core/format";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { ClusterNode, Link, Resources, Slot } from "../core/types";
+import type { ClusterNode, HostUsage, Link, Resources, Slot } from "../core/types";
 import { useUsage } from "../core/usage";
 import { ActionButton } from "../parts/action";
 import { nodeActions } from "../parts/actions";
@@ -19,17 +19,39 @@ const labelsOf = (node: ClusterNode): string =>
     .map((pair) => pair.join("="))
     .join(", ");
 
+const availableMemory = (host?: HostUsage) =>
+  host && `${size(host.memory_available_bytes)} of ${size(host.memory_bytes)}`;
+
+function leastSpace(host?: HostUsage) {
+  const disk = fullest(host);
+  return disk && freeSpace(disk);
+}
+
+function hostFacts(host: HostUsage): Record<string, string | undefined> {
+  const loads = [host.load1, host.load5, host.load15].map((load) => load.toFixed(2)).join(", ");
+  const disks = host.disks.map((disk) => {
+    const inodes = disk.inodes ? `, ${Math.floor((100 * disk.free_inodes) / disk.inodes)}% of inodes` : "";
+    return [`Free for ${disk.use}`, freeSpace(disk) + inodes];
+  });
+  return {
+    Load: `${loads} on ${host.cpus} ${host.cpus === 1 ? "CPU" : "CPUs"}`,
+    "Memory available": availableMemory(host),
+    ...Object.fromEntries(disks),
+  };
+}
+
 function Standing({ node }: { node: ClusterNode }) {
   return (
     <>
-      <State is={node.standing} /> {node.mode !== "open" && <State is={node.mode} />}
+      <State is={node.standing} /> {node.mode !== "open" && <State is={node.mode} />}{" "}
+      {node.disk_warning && <State is="disk filling" tone="wait" />}
     </>
   );
 }
 
 export function Nodes() {
   const [filter] = useFilter("q");
-  const { disks } = useUsage();
+  const { hosts } = useUsage();
   return (
     <>
       <Heading title="Nodes">
@@ -50,7 +72,13 @@ export function Nodes() {
                 { title: "Replicas", kind: "number", cell: (node) => node.replicas },
                 { title: "CPUs reserved", kind: "wide number", cell: (node) => reserved(node, "cpus") },
                 { title: "Memory reserved", kind: "wide number", cell: (node) => reserved(node, "memory") },
-                { title: "Disk free", kind: "wide number", cell: (node) => freeSpace(fullest(disks?.get(node.name))) },
+                { title: "Load", kind: "wide number", cell: (node) => hosts?.get(node.name)?.load1.toFixed(2) },
+                {
+                  title: "Memory available",
+                  kind: "wide number",
+                  cell: (node) => availableMemory(hosts?.get(node.name)),
+                },
+                { title: "Disk free", kind: "wide number", cell: (node) => leastSpace(hosts?.get(node.name)) },
                 { title: "Zone", kind: "wide", cell: (node) => node.zone },
                 { title: "Address", kind: "wide", cell: (node) => <span class="mono">{node.address}</span> },
                 {
@@ -123,7 +151,7 @@ function Details({ node }: { node: ClusterNode }) {
     (slot) => (slot.node || slot.last_node) === node.name,
   );
   const { verdict } = node;
-  const freeFor = (use: string) => freeSpace(usage.disks?.get(node.name)?.find((disk) => disk.use === use));
+  const host = usage.hosts?.get(node.name);
   return (
     <>
       <Heading
@@ -154,8 +182,7 @@ function Details({ node }: { node: ClusterNode }) {
           Version: node.version,
           "CPUs reserved": reserved(node, "cpus"),
           "Memory reserved": reserved(node, "memory"),
-          "Free for volumes": freeFor("volumes"),
-          "Free for images": freeFor("images"),
+          ...(host && hostFacts(host)),
           "CPUs used": usage.history.length > 0 && <Trend history={usage.history} kind="cpus" />,
           "Memory used": usage.history.length > 0 && <Trend history={usage.history} kind="memory" />,
         }}

@@ -8,7 +8,7 @@ import { ActionButton } from "../parts/action";
 import { Await, Empty, Facts, Filter, Heading, Name, Panel, State, Time } from "../parts/basics";
 import { Decisions, decisionsOf } from "../parts/decisions";
 import { Table } from "../parts/table";
-import { backUp, restore, takeOver } from "../parts/volume_actions";
+import { backUp, restore, roleToUse, takeOver } from "../parts/volume_actions";
 
 const NONE = <span class="faint">none</span>;
 
@@ -140,7 +140,7 @@ function CopyTable({ volume }: { volume: Volume }) {
         { title: "Size", kind: "wide number", cell: sizeOf },
         { title: "ID", kind: "wide", cell: (copy) => <span class="mono faint">{copy.id}</span> },
         { title: "Detail", kind: "wide text", cell: detail },
-        can("admin") && {
+        volume.copies.some((copy) => can(roleToUse(volume, copy))) && {
           title: "Actions",
           kind: "actions",
           cell: (copy) => canUse(copy) && <ActionButton action={takeOver(volume, copy)} />,

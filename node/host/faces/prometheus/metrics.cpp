@@ -1,6 +1,7 @@
 #include "node/host/faces/prometheus/metrics.h"
 
 #include "node/base/version.h"
+#include "node/host/core/host_usage.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
 #include "node/job/pod.h"
@@ -47,6 +48,17 @@ constexpr std::array kMeanings{
     Meaning{"shoal_node_standing", "The status of that node as this node sees it."},
     Meaning{"shoal_node_cordoned", "Whether that node accepts no new replicas."},
     Meaning{"shoal_node_drained", "Whether an operator has drained that node."},
+    Meaning{"shoal_node_cpus", "Number of CPUs of this host."},
+    Meaning{"shoal_node_load1", "Load average of this host over 1 minute."},
+    Meaning{"shoal_node_load5", "Load average of this host over 5 minutes."},
+    Meaning{"shoal_node_load15", "Load average of this host over 15 minutes."},
+    Meaning{"shoal_node_memory_bytes", "Memory of this host."},
+    Meaning{"shoal_node_memory_available_bytes", "Memory that is available without swapping."},
+    Meaning{"shoal_node_disk_size_bytes", "Size of the file system with that use."},
+    Meaning{"shoal_node_disk_free_bytes", "Free space of the file system."},
+    Meaning{"shoal_node_disk_inodes", "Inodes of the file system; 0 means no limit."},
+    Meaning{"shoal_node_disk_free_inodes", "Free inodes of the file system."},
+    Meaning{"shoal_node_disk_filling", "Whether the file system is low on space or inodes."},
     Meaning{"shoal_service_replicas_wanted",
             "Desired number of replicas; reported by one node only."},
     Meaning{"shoal_service_replicas_healthy",
@@ -115,6 +127,24 @@ private:
 
 double as_double(std::uint64_t number) {
     return static_cast<double>(number);
+}
+
+void add_host_usage(Samples& out, const api::HostUsage& usage) {
+    const Labels labels{{"node", usage.node}};
+    out.add("shoal_node_cpus", labels, as_double(usage.cpus));
+    out.add("shoal_node_load1", labels, usage.load1);
+    out.add("shoal_node_load5", labels, usage.load5);
+    out.add("shoal_node_load15", labels, usage.load15);
+    out.add("shoal_node_memory_bytes", labels, as_double(usage.memory_bytes));
+    out.add("shoal_node_memory_available_bytes", labels, as_double(usage.memory_available_bytes));
+    for (const auto& disk : usage.disks) {
+        const Labels of_disk{labels.front(), {"use", disk.use}};
+        out.add("shoal_node_disk_size_bytes", of_disk, as_double(disk.size_bytes));
+        out.add("shoal_node_disk_free_bytes", of_disk, as_double(disk.free_bytes));
+        out.add("shoal_node_disk_inodes", of_disk, as_double(disk.inodes));
+        out.add("shoal_node_disk_free_inodes", of_disk, as_double(disk.free_inodes));
+        out.add("shoal_node_disk_filling", of_disk, disk.low_space || disk.low_inodes ? 1 : 0);
+    }
 }
 
 void add_container(Samples& out, Member& member, const placement::ContainerId& id,
@@ -276,6 +306,7 @@ std::string metrics_of(Member& member, WallTime now) {
             add_container(out, member, {id.slot, id.epoch, key}, promise, now);
         }
     }
+    add_host_usage(out, host_usage(member));
     add_replicas(out, cluster);
     add_volume_metrics(out, cluster, now);
     // Each job by one node: with many nodes, all would say the same otherwise.

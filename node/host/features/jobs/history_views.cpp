@@ -6,6 +6,7 @@
 #include "node/api/stopped.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/meant_job.h"
+#include "node/host/features/jobs/release_routes.h"
 #include "node/host/sys/clock.h"
 #include "placement/rules/release_report.h"
 
@@ -225,6 +226,7 @@ OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std
 std::vector<api::PastRelease> view_history(const ClusterView& cluster,
                                            const ReleaseHistory& history) {
     std::vector<api::PastRelease> out;
+    const bool has_rollout = job_of_newest_rollout(cluster.view(), history.project) != nullptr;
     for (const job::ReleaseInfo& release : history.releases) {
         std::vector<api::ReleasedJob> jobs;
         for (const auto& versions : history.jobs) {
@@ -238,7 +240,8 @@ std::vector<api::PastRelease> view_history(const ClusterView& cluster,
                        .node = display_name(cluster, release.node),
                        .message = release.message,
                        .state = state_of_release(jobs),
-                       .jobs = jobs});
+                       .jobs = jobs,
+                       .has_rollout = has_rollout});
     }
     return out;
 }

@@ -8,6 +8,10 @@ namespace shoal::host {
 // The project that the path names, if the caller may deploy it.
 [[nodiscard]] OperationResult<std::string> deployable_project(const Call& call);
 
+// A job that the newest rollout of the project has marked; null if the project has no rollout.
+[[nodiscard]] const job::Spec* job_of_newest_rollout(const placement::View& view,
+                                                     const std::string& project);
+
 void post_release(const Call& call);
 void show_rollout(const Call& call);
 void abort_release(const Call& call);

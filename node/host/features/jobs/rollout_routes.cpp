@@ -22,16 +22,7 @@ OperationResult<std::string> release_meant(const Call& call) {
     const auto prefix = placement::release_prefix(project);
     if (id != call.request.query.end() && view.project_release(prefix + id->second) != nullptr)
         return prefix + id->second;
-    const job::Spec* newest = nullptr;
-    const auto order = [](const job::Spec* one) {
-        return std::tie(one->marks->release.number, one->marks->release.at);
-    };
-    for (const auto& name : view.jobs_of(project)) {
-        const job::Spec* marked = view.marked(name);
-        if (marked == nullptr || view.project_release(placement::release_name(*marked)) == nullptr)
-            continue;
-        if (newest == nullptr || order(newest) < order(marked)) newest = marked;
-    }
+    const job::Spec* newest = job_of_newest_rollout(view, project);
     if (newest != nullptr && id == call.request.query.end())
         return placement::release_name(*newest);
     return reject(Errc::NotFound, "project '" + project.substr(0, 128) + "' has no such release",
@@ -87,6 +78,20 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
 }
 
 }  // namespace
+
+const job::Spec* job_of_newest_rollout(const placement::View& view, const std::string& project) {
+    const job::Spec* newest = nullptr;
+    const auto order = [](const job::Spec* one) {
+        return std::tie(one->marks->release.number, one->marks->release.at);
+    };
+    for (const auto& name : view.jobs_of(project)) {
+        const job::Spec* marked = view.marked(name);
+        if (marked == nullptr || view.project_release(placement::release_name(*marked)) == nullptr)
+            continue;
+        if (newest == nullptr || order(newest) < order(marked)) newest = marked;
+    }
+    return newest;
+}
 
 void show_rollout(const Call& call) {
     const auto name = release_meant(call);

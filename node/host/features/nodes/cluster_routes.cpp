@@ -3,6 +3,7 @@
 #include "node/host/core/leave_deadline.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
+#include "node/host/features/nodes/feature.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
 #include "node/host/features/nodes/status_views.h"
@@ -100,6 +101,7 @@ void show_node(const Call& call) {
 
 void list_links(const Call& call) {
     auto out = view_links(call.member().sight());
+    out.address_warning = call.features.get<NodesFeature>().address_warning();
     for (auto& link : out.links) {
         const auto node = parse_id<NodeTag>(link.id);
         link.calls_from = call.member().peers().calls_from(node.value_or(NodeId{}));

@@ -2,10 +2,13 @@
 
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/nodes/address_watch.h"
 #include "node/host/features/nodes/cluster_routes.h"
 #include "node/host/features/nodes/forget_route.h"
 #include "node/host/features/nodes/maintenance_routes.h"
 #include "node/host/features/nodes/maintenance_views.h"
+
+#include <fmt/format.h>
 
 #include <array>
 #include <utility>
@@ -46,10 +49,28 @@ constexpr auto kNodeRoutes = std::to_array<Route>({
 
 }  // namespace
 
-NodesFeature::NodesFeature() : Feature(kNodeRoutes, kNodeShapes) {}
+NodesFeature::NodesFeature(asio::io_context& loop, Node& node)
+    : Feature(kNodeRoutes, kNodeShapes), loop_(loop), node_(node) {}
+
+void NodesFeature::begin(Member& /*member*/) {
+    address_ = std::make_shared<AddressWatch>(loop_, node_);
+    address_->begin();
+}
+
+const std::string& NodesFeature::address_warning() const {
+    return address_->warning();
+}
 
 api::Warnings NodesFeature::warnings(const Member& member) const {
     api::Warnings out;
+    if (!address_warning().empty()) out.push_back({"address", address_warning()});
+    const auto& view = member.cluster().view();
+    for (const auto& [node, facts] : view.facts) {
+        if (facts.disk_warning.empty() || !view.is_present(node)) continue;
+        out.push_back({"disk-filling",
+                       fmt::format("node {0} is {1}; shoal node inspect {0}",
+                                   display_name(member.cluster(), node), facts.disk_warning)});
+    }
     for (const auto& text : name_clashes(member.cluster())) {
         out.push_back({"node-name", text});
     }

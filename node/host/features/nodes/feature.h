@@ -3,16 +3,30 @@
 
 #include "node/host/router/feature.h"
 
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
 
+class AddressWatch;
+
 class NodesFeature : public Feature {
 public:
-    NodesFeature();
+    NodesFeature(asio::io_context& loop, Node& node);
+
+    void begin(Member& member) override;
+
+    void end() override { address_.reset(); }
 
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
+    // Only while the node is in a cluster. Empty unless the host has lost the advertised address.
+    [[nodiscard]] const std::string& address_warning() const;
+
+private:
+    asio::io_context& loop_;
+    Node& node_;
+    std::shared_ptr<AddressWatch> address_;
 };
 
 }  // namespace shoal::host

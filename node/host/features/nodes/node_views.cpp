@@ -59,6 +59,7 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
     out.runtime = facts.runtime;
     out.routes = facts.routes;
     out.privileged = facts.privileged;
+    if (cluster.view().is_present(node)) out.disk_warning = facts.disk_warning;
     out.binds = facts.binds;
     out.share_servers = facts.share_servers;
     out.capacity = view_resources(facts.capacity);

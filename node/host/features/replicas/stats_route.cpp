@@ -1,9 +1,9 @@
 #include "node/host/features/replicas/stats_route.h"
 
+#include "node/host/core/host_usage.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/replicas/all_nodes.h"
 #include "node/host/features/replicas/container_choice.h"
-#include "node/host/features/replicas/disk_usage.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/job/pod.h"
@@ -57,8 +57,8 @@ void show_stats_of_all_nodes(const Call& call) {
                      const auto body = body_from(responses[i], names[i], missing);
                      append_items(out, body, "containers",
                                   {{"node", names[i]}, {"at_ns", body.value("at_ns", json{})}});
-                     if (body.contains("disks"))
-                         append_items(out, body, "disks", {{"node", names[i]}});
+                     if (body.contains("hosts"))
+                         append_items(out, body, "hosts", {{"node", names[i]}});
                  }
                  out["missing"] = missing;
                  respond(answer(out));
@@ -74,8 +74,8 @@ void show_stats(const Call& call) {
         const auto known = chosen_container(call, job->second);
         if (!known) return call.respond(error(known.error()));
     }
-    const auto with_disks = flag_of(call.request, "disks");
-    if (!with_disks) return call.respond(error(with_disks.error()));
+    const auto with_hosts = flag_of(call.request, "hosts");
+    if (!with_hosts) return call.respond(error(with_hosts.error()));
     if (query.contains("nodes")) return show_stats_of_all_nodes(call);
     Member& member = call.member();
     Runtime* runtime = member.runtime();
@@ -104,11 +104,8 @@ void show_stats(const Call& call) {
     json out = {{"node", display_name(member.cluster(), member.cluster().self())},
                 {"at_ns", std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()},
                 {"containers", std::move(containers)}};
-    if (!*with_disks) return call.respond(answer(out));
-    measure_disks(member, [out = std::move(out), respond = call.respond](json disks) mutable {
-        out["disks"] = std::move(disks);
-        respond(answer(out));
-    });
+    if (*with_hosts) out["hosts"] = api::write_response(std::vector{host_usage(member)});
+    call.respond(answer(out));
 }
 
 }  // namespace shoal::host
