@@ -39,6 +39,14 @@ TEST(AlertBody, EscapesOnlyTheTextThatSlackShows) {
     EXPECT_EQ(body.at("message").get<std::string>(), "<!channel> & more");
 }
 
+TEST(AlertBody, HasANameAtAlertmanagerForEveryKind) {
+    placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager}};
+    for (std::uint8_t kind = 0; valid(placement::AlertKind{kind}); ++kind) {
+        send.alert.kind = placement::AlertKind{kind};
+        EXPECT_NO_THROW((void)alert_request(send, "c1", {})) << to_string(send.alert.kind);
+    }
+}
+
 TEST(AlertBody, ResolvesAnOutageAtAlertmanagerWithTheSameLabels) {
     placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager},
                               .subject = "shop/web",
