@@ -19,27 +19,33 @@
 #include "node/base/signer.h"
 #include "placement/controllers/node_maintenance.h"
 #include "placement/placement.h"
+#include "store/horizon.h"
 #include "store/store.h"
 #include "trust/trust.h"
 
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 #include <variant>
 
 namespace shoal::agent {
+
+class Absences;
 
 using ClaimDecoder = std::function<Result<Shared<placement::Claim>>(ByteView)>;
 
 struct Config {
     membership::Config membership{};
     store::Config store{.history_of = std::string{kKvPrefix},
-                        .latest_only_of = std::string{placement::kSecretPrefix}};
+                        .latest_only_of = std::string{placement::kSecretPrefix},
+                        .minor_prefixes = {std::string{kImagePrefix}, std::string{kKvPrefix}}};
     placement::Config placement{};
     FileKeeperConfig files{};
     // A simulator replaces this to share one decoded claim among its agents.
     ClaimDecoder decode_claim = placement::decode_claim;
+    store::DeletionsKept deletions_kept{};
 };
 
 class Agent {
@@ -68,6 +74,8 @@ public:
     [[nodiscard]] const placement::Placement& placement() const { return placement_; }
 
     [[nodiscard]] const trust::Trust& trust() const { return trust_; }
+
+    [[nodiscard]] const Absences& absences() const { return *upkeep_.absences; }
 
     [[nodiscard]] NodeId self() const { return self_; }
 
@@ -145,7 +153,14 @@ private:
     };
 
     LeaveProgress leaving_{};
-    Instant graves_looked_for_{};
+
+    struct Upkeep {
+        std::unique_ptr<Absences> absences;
+        store::DeletionsKept deletions_kept{};
+        Instant done_at{};  // the hourly part
+    };
+
+    Upkeep upkeep_;
 
     struct Asking {
         Instant next{};

@@ -63,10 +63,12 @@ struct Start {
     WallTime wall{};
     std::vector<job::VolumeId> volumes{};                  // whose directories are on this host
     std::vector<placement::GroupVolume> volume_records{};  // stored beside those directories
+    Duration stall_grace = membership::kStallGrace;
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes, v.volume_records);
+    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes, v.volume_records,
+                    v.stall_grace);
 }
 
 struct Receive {
@@ -201,10 +203,11 @@ struct HostFacts {
     std::optional<placement::HostDevices> devices{};
     std::optional<placement::GatewayPorts> gateway{};
     std::optional<std::string> disk_warning{};  // see placement::NodeFacts
+    std::optional<placement::NearLimits> limits{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits);
 }
 
 // A new kind of input is added last: recordings name them by their place.

@@ -47,6 +47,7 @@ struct PeerView {
     bool announced = false;
     bool left_out = false;  // see PeerChanged
     bool revoked = false;
+    std::optional<Instant> suspected_at{};  // if it has been a suspect since it was last alive
 };
 
 inline constexpr std::size_t kSlotsRememberedMax = 200'000;
@@ -83,6 +84,7 @@ struct View {
     std::set<VolumeId> locked_volumes{};
     std::set<std::string> routed{};                           // the jobs that have routes
     std::map<std::string, CertificateStatus> certificates{};  // by host
+    std::optional<NearLimits> near_limits{};                  // empty until they are measured
     std::size_t present_peers = 0;
     Instant minority_ended{};  // when this node last regained contact with half of the members
     // Since this node started, it has not ruled out that a standby took these volumes over.
@@ -90,6 +92,9 @@ struct View {
     NameIndex names{};  // of the claims, and of the versions() of all jobs
     // The releases of projects by name. A deleted one is empty, and stays as long as its note.
     std::map<std::string, std::optional<ProjectRelease>> releases{};
+    // The start of a node whose state is old, until it has synchronized with a member. Runs that
+    // were due earlier wait, because others have probably run them or deleted their jobs.
+    WallTime holds_runs_before{};
 
     void see(const JobChanged& job);
 

@@ -100,7 +100,8 @@ static Table table_of(RolloutJob& v) {
 
 static Table table_of(Rollout& v) {
     return table("Rollout", ROW(id), ROW(number), ROW(state), ROW(rollback), ROW(deadline_ms),
-                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure));
+                 ROW(decisive), ROW(jobs), ROW(job).as("job").if_set(), ROW(failure),
+                 ROW(removed_guards).if_set());
 }
 
 static Table table_of(Before& v) {
@@ -197,6 +198,10 @@ static Table table_of(JobProbe& v) {
     return table("JobProbe", ROW(follow_redirects));
 }
 
+static Table table_of(JobContainer& v) {
+    return table("JobContainer", ROW(image));
+}
+
 static Table table_of(MountedFile& v) {
     return table("MountedFile", ROW(target), ROW(container), ROW(digest));
 }
@@ -204,7 +209,7 @@ static Table table_of(MountedFile& v) {
 static Table table_of(JobDetails& v) {
     return table("JobDetails", base<JobStatus>(v), ROW(labels), ROW(mounts), ROW(after),
                  ROW(constraints), ROW(publish), ROW(on_volume_node_loss), ROW(ttl_ms), ROW(probes),
-                 ROW(files));
+                 ROW(files), ROW(containers));
 }
 
 static Table table_of(Resources& v) {
