@@ -37,6 +37,17 @@ export interface Cause {
   output_at?: number;
 }
 
+export interface DiskUsage {
+  use: string;
+  path: string;
+  size_bytes: number;
+  free_bytes: number;
+  inodes: number;
+  free_inodes: number;
+  low_space: boolean;
+  low_inodes: boolean;
+}
+
 export interface Drain extends Maintenance {
   name: string;
   standing: string;
@@ -72,6 +83,17 @@ export interface FieldChange {
   field: string;
   replaces_containers: boolean;
   text: string;
+}
+
+export interface HostUsage {
+  node: string;
+  cpus: number;
+  load1: number;
+  load5: number;
+  load15: number;
+  memory_bytes: number;
+  memory_available_bytes: number;
+  disks: DiskUsage[];
 }
 
 export interface JobChange {
@@ -239,6 +261,7 @@ export interface Node extends Link, Maintenance {
   detail: string;
   verdict: Verdict | null;
   exclusion?: string;
+  disk_warning?: string;
 }
 
 export interface NodeDetails extends Node {
@@ -249,6 +272,7 @@ export interface NodeLinks {
   node: string;
   id: string;
   links: LinkTo[];
+  address_warning?: string;
 }
 
 export interface NodeReplica {
@@ -273,6 +297,7 @@ export interface PastRelease {
   message: string;
   state: string;
   jobs: ReleasedJob[];
+  has_rollout?: boolean;
 }
 
 export interface Pending extends Cause {
