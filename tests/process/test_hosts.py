@@ -42,7 +42,7 @@ class Disks(FacesTest):
         (disk / "large").write_bytes(bytes(8 << 20))
         self.shows(a, ("status",), "node b is running out of disk space for volumes")
         self.assertRegex(a.cli("node", "ls").out, r"\nb .*disk filling")
-        self.shows(a, ("node", "inspect", "b"), "host load", "host memory", "data disk", "of 8 MiB free")
+        self.shows(a, ("node", "inspect", "b"), "host load", "host memory", "data disk", "0 B of 8.0 MiB free")
         metrics = self.ask(port, "GET", "/metrics")[1]
         for sample in ('disk_free_bytes{node="b",use="volumes"} 0', 'disk_inodes{node="b",use="volumes"} 100',
                        'disk_filling{node="b",use="volumes"} 1', 'load5{node="b"}', 'memory_available_bytes{node="b"}'):
