@@ -77,7 +77,7 @@ describe("the web page in an outage", () => {
   it("shows replicas, disks, ports and the sizes of another node's volumes", async () => {
     await page.locator("[data-node=n3]", { hasText: /reserved.*iB free.*mq\/broker\.0/ }).waitFor();
     await show(page, "nodes");
-    await page.getByRole("row", { name: /^n2 .*B \d+\.\d\d .*B of .*B of / }).waitFor();
+    await page.getByRole("row", { name: /^n2 .*B \d+\.\d\d .*iB .*iB / }).waitFor();
     await inspect(page, "nodes");
     await show(page, "nodes/n2");
     await page.locator("main", { hasText: /Load.*CPU.*Memory available.*Free for images/ }).waitFor();
@@ -191,12 +191,18 @@ describe("the web page in an outage", () => {
     await awaitContent("saved");
   });
 
-  it("lets a deploy token use a kept copy", async () => {
+  it("lets a deploy token use a kept copy, unless the volume is a host directory on some node", async () => {
+    const mounts = ["-v", "team_data:/data", "--init", "--constraint", "node.name==n1"];
+    await shoal("run", "--name", "team/db", ...mounts, "test/busybox:1", "sleep", "1000000");
+    await shoal("exec", "team/db", "--", "touch", "/data/file");
+    await shoal("backup", "now", "team_data");
+    await shoal("backup", "restore", "-y", "team_data");
     const team = await browser.open(await browser.link("--role", "deploy"));
     await show(team, `volumes/${VOLUME}`);
-    await button(team.getByRole("row", { name: `${(await holder()).node} kept` }), "Use copy").click();
-    assert.equal(await button(team, "Take over").count(), 0);
-    await button(team.getByRole("dialog"), "Use copy").click();
+    await team.getByRole("row", { name: "kept" }).first().waitFor();
+    assert.equal(await button(team, "Use copy").count(), 0);
+    await show(team, "volumes/team_data.0");
+    await button(await openDialog(team, "Use copy"), "Use copy").click();
     await team.locator(".operation", { hasText: "Done." }).waitFor();
   });
 });

@@ -66,7 +66,8 @@ function takeoverRisk(volume: Volume, copy: Copy): string | undefined {
 /** The agent also refuses a deploy token if another project shares the volume, which that token cannot see. */
 export function roleToUse(volume: Volume, copy: Copy): Role {
   const isKept = copy.state === "kept" || volume.state === "copies-only";
-  return isKept && !volume.path && !copy.host_directories?.length ? "deploy" : "admin";
+  const isHostDirectory = volume.path || volume.copies.some((one) => !one.id && one.path);
+  return isKept && !isHostDirectory && !copy.host_directories?.length ? "deploy" : "admin";
 }
 
 export function takeOver(volume: Volume, copy: Copy): Action {

@@ -19,15 +19,9 @@ const labelsOf = (node: ClusterNode): string =>
     .map((pair) => pair.join("="))
     .join(", ");
 
-const availableMemory = (host?: HostUsage) =>
-  host && `${size(host.memory_available_bytes)} of ${size(host.memory_bytes)}`;
+const optionalSize = (bytes?: number) => bytes !== undefined && size(bytes);
 
-function leastSpace(host?: HostUsage) {
-  const disk = fullest(host);
-  return disk && freeSpace(disk);
-}
-
-function hostFacts(host: HostUsage): Record<string, string | undefined> {
+function hostFacts(host: HostUsage): Record<string, string> {
   const loads = [host.load1, host.load5, host.load15].map((load) => load.toFixed(2)).join(", ");
   const disks = host.disks.map((disk) => {
     const inodes = disk.inodes ? `, ${Math.floor((100 * disk.free_inodes) / disk.inodes)}% of inodes` : "";
@@ -35,7 +29,7 @@ function hostFacts(host: HostUsage): Record<string, string | undefined> {
   });
   return {
     Load: `${loads} on ${host.cpus} ${host.cpus === 1 ? "CPU" : "CPUs"}`,
-    "Memory available": availableMemory(host),
+    "Memory available": `${size(host.memory_available_bytes)} of ${size(host.memory_bytes)}`,
     ...Object.fromEntries(disks),
   };
 }
@@ -74,12 +68,16 @@ export function Nodes() {
                 { title: "Memory reserved", kind: "wide number", cell: (node) => reserved(node, "memory") },
                 { title: "Load", kind: "wide number", cell: (node) => hosts?.get(node.name)?.load1.toFixed(2) },
                 {
-                  title: "Memory available",
+                  title: "Memory free",
                   kind: "wide number",
-                  cell: (node) => availableMemory(hosts?.get(node.name)),
+                  cell: (node) => optionalSize(hosts?.get(node.name)?.memory_available_bytes),
                 },
-                { title: "Disk free", kind: "wide number", cell: (node) => leastSpace(hosts?.get(node.name)) },
-                { title: "Zone", kind: "wide", cell: (node) => node.zone },
+                {
+                  title: "Disk free",
+                  kind: "wide number",
+                  cell: (node) => optionalSize(fullest(hosts?.get(node.name))?.free_bytes),
+                },
+                nodes.some((node) => node.zone) && { title: "Zone", kind: "wide", cell: (node) => node.zone },
                 { title: "Address", kind: "wide", cell: (node) => <span class="mono">{node.address}</span> },
                 {
                   title: "Detail",
