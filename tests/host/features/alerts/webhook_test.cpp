@@ -46,6 +46,14 @@ TEST(AlertBody, HasContentForDiscordThatMentionsNobody) {
     EXPECT_EQ(body.at("allowed_mentions").dump(), R"({"parse":[]})");
 }
 
+TEST(AlertBody, HasANameAtAlertmanagerForEveryKind) {
+    placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager}};
+    for (std::uint8_t kind = 0; valid(placement::AlertKind{kind}); ++kind) {
+        send.alert.kind = placement::AlertKind{kind};
+        EXPECT_NO_THROW((void)alert_request(send, "c1", {})) << to_string(send.alert.kind);
+    }
+}
+
 TEST(AlertBody, ResolvesAnOutageAtAlertmanagerWithTheSameLabels) {
     placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager},
                               .subject = "shop/web",
