@@ -64,6 +64,7 @@ std::set<std::string> remembered_jobs(const Machine& m) {
 
 void Everyday::shorten_memory(store::Config& config) {
     config.keys_max = kKeysMax;
+    config.minor_prefixes.clear();  // Values must be able to replace every deleted job.
     config.deletion_spreads = seconds{10};
     config.deletion_remembered = seconds{30};
 }

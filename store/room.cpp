@@ -17,6 +17,16 @@ bool is_latest_only(const Config& config, const std::string& key) {
     return config.latest_only_of && key.starts_with(*config.latest_only_of);
 }
 
+// The number of keys in use from which a new key like this one is refused.
+std::size_t key_limit(const Config& config, const std::string& key) {
+    std::size_t reserved = 0;
+    for (const auto& prefix : config.minor_prefixes) {
+        reserved += config.keys_max / 32;
+        if (key.starts_with(prefix)) return config.keys_max - reserved;
+    }
+    return config.keys_max;
+}
+
 Row row_of(const SharedMap& map, const std::string& key, VersionId id) {
     return version_row(key, id, map.held(key)->versions.at(id));
 }
@@ -37,7 +47,8 @@ void erase_body(const SharedMap& map, const std::string& key, VersionId id, Batc
 std::size_t Store::places_lacking(const std::string& key) const {
     if (map_.held(key) != nullptr) return 0;
     const auto accepted = write_queue_.size() + (writes_ ? writes_->writes.size() : 0);
-    if (map_.all().size() + accepted < config_.keys_max) return 0;
+    const auto limit = key_limit(config_, key);
+    if (map_.all().size() + accepted < limit) return 0;
     const auto is_new = [&](const Write& write) { return map_.held(write.key) == nullptr; };
     auto taken = map_.all().size();
     taken +=
@@ -47,7 +58,11 @@ std::size_t Store::places_lacking(const std::string& key) const {
             if (is_new(write)) ++taken;
         }
     }
-    return taken < config_.keys_max ? 0 : taken + 1 - config_.keys_max;
+    return taken < limit ? 0 : taken + 1 - limit;
+}
+
+std::size_t Store::keys_in_use(Instant now, WallTime wall) const {
+    return map_.all().size() - map_.deleted_before(known_to_all_before(now, wall));
 }
 
 // Every member knows of deletions before this time, so they may be forgotten. A member that had not

@@ -146,6 +146,11 @@ std::optional<SharedMap::Forgotten> SharedMap::forget_a_deleted() {
     return out;
 }
 
+std::size_t SharedMap::deleted_before(WallTime before) const {
+    const auto later = std::distance(deleted_.lower_bound({before, {}}), deleted_.end());
+    return deleted_.size() - static_cast<std::size_t>(later);
+}
+
 bool SharedMap::has_deleted(std::size_t keys, WallTime before) const {
     if (keys == 0) return true;
     if (keys > deleted_.size()) return false;

@@ -48,4 +48,12 @@ const std::string& StoreView::journal_trouble() const {
     return store_->journal_trouble();
 }
 
+const Config& StoreView::config() const {
+    return store_->config();
+}
+
+std::size_t StoreView::keys_in_use(Instant now, WallTime wall) const {
+    return store_->keys_in_use(now, wall);
+}
+
 }  // namespace shoal::store

@@ -60,7 +60,7 @@ void Store::on(Instant now, std::span<const Write> writes, Effects& out) {
             return "the cluster state has reached its limit of " +
                    std::to_string(config_.keys_max) +
                    " names; a deleted name counts until an hour after every node has seen the "
-                   "deletion";
+                   "deletion, and the last names are reserved for jobs";
         }
         if (has_bytes_for(write)) return {};
         return "the cluster state is full: its values, including their previous versions, use " +

@@ -1,8 +1,8 @@
 // `shoal image load|ls|rm|prune`: what jobs are made of.
-#include "cli/client/access_denial.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/images/image_load.h"
+#include "cli/images/image_prune.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 
@@ -65,41 +65,6 @@ Outcome<Exit> remove_image(Context& context, const std::string& name) {
                                   printable(name)));
 }
 
-// Every node that is there, one after the other; those that do not answer are named.
-Outcome<Exit> prune(Context& context) {
-    const std::string wanted = "remove unused images";
-    const auto nodes = fetch_nodes(context.client, wanted);
-    if (!nodes) return failed(nodes.error());
-    View view{Json::array(), {}, {}, {}};
-    std::uint64_t count = 0;
-    std::uint64_t bytes = 0;
-    for (const auto& node : *nodes) {
-        if (node.standing != "alive") continue;
-        // That node itself has answered, by whichever of its names it was called.
-        if (!context.flags.node.empty() && !node.self) continue;
-        const auto answer = context.client.call_at(
-            node.name, {.wanted = wanted, .method = "POST", .path = "/v1/images/prune"});
-        if (!answer && is_access_denial(answer.error())) return failed(answer.error());
-        if (!answer) {
-            warn(context, node.name + ": " + answer.error().happened);
-            continue;
-        }
-        const auto removed = texts_at(answer->body, "removed");
-        Json one = {{"node", node.name}};
-        one.update(answer->body);
-        view.document.push_back(std::move(one));
-        count += removed.size();
-        bytes += count_at(answer->body, "bytes");
-        for (const auto& digest : removed) {
-            view.names.push_back(digest);
-            view.text += fmt::format("{}: {} removed\n", printable(node.name), short_image(digest));
-        }
-    }
-    view.text += fmt::format("{} removed, {} freed\n", counted(count, "image"), human_size(bytes));
-    print(view, context.flags.shape, context.world.out);
-    return Exit::Ok;
-}
-
 }  // namespace
 
 void add_image_commands(Program& program) {
@@ -127,9 +92,18 @@ void add_image_commands(Program& program) {
                         {.acks = true, .objects = Objects::Images});
     removal.add_option("IMAGE", *name, "name of the image").required();
 
-    program.command(group, "prune",
-                    "remove images that have no name and that no job uses, on all nodes",
-                    [](Context& context) { return prune(context); });
+    auto options = std::make_shared<PruneOptions>();
+    auto prune = program.command(
+        group, "prune", "remove images that have no name and that no job uses, on all nodes",
+        [options](Context& context) { return prune_images(context, *options); });
+    prune.add_flag("-a,--all", options->all,
+                   "also remove the named images that no job or kept release uses, even those that "
+                   "cannot be pulled again");
+    prune
+        .add_option("--older-than", options->older_than,
+                    "with --all, keep the names that are newer than this, such as 7d")
+        .type_name("DURATION")
+        .when_given([options] { options->has_age = true; });
 }
 
 }  // namespace shoal::cli

@@ -117,7 +117,8 @@ void add_access_commands(Program& program) {
         .one_of({"admin", "deploy", "read", "service"})
         .required();
     add.add_option("--project", arguments->projects,
-                   "limit a deploy or read token to this project; repeatable")
+                   "limit a deploy or read token to this project, or to a prefix such as 'pr-*'; "
+                   "repeatable")
         .type_name("NAME")
         .one_value()
         .keep_all();

@@ -308,9 +308,13 @@ std::string_view to_string(State state) {
 }
 
 std::vector<Check> checks_of(const Patient& patient) {
-    return {agent(patient),      data_dir(patient), clock(patient),   port(patient),
-            containerd(patient), cgroups(patient),  network(patient), disk(patient),
-            overlay(patient),    images(patient)};
+    std::vector<Check> out{agent(patient),      data_dir(patient), clock(patient),   port(patient),
+                           containerd(patient), cgroups(patient),  network(patient), disk(patient),
+                           overlay(patient),    images(patient)};
+    if (const auto near = warnings_of_kind(patient.status, "state-full"); !near.empty()) {
+        out.push_back(warning("limits", join(near, "\n"), "see docs/reference/limits.md"));
+    }
+    return out;
 }
 
 }  // namespace shoal::cli

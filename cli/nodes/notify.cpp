@@ -163,7 +163,7 @@ void add_notify_commands(Program& program) {
            "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
            "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
            "backup.ok, certificate.expiring, certificate.ok, disk.filling, disk.ok, "
-           "heartbeat (default: all)")
+           "limit.near, limit.ok, heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

@@ -17,6 +17,12 @@ bool is_simple_name(const std::string& name) {
     return job::is_name(name) && name.find('/') == std::string::npos;
 }
 
+// A prefix must end with a dash, so that a token for previews, "pr*", cannot cover "prod".
+bool is_project_entry(const std::string& entry) {
+    return entry == "*" ||
+           is_simple_name(entry.ends_with("-*") ? entry.substr(0, entry.size() - 2) : entry);
+}
+
 Result<void> validate_projects(const Grant& grant) {
     if (grant.role == Role::Deploy && grant.projects.empty()) {
         return fail(Errc::Malformed, "projects: the role deploy requires at least one project");
@@ -24,8 +30,10 @@ Result<void> validate_projects(const Grant& grant) {
     if (grant.role != Role::Deploy && grant.role != Role::Read && !grant.projects.empty()) {
         return fail(Errc::Malformed, "projects: only the roles deploy and read have projects");
     }
-    if (!std::all_of(grant.projects.begin(), grant.projects.end(), is_simple_name)) {
-        return fail(Errc::Malformed, "projects: expected the name of a project, such as shop");
+    if (!std::all_of(grant.projects.begin(), grant.projects.end(), is_project_entry)) {
+        return fail(Errc::Malformed,
+                    "projects: expected the name of a project, such as shop, or a prefix that ends "
+                    "with a dash, such as pr-*");
     }
     return {};
 }
@@ -74,7 +82,18 @@ std::optional<Role> parse_role(std::string_view text) {
 
 bool Grant::covers_project(std::string_view project) const {
     if (projects.empty()) return role == Role::Admin || role == Role::Read;
-    return std::find(projects.begin(), projects.end(), project) != projects.end();
+    return std::ranges::any_of(projects, [project](std::string_view entry) {
+        if (!is_project_pattern(entry)) return entry == project;
+        return !project.empty() && project.starts_with(entry.substr(0, entry.size() - 1));
+    });
+}
+
+bool is_project_pattern(std::string_view entry) {
+    return entry.ends_with('*');
+}
+
+bool has_project_pattern(const Grant& grant) {
+    return std::ranges::any_of(grant.projects, is_project_pattern);
 }
 
 bool Grant::covers_job(std::string_view job_name) const {

@@ -381,7 +381,7 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     wall_.time = tick.wall;
     wall_.read_at = wall_.told_at = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
-    if (store_.wakeup() <= now) errands_.push_back(store::Input{store::Tick{}});
+    if (store_.wakeup() <= now) errands_.push_back(store::Input{store::Tick{tick.wall}});
     if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
     // Even if placement has nothing due: claims carry this time.
     errands_.push_back(placement::Input{placement::Tick{wall_.time}});
@@ -437,6 +437,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
                !key.starts_with(kTrashPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
+    if (told.limits) errands_.push_back(placement::Input{*told.limits});
     if (told.gateway) errands_.push_back(placement::Input{*told.gateway});
     // New facts make the coordinators ask again for the replicas that wait for the former ports.
     if (told.gateway && !placement_.ledger().gateway().ports.empty()) {

@@ -2,10 +2,12 @@
 
 #include "node/base/ascii.h"
 #include "node/base/hash.h"
+#include "node/job/pod.h"
 #include "node/job/stored_files.h"
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -327,6 +329,17 @@ std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall)
         const auto deletions = surplus_records(store, name, wall);
         out.insert(out.end(), deletions.begin(), deletions.end());
     }
+    return out;
+}
+
+std::vector<std::string> recorded_images(store::StoreView store) {
+    std::vector<std::string> out;
+    const std::string prefix{kPastPrefix};
+    each_live_entry(store, prefix, [&](const std::string& /*key*/, const store::Version& version) {
+        const auto record = placement::decode_release_record(version.body.view());
+        if (!record) return;
+        std::ranges::copy(job::pod_images(record->spec.container), std::back_inserter(out));
+    });
     return out;
 }
 

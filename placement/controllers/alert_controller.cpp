@@ -8,6 +8,14 @@
 namespace shoal::placement {
 namespace {
 
+OutageReading limit_reading(const View& view, const NodeId& node) {
+    if (!view.near_limits) return {};
+    const auto& warnings = view.near_limits->warnings;
+    const auto found = warnings.find(node_note(node));
+    if (found != warnings.end()) return {OutageReading::State::Down, found->second};
+    return {OutageReading::State::Up, "node " + view.name_of(node) + " is no longer near a limit"};
+}
+
 AlertKind outage_kind_of(const std::string& note) {
     return node_of_note(note) ? AlertKind::NodeDown : AlertKind::JobDown;
 }
@@ -66,6 +74,13 @@ AlertController::Readings AlertController::read(const std::string& note, Watch& 
     if (spec != nullptr) read_volumes(*spec, watch, now, out);
     if (spec != nullptr) read_certificates(*spec, watch, now, out);
     if (const auto node = node_of_note(note)) read_export(*node, watch, now, out);
+    if (const auto node = node_of_note(note)) {
+        constexpr AlertKind kKind = AlertKind::LimitNear;
+        out[kKind] = limit_reading(view_, *node);
+        watch.volumes[kKind].damper.apply(
+            out[kKind], newest_alert(view_.notes.joined(note).alerts, kKind), now);
+        watch.next = std::min(watch.next, out[kKind].changes_at);
+    }
     return out;
 }
 

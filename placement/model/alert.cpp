@@ -13,11 +13,29 @@ constexpr std::string_view kNodeNotePrefix = "node:";
 constexpr std::string_view kWebhookNotePrefix = "notify:";
 
 // In the order of AlertKind.
-constexpr auto kAlertKindNames = std::to_array<std::string_view>(
-    {"job.down", "job.up", "release.failed", "release.rolled-back", "run.failed", "run.missed",
-     "node.down", "node.up", "heartbeat", "test", "standby.late", "standby.ready", "copy.kept",
-     "copy.cleared", "backup.failed", "backup.ok", "certificate.expiring", "certificate.ok",
-     "release.stalled", "disk.filling", "disk.ok", "limit.near", "limit.ok"});
+constexpr auto kAlertKindNames = std::to_array<std::string_view>({"job.down",
+                                                                  "job.up",
+                                                                  "release.failed",
+                                                                  "release.rolled-back",
+                                                                  "run.failed",
+                                                                  "run.missed",
+                                                                  "node.down",
+                                                                  "node.up",
+                                                                  "heartbeat",
+                                                                  "test",
+                                                                  "standby.late",
+                                                                  "standby.ready",
+                                                                  "copy.kept",
+                                                                  "copy.cleared",
+                                                                  "backup.failed",
+                                                                  "backup.ok",
+                                                                  "certificate.expiring",
+                                                                  "certificate.ok",
+                                                                  "release.stalled",
+                                                                  "disk.filling",
+                                                                  "disk.ok",
+                                                                  "limit.near",
+                                                                  "limit.ok"});
 
 // Keeps the highest IDs, which are those of the newest webhooks.
 std::vector<WebhookId> join_webhook_ids(std::vector<WebhookId> all,

@@ -23,7 +23,7 @@ target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" 
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
 # last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks operations`.
-foreach(name agent bad_cases bridge builds canaries causes configs copy database_copies docker_guard docker_socket entrances exec failover fixtures flows gateway hanging hooks host_paths image_routes images kubernetes logs maintenance name_server names networks numbers operations output passed_pulls platforms pods ports probes projects_apart pulls real_operations registries releases revocation runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volume_recovery volumes play demo isolation)
+foreach(name agent bad_cases bridge builds canaries causes configs copy database_copies docker_guard docker_socket entrances exec failover fixtures flows gateway hanging hooks host_paths image_ageing image_routes images kubernetes logs maintenance name_server names networks numbers operations output passed_pulls platforms pods ports probes projects_apart pulls real_operations registries releases revocation runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volume_recovery volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
@@ -34,7 +34,7 @@ foreach(name agent bad_cases bridge builds canaries causes configs copy database
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
-        "SHOAL=$<TARGET_FILE:shoal>;SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_TEST_UDP_ECHO=$<TARGET_FILE:containerd_udp_echo>;SHOAL_TEST_IMAGE=${image};SHOAL_TEST_SAVED_IMAGE=${saved};SHOAL_CONTAINERD_TESTS=$<TARGET_FILE:containerd_tests>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process:${PROJECT_SOURCE_DIR}/scripts/lab:${PROJECT_SOURCE_DIR}/scripts/demo:${PROJECT_SOURCE_DIR}/tests/images:${PROJECT_SOURCE_DIR}/tests/registry;PYTHONDONTWRITEBYTECODE=1")
+        "SHOAL=$<TARGET_FILE:shoal>;SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_DAY_LATER=$<TARGET_FILE:day_later>;SHOAL_TEST_UDP_ECHO=$<TARGET_FILE:containerd_udp_echo>;SHOAL_TEST_IMAGE=${image};SHOAL_TEST_SAVED_IMAGE=${saved};SHOAL_CONTAINERD_TESTS=$<TARGET_FILE:containerd_tests>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process:${PROJECT_SOURCE_DIR}/scripts/lab:${PROJECT_SOURCE_DIR}/scripts/demo:${PROJECT_SOURCE_DIR}/tests/images:${PROJECT_SOURCE_DIR}/tests/registry;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 
 add_test(NAME containerd.web_page COMMAND ${PROJECT_SOURCE_DIR}/dev play 3 -- node ${PROJECT_SOURCE_DIR}/ui/tests/journey.mjs)

@@ -72,6 +72,13 @@ class WebPage(ProcessTest):
         response = call(node.http, "GET", "/v1/sessions/current", token)
         return json.loads(response.data) if response.status == 200 else None
 
+    def test_a_deploy_session_covers_more_than_16_projects(self):
+        a, = self.serving("a")
+        for number in range(17):
+            self.apply(a, name=f"p{number}/web", image="example/web", replicas=0)
+        token = self.log_in(a, "--role", "deploy")
+        self.assertEqual(len(json.loads(call(a.http, "GET", "/v1/jobs", token).data)), 17)
+
     def test_the_files_need_no_token_and_carry_the_policy(self):
         a, = self.serving("a")
         self.assertEqual(call(a.http, "GET", "/").headers["Location"], "/ui/")

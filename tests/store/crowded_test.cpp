@@ -70,6 +70,25 @@ TEST_F(Full, RemembersWhatSomebodyMayNotHaveHeard) {
     EXPECT_EQ(writes("new", "1", hours{50}), WriteOutcome::Done) << "at two o'clock";
 }
 
+TEST_F(Full, KnowsAfterARestartWhatAnAbsentNodeHasHeard) {
+    const auto restarts_after_sync_at = [&](hours time) {
+        lone.meets(kWriter);
+        (void)lone.step(Tick{{kMidnight + time / std::chrono::milliseconds{1}}});
+        const Store& store = lone.store();
+        (void)lone.synced(
+            lone.hears(kWriter, Fingerprint{1, store.logs_fingerprint(), store.map_fingerprint()}));
+        lone = Lone{lone.disk(), room_for(3)};
+        lone.starts(static_cast<std::uint64_t>(time.count()) + 2);
+        lone.meets(kWriter, Standing::Unreachable);
+    };
+    restarts_after_sync_at(hours{0});
+    EXPECT_EQ(writes("new", "1", hours{48}), WriteOutcome::TooLarge);
+    restarts_after_sync_at(hours{100});
+    EXPECT_EQ(writes("new", "1", hours{48}), WriteOutcome::TooLarge) << "the clock was wrong";
+    restarts_after_sync_at(hours{2});
+    EXPECT_EQ(writes("new", "1", hours{48}), WriteOutcome::Done);
+}
+
 TEST_F(Full, RemembersForNobodyWhoIsGivenUpOrAwayTooLong) {
     lone.meets(kWriter);
     EXPECT_EQ(writes("new", "1", hours{24 * 79}), WriteOutcome::TooLarge);

@@ -1,4 +1,5 @@
 // The table of fields of each response. A table must follow those of the types that it uses.
+#include "node/api/responses/images.h"
 #include "node/api/responses/jobs.h"
 #include "node/api/responses/nodes.h"
 #include "node/api/responses/table.h"
@@ -353,6 +354,10 @@ static Table table_of(Volume& v) {
                  ROW(backup));
 }
 
+static Table table_of(PrunedImages& v) {
+    return table("PrunedImages", ROW(removed), ROW(bytes), ROW(names));
+}
+
 #undef ROW
 
 template <class... Responses>
@@ -365,7 +370,8 @@ static Shapes shapes_of() {
 const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
-                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume>();
+                  JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
+                  PrunedImages>();
     return kShapes;
 }
 
@@ -384,6 +390,7 @@ template const Codec& codec_of<Node>();
 template const Codec& codec_of<NodeDetails>();
 template const Codec& codec_of<NodeLinks>();
 template const Codec& codec_of<PastRelease>();
+template const Codec& codec_of<PrunedImages>();
 template const Codec& codec_of<ReleaseDiff>();
 template const Codec& codec_of<RemainingReplica>();
 template const Codec& codec_of<Resources>();

@@ -6,6 +6,7 @@
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/http/admission.h"
+#include "node/host/sys/lowered_limit.h"
 #include "placement/model/level.h"
 #include "trust/signed_entry.h"
 
@@ -51,6 +52,23 @@ std::optional<access::Grant> grant_from_relay(const std::string& text) {
     return std::move(*grant);
 }
 
+// A node below this level refuses the token.
+std::uint32_t level_of_grant(const access::Grant& grant) {
+    return access::has_project_pattern(grant) ? kProjectReleaseLevel : kAccessLevel;
+}
+
+std::vector<std::string> stored_token_names(const Member& member) {
+    std::vector<std::string> out;
+    const auto prefix = access_token_key("");
+    const auto& entries = member.cluster().store().map().all();
+    for (auto at = entries.lower_bound(prefix);
+         at != entries.end() && at->first.starts_with(prefix); ++at) {
+        const auto& [key, held] = *at;
+        if (!held.versions.at(held.winner).tombstone) out.push_back(key.substr(prefix.size()));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::string access_token_key(std::string_view name) {
@@ -69,11 +87,8 @@ std::optional<access::TokenRecord> find_access_token(const Member& member, std::
 
 std::vector<access::TokenRecord> all_access_tokens(const Member& member) {
     std::vector<access::TokenRecord> out;
-    const auto prefix = access_token_key("");
-    const auto& entries = member.cluster().store().map().all();
-    for (auto at = entries.lower_bound(prefix);
-         at != entries.end() && at->first.starts_with(prefix); ++at) {
-        auto record = find_access_token(member, at->first.substr(prefix.size()));
+    for (const auto& name : stored_token_names(member)) {
+        auto record = find_access_token(member, name);
         if (record) out.push_back(std::move(*record));
     }
     return out;
@@ -91,20 +106,44 @@ Result<IssuedToken> issue_access_token(const Member& member, access::TokenRecord
     return IssuedToken{std::move(text), Blob{std::move(*entry)}};
 }
 
-OperationResult<void> check_new_access_token(const Member& member, const std::string& name) {
-    constexpr std::size_t kAccessTokensMax = 1000;
+std::size_t access_token_limit() {
+    return lowered_in_tests(1000);
+}
+
+std::size_t count_access_tokens(const Member& member) {
+    // Reading a token verifies its signature, which is too slow for every status request.
+    const auto stored = stored_token_names(member).size();
+    if (stored < access_token_limit() / 2) return stored;
+    auto tokens = all_access_tokens(member);
+    std::erase_if(tokens, [&](const auto& one) { return one.has_expired(member.clock().wall()); });
+    return tokens.size();
+}
+
+void remove_expired_access_tokens(Member& member) {
+    const WallTime yesterday{member.clock().wall().ms - 86'400'000};
+    for (const auto& token : all_access_tokens(member)) {
+        if (!token.has_expired(yesterday)) continue;
+        write_access_token(member, token.grant.name, std::nullopt, {},
+                           [](const auto& /*written*/) {});
+    }
+}
+
+OperationResult<void> check_new_access_token(const Member& member, const access::Grant& grant) {
+    const auto& name = grant.name;
     const auto common = placement::common_level(member.cluster().view(), member.clock().now());
-    if (common.held_by && common.level < kAccessLevel) {
+    if (common.held_by && common.level < level_of_grant(grant)) {
         const auto node = display_name(member.cluster(), *common.held_by);
-        return reject(Errc::Conflict,
-                      "node " + node + " runs an older shoal, which does not support access tokens",
-                      "upgrade " + node + " first");
+        return reject(
+            Errc::Conflict,
+            "node " + node + " runs an older shoal, which does not support access tokens" +
+                (common.level < kAccessLevel ? "" : " for a prefix or for over 16 projects"),
+            "upgrade " + node + " first");
     }
     if (find_access_token(member, name)) {
         return reject(Errc::Conflict, "the access token '" + name + "' exists already",
                       "to replace it, remove it first: shoal access rm " + name);
     }
-    if (all_access_tokens(member).size() < kAccessTokensMax) return {};
+    if (count_access_tokens(member) < access_token_limit()) return {};
     return reject(Errc::Conflict, "a cluster has at most 1000 access tokens",
                   "remove one with shoal access rm NAME");
 }
@@ -176,12 +215,14 @@ OperationResult<std::string> relayed_caller(const ClusterView& cluster, const Ca
     if (caller.grant.name.empty()) return std::string{};
     const auto facts = cluster.view().facts.find(to);
     const bool has_roles =
-        facts != cluster.view().facts.end() && facts->second.level >= kAccessLevel;
+        facts != cluster.view().facts.end() && facts->second.level >= level_of_grant(caller.grant);
     if (!has_roles && !caller.grant.is_admin()) {
         const auto name = display_name(cluster, to);
-        return reject(Errc::Conflict,
-                      "node " + name + " runs an older shoal, which does not support roles",
-                      "upgrade " + name + ", or use a token with the role admin");
+        return reject(
+            Errc::Conflict,
+            "node " + name + " runs an older shoal, which does not support roles" +
+                (access::has_project_pattern(caller.grant) ? " for a prefix of projects" : ""),
+            "upgrade " + name + ", or use a token with the role admin");
     }
     return api::to_base64(to_text(access::encode_grant(caller.grant)));
 }

@@ -34,7 +34,14 @@ struct IssuedToken {
 
 // Conflict: the name is taken, there are too many tokens, or a node is too old for them.
 [[nodiscard]] OperationResult<void> check_new_access_token(const Member& member,
-                                                           const std::string& name);
+                                                           const access::Grant& grant);
+
+// The tokens that have not expired. Below half of the limit, it may count some more.
+[[nodiscard]] std::size_t count_access_tokens(const Member& member);
+[[nodiscard]] std::size_t access_token_limit();
+
+// Removes the tokens that expired more than a day ago.
+void remove_expired_access_tokens(Member& member);
 
 // Without an entry, the token is removed.
 void write_access_token(Member& member, const std::string& name, std::optional<Blob> entry,

@@ -3,11 +3,22 @@
 #include "node/agent/agent.h"
 #include "node/base/version.h"
 #include "node/host/sys/contain.h"
+#include "node/host/sys/lowered_limit.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::host {
+namespace {
+
+agent::Config agent_config() {
+    agent::Config out;
+    out.store.keys_max = lowered_in_tests(out.store.keys_max);
+    out.store.own.live_keys = lowered_in_tests(out.store.own.live_keys);
+    return out;
+}
+
+}  // namespace
 
 Machine::Machine(asio::io_context& loop, const Clock& clock, Birth birth, const Signer& signer,
                  CarryOut carry_out, std::optional<Recorder> recorder)
@@ -15,7 +26,7 @@ Machine::Machine(asio::io_context& loop, const Clock& clock, Birth birth, const 
       recording_signer_(signer),
       recorder_(std::move(recorder)),
       agent_(std::make_unique<agent::Agent>(
-          agent::Agent::Identity{birth.self, birth.boot}, agent::Config{}, Random{birth.seed},
+          agent::Agent::Identity{birth.self, birth.boot}, agent_config(), Random{birth.seed},
           recorder_ ? static_cast<const Signer&>(recording_signer_) : signer, birth.rows)),
       cluster_(*agent_),
       carry_out_(std::move(carry_out)),

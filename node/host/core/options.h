@@ -85,9 +85,9 @@ struct AgentOptions {
     std::string record{};                  // write a recording of this run here
     std::string log_level = "info";
     std::uint32_t drain_on_shutdown_ms = 30'000;  // also before a leave; 0: no drain
-    std::string disk_key{};      // the key file; empty: disk.key in the data directory
-    std::string gateway = "on";  // "on", "off", or the only address that it listens on
-    bool secure = false;         // the cluster that `init` creates has a member list
+    std::string disk_key{};                 // the key file; empty: disk.key in the data directory
+    std::string gateway = "on";             // "on", "off", or the only address that it listens on
+    bool secure = false;                    // the cluster that `init` creates has a member list
     std::uint32_t stall_grace_ms = 10'000;  // see membership/stalls.h
 };
 

@@ -7,7 +7,6 @@
 #include "node/host/core/verdict.h"
 #include "node/host/sys/clock.h"
 #include "placement/rules/cordon.h"
-#include "store/own_log.h"
 
 #include <spdlog/spdlog.h>
 
@@ -24,20 +23,6 @@ constexpr std::chrono::minutes kTwinWarned{2};
 std::string no_tcp_to(const std::string& name, const Endpoint& at) {
     return "TCP from here does not arrive at " + name + ", UDP does; open port " +
            std::to_string(at.port) + "/tcp on its host";
-}
-
-// Whether the log has used more than seven eighths of its keys or of its bytes.
-bool is_nearly_full(const store::OriginLog& log) {
-    const store::OwnLog::Limits limits{};
-    const auto keys = log.records().size() - log.tombstones().size();
-    const auto bytes = log.weight_with(store::Delta{}) - log.weight_of_tombstones();
-    return keys > limits.live_keys / 8 * 7 || bytes > limits.live_bytes / 8 * 7;
-}
-
-std::string full_log_warning(const std::string& name) {
-    return "the share of node " + name +
-           " in the cluster state is full or nearly full; when it is full, new replicas, runs and "
-           "rollbacks wait; remove unused jobs, images or volumes, or add a node";
 }
 
 // Describes a write that replaces a job. Empty for any other write.
@@ -80,13 +65,6 @@ api::Warnings Reporter::warnings(const ClusterView& cluster) const {
     }
     const auto& trouble = cluster.store().journal_trouble();
     if (!trouble.empty()) out.push_back({"database", "the database refuses writes: " + trouble});
-    if (is_nearly_full(cluster.store().own_log())) {
-        out.push_back({"state-full", full_log_warning(display_name(cluster, cluster.self()))});
-    }
-    for (const auto& [node, log] : cluster.store().logs()) {
-        if (!is_nearly_full(log) || !present(standing_of(cluster, node))) continue;
-        out.push_back({"state-full", full_log_warning(display_name(cluster, node))});
-    }
     return out;
 }
 
@@ -195,7 +173,8 @@ void Reporter::report(const agent::SlotDecided& effect) {
         (has_code ? api::with_code({effect.sentence, effect.code}) : own_words(effect.sentence));
     spdlog::info("{}", text.text);
     const char* job_kind = effect.what == What::Run ? "run" : "release";
-    log_.add(clock_.wall(), is_of_job ? job_kind : "slot", subject, std::move(text));
+    const bool is_routine = !is_of_job && effect.what != What::Replacing;
+    log_.add(clock_.wall(), is_of_job ? job_kind : "slot", subject, std::move(text), is_routine);
 }
 
 void Reporter::report(const ClusterView& cluster, const membership::Notice& effect) {

@@ -18,6 +18,7 @@
 #include "node/host/features/imports/feature.h"
 #include "node/host/features/isolation/feature.h"
 #include "node/host/features/jobs/feature.h"
+#include "node/host/features/limits/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/features/offers/feature.h"
@@ -55,6 +56,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<VolumesFeature>());
     all.push_back(std::make_unique<RoundsFeature>());
     all.push_back(std::make_unique<ImportsFeature>(loop, node.options()));
+    all.push_back(std::make_unique<LimitsFeature>(loop, all));
     for (const Face* face : all_faces()) {
         all.push_back(std::make_unique<Feature>(face->routes));
     }

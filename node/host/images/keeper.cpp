@@ -1,7 +1,9 @@
 #include "node/host/images/keeper.h"
 
+#include "node/agent/release_records.h"
 #include "node/api/image_name.h"
 #include "node/host/images/records.h"
+#include "node/host/images/retention.h"
 #include "node/host/sys/period.h"
 
 #include <algorithm>
@@ -78,14 +80,21 @@ void Keeper::look(std::function<void()> then) {
     });
 }
 
+const std::vector<std::string>& Keeper::released_images() {
+    const auto state = cluster_.store().map_fingerprint();
+    if (std::exchange(released_for_, state) != state) {
+        released_ = agent::recorded_images(cluster_.store());
+    }
+    return released_;
+}
+
 void Keeper::tell_changes() {
     std::map<std::string, ImageRecord> said;
     for (const auto& record : held_in(cluster_.store().own_log())) {
         said[record.digest] = record;
     }
     agent::HostFacts news;
-    for (const auto& image : held_) {
-        const auto record = record_of(image);
+    for (const auto& record : records_to_publish(cluster_, held_, released_images())) {
         const auto known = said.extract(record.digest);
         if (known && known.mapped() == record) continue;
         news.facts.push_back({image_key(record.digest), encode_record(record)});
@@ -111,10 +120,13 @@ void Keeper::resolve(const std::string& image, Images::Done<std::string> done) {
     });
 }
 
-std::vector<HeldImage> Keeper::unneeded(std::vector<HeldImage> images, bool make_room) const {
+std::vector<HeldImage> Keeper::unneeded(std::vector<HeldImage> images, bool make_room) {
     auto needed = digests_in_use(cluster_);
     for (const auto& image : all_named(cluster_)) {
         if (!image.record.pulled || !make_room) needed.insert(image.record.digest);
+    }
+    for (const auto& image : released_images()) {
+        if (!make_room || !is_from_registry(cluster_, image)) needed.emplace(api::digest_in(image));
     }
     std::erase_if(images, [&](const HeldImage& image) {
         return !has_our_name(image) || needed.contains(image.target.digest);

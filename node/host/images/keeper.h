@@ -2,7 +2,7 @@
 // needs any more.
 //
 // Never removed: what a job names or named before its last change, what this node has promised to
-// run, what a name of the cluster means if it came out of an archive, and what was put into
+// run, what a name or a kept release means if it came out of an archive, and what was put into
 // containerd by other means than ours.
 #pragma once
 
@@ -77,14 +77,14 @@ private:
 
     void look_later();
     [[nodiscard]] std::int64_t alone_in(const HeldImage& image) const;
+    [[nodiscard]] const std::vector<std::string>& released_images();
     void tell_changes();
     void collect();
     void remove(std::vector<HeldImage> doomed, std::shared_ptr<Pruned> so_far,
                 Images::Done<Pruned> done);
     // Those of `images` that nobody needs now. An image that only has a name is kept while there is
     // room, and always if its registry could not give it again.
-    [[nodiscard]] std::vector<HeldImage> unneeded(std::vector<HeldImage> images,
-                                                  bool make_room) const;
+    [[nodiscard]] std::vector<HeldImage> unneeded(std::vector<HeldImage> images, bool make_room);
 
     ClusterView cluster_;
     Images& images_;
@@ -95,6 +95,8 @@ private:
     bool blind_ = true;                           // the last look failed
     std::map<std::string, Moment> unused_since_;  // by digest
     State collected_{};                           // the state for which unused_since_ was computed
+    std::vector<std::string> released_;           // the images of kept releases
+    std::uint64_t released_for_ = 0;  // the fingerprint of the map that they were read from
     bool removing_ = false;
     std::shared_ptr<Keeper*> alive_;
 };

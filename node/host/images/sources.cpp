@@ -54,6 +54,13 @@ std::vector<Source> sources_of(const ClusterView& cluster, const std::string& im
             holders.push_back(holder.node);
         }
     }
+    // A node with a crowded log publishes an image only some seconds after a job has named it.
+    const auto loader = author_of(cluster, image);
+    if (holders_of(cluster, std::string{api::digest_in(image)}).empty() &&
+        !is_from_registry(cluster, image) && loader != cluster.self() &&
+        cluster.view().is_present(loader)) {
+        holders.push_back(loader);
+    }
     shuffle(holders);
     std::vector<Source> out;
     for (const auto& node : holders) {

@@ -2,7 +2,6 @@
 #include "node/host/core/member_images.h"
 #include "node/host/core/node.h"
 #include "node/host/runtime/fake_runtime.h"
-#include "store/own_log.h"
 #include "tests/host/net/net_pair.h"
 #include "tests/support/folder.h"
 
@@ -80,34 +79,6 @@ TEST_F(MissingRuntime, IsSaidByAMemberWhichBeginsOnceItIsThere) {
     why_.clear();
     EXPECT_TRUE(run_until(loop_, [&] { return warnings().empty(); }));
     EXPECT_TRUE((*node)->member()->images().pretends()) << "it has the runtime of this test";
-}
-
-using FullLogOfMember = MissingRuntime;
-
-TEST_F(FullLogOfMember, IsAmongTheWarningsUntilThereIsRoom) {
-    auto node = open();
-    ASSERT_TRUE(node) << node.error().detail;
-    ASSERT_TRUE((*node)->init());
-    const auto warns = [&] {
-        return ::testing::Value(
-            (*node)->member()->warnings(),
-            Contains(::testing::FieldsAre("state-full", HasSubstr("nearly full"), "", "")));
-    };
-    // By the number of facts, and then by their size.
-    const store::OwnLog::Limits limits{};
-    for (const std::size_t count : {limits.live_keys, std::size_t{16}}) {
-        const auto fill = [&](const std::optional<Blob>& value) {
-            agent::HostFacts facts;
-            for (std::size_t i = 0; i < count; ++i) {
-                facts.facts.push_back({"image/" + std::to_string(i), value});
-            }
-            (*node)->member()->publish(std::move(facts));
-        };
-        fill(Blob{Bytes(count == limits.live_keys ? std::size_t{1} : limits.live_bytes / count)});
-        EXPECT_TRUE(run_until(loop_, warns)) << count;
-        fill(std::nullopt);
-        EXPECT_TRUE(run_until(loop_, [&] { return !warns(); })) << count;
-    }
 }
 
 }  // namespace

@@ -72,8 +72,9 @@ void add_access_token(const Call& call) {
     if (!requested) return call.respond(error(requested.error()));
     const auto record = requested_access_token(call);
     if (!record) return call.respond(error(record.error()));
-    const auto checked = check_new_access_token(call.member(), call.name);
+    const auto checked = check_new_access_token(call.member(), record->grant);
     if (!checked) return call.respond(error(checked.error()));
+    remove_expired_access_tokens(call.member());
     auto issued = issue_access_token(call.member(), *record);
     if (!issued) return call.respond(error(Errc::Conflict, issued.error().detail));
     auto details = access_token_json(*record, call.clock().wall());
@@ -142,6 +143,12 @@ api::Warnings AccessFeature::warnings(const Member& /*member*/) const {
         out.push_back({"open-api", std::move(text)});
     }
     return out;
+}
+
+LimitUses AccessFeature::limits(const Member& member) const {
+    return {{"the cluster has many access tokens", count_access_tokens(member),
+             access_token_limit(), "tokens",
+             "remove some with 'shoal access rm', and create new ones with --for"}};
 }
 
 }  // namespace shoal::host

@@ -14,6 +14,7 @@ public:
     explicit AccessFeature(const AgentOptions& options);
 
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
+    [[nodiscard]] LimitUses limits(const Member& member) const override;
 
 private:
     const AgentOptions& options_;

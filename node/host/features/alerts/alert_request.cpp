@@ -88,7 +88,9 @@ json alertmanager_body(const placement::SendAlert& send, const std::string& clus
                                      "ShoalCertificateExpiring",
                                      "ShoalReleaseStalled",
                                      "ShoalDiskFilling",
-                                     "ShoalDiskFilling"};
+                                     "ShoalDiskFilling",
+                                     "ShoalLimitNear",
+                                     "ShoalLimitNear"};
     const AlertKind kind = placement::series_of(send.alert.kind);
     const bool is_down = kind == AlertKind::JobDown || kind == AlertKind::NodeDown;
     json labels{{"alertname", kAlertNames.at(static_cast<std::size_t>(kind))},

@@ -74,7 +74,7 @@ void read_alert_kinds(FieldReader& body, Webhook& webhook) {
                     "release.failed, release.rolled-back, release.stalled, run.failed, run.missed, "
                     "node.down, node.up, standby.late, standby.ready, copy.kept, "
                     "copy.cleared, backup.failed, backup.ok, certificate.expiring, "
-                    "certificate.ok, disk.filling, disk.ok or heartbeat",
+                    "certificate.ok, disk.filling, disk.ok, limit.near, limit.ok or heartbeat",
                     text.substr(0, 64)));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);

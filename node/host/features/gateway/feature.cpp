@@ -1,7 +1,9 @@
 #include "node/host/features/gateway/feature.h"
 
 #include "node/host/features/gateway/handlers.h"
+#include "node/host/features/gateway/stored.h"
 #include "node/host/features/gateway/views.h"
+#include "node/host/sys/lowered_limit.h"
 
 #include <array>
 
@@ -55,6 +57,16 @@ void GatewayFeature::end() {
 api::Warnings GatewayFeature::warnings(const Member& member) const {
     if (!supervisor_ || supervisor_->report().snapshot->wanted.table.empty()) return {};
     return gateway::GatewayView{member, *supervisor_}.warnings();
+}
+
+LimitUses GatewayFeature::limits(const Member& member) const {
+    const auto now = member.clock().wall();
+    std::size_t count = 0;
+    for (const auto& [range, until] : gateway::read_blocks(member.cluster())) {
+        if (gateway::is_in_force(until, now)) ++count;
+    }
+    return {{"the gateway blocks many addresses", count, lowered_in_tests(gateway::kBlocksMax),
+             "blocks", "remove some, or block larger ranges"}};
 }
 
 std::string GatewayFeature::metrics() const {

@@ -27,6 +27,7 @@ public:
 
     void begin(Member& member) override;
     void end() override;
+    [[nodiscard]] LimitUses limits(const Member& member) const override;
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
     // These two are only for a node that is in a cluster.

@@ -14,6 +14,8 @@ namespace shoal::host::gateway {
 
 using shoal::gateway::Settings;
 
+inline constexpr std::size_t kBlocksMax = 5000;
+
 inline constexpr std::string_view kStatePrefix = "gateway/";
 inline constexpr const char* kSettingsKey =
     "gateway/settings";  // JSON: those that differ from the defaults

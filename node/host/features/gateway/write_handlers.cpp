@@ -6,6 +6,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/lowered_limit.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
 #include "placement/model/level.h"
@@ -13,7 +14,6 @@
 namespace shoal::host::gateway {
 namespace {
 
-constexpr std::size_t kBlocksMax = 5000;
 constexpr std::uint32_t kGatewayLevel = 4;
 
 // Writes or deletes the entry, and responds. `label` names the subject in the response.
@@ -107,7 +107,7 @@ void put_block(const Call& call) {
             write_entry(call.member(), kBlockPrefix + other, std::nullopt);
         }
     }
-    if (others >= kBlocksMax) {
+    if (others >= lowered_in_tests(kBlocksMax)) {
         return call.respond(
             error(Errc::Conflict, "a cluster has at most 5000 blocks", "block larger ranges"));
     }

@@ -3,6 +3,8 @@
 #include "node/host/features/images/image_routes.h"
 #include "node/host/features/images/login_routes.h"
 #include "node/host/features/images/upload_routes.h"
+#include "node/host/images/retention.h"
+#include "node/host/sys/lowered_limit.h"
 
 #include <array>
 #include <chrono>
@@ -22,7 +24,7 @@ constexpr auto kImageShapes = std::to_array<Shape>({
 constexpr auto kImageRoutes = std::to_array<Route>({
     {"GET", "/v1/images", Who::Member, "", "", "[Image]", "lists the images and the nodes that hold them", list_images},
     {"GET", "/v1/images/disk", Who::Member, "", "", "[DiskUse]", "returns the disk usage of images on each node", show_image_disk},
-    {"POST", "/v1/images/prune", Who::Member, "", "", "removed:[text] bytes:number", "removes the unused images of this node", prune_images},
+    {"POST", "/v1/images/prune", Who::Member, "all:flag|number older_than_ms:number|text", "", "PrunedImages", "removes the unused images of this node", prune_images},
     {"DELETE", "/v1/images/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes the name of an image", forget_image},
     {"POST", "/v1/pulls", Who::Member, "", "image:text login?:Login insecure?:flag if_unknown?:flag", "id:text", "starts to pull an image from its registry", begin_pull},
     {"GET", "/v1/pulls/{id}", Who::Member, "", "", "state:text name:text digest:text size:number bytes:number progress:text", "returns the progress of a pull", show_pull},
@@ -55,6 +57,14 @@ void ImagesFeature::end() {
     passed_pulls_.reset();
     expiry_.call_off();
     uploads_.reset();
+}
+
+// Nothing is refused at this limit, but images that were loaded or built stay until somebody asks.
+LimitUses ImagesFeature::limits(const Member& member) const {
+    const auto advised = lowered_in_tests(1000);
+    if (images::all_named(member.cluster()).size() < advised / 2) return {};
+    return {{"unused images are piling up", images::unused_names(member.cluster()).size(), advised,
+             "names", "remove them with 'shoal image prune --all'"}};
 }
 
 // An upload that its client has abandoned would otherwise take its room for ever.

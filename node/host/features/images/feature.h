@@ -19,6 +19,7 @@ public:
 
     void begin(Member& member) override;
     void end() override;
+    [[nodiscard]] LimitUses limits(const Member& member) const override;
 
     // These exist while the node is in a cluster.
     [[nodiscard]] Pulls& pulls() { return *pulls_; }

@@ -1,12 +1,14 @@
 #include "node/host/features/images/image_routes.h"
 
 #include "node/api/image_name.h"
+#include "node/api/responses/images.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/images/naming.h"
 #include "node/host/images/fetcher.h"
 #include "node/host/images/records.h"
+#include "node/host/images/retention.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/clock.h"
@@ -101,6 +103,18 @@ Result<void> check_pull(const Call& call) {
     return check_image_name(cluster, call.caller, image->name);
 }
 
+void prune_held_images(Member& member, api::PrunedImages pruned, const Respond& respond) {
+    auto* keeper = member.images().keeper();
+    if (keeper == nullptr) return respond(typed_answer(pruned));
+    keeper->prune(
+        [respond, pruned = std::move(pruned)](const Result<images::Keeper::Pruned>& gone) mutable {
+            if (!gone) return respond(error(gone.error()));
+            pruned.removed = gone->digests;
+            pruned.bytes = static_cast<std::uint64_t>(gone->bytes);
+            respond(typed_answer(pruned));
+        });
+}
+
 }  // namespace
 
 void list_images(const Call& call) {
@@ -112,18 +126,30 @@ void show_image_disk(const Call& call) {
 }
 
 void prune_images(const Call& call) {
-    auto* keeper = call.member().images().keeper();
-    if (keeper == nullptr) {
-        return call.respond(answer({{"removed", json::array()}, {"bytes", 0}}));
+    const auto all = flag_of(call.request, "all");
+    if (!all) return call.respond(error(all.error()));
+    const auto age = milliseconds_of(call.request, "older_than_ms");
+    if (!age || (*age != 0 && !*all)) {
+        return call.respond(
+            error(Errc::Malformed, "older_than_ms: expected a duration, and all=true"));
     }
     if (call.features.get<ImagesFeature>().uploads().is_loading()) {
         return call.respond(error(Errc::Unavailable,
                                   "an image is being loaded on this node; retry when it is done"));
     }
-    keeper->prune([respond = call.respond](const Result<images::Keeper::Pruned>& gone) {
-        respond(gone ? answer({{"removed", gone->digests}, {"bytes", gone->bytes}})
-                     : error(gone.error()));
+    Member& member = call.member();
+    if (!*all) return prune_held_images(member, {}, call.respond);
+    auto unused = images::unused_names(member.cluster());
+    std::erase_if(unused, [&](const images::NamedImage& image) {
+        return *age != 0 && std::cmp_less(call.clock().wall().ms - image.at.ms, *age);
     });
+    std::vector<std::string> names(unused.size());
+    std::ranges::transform(unused, names.begin(), &images::NamedImage::name);
+    remove_unused_names(member, unused,
+                        [&member, names, respond = call.respond](const Result<void>& removed) {
+                            if (!removed) return respond(error(removed.error()));
+                            prune_held_images(member, {.names = names}, respond);
+                        });
 }
 
 // Only the name: what runs runs on, and the blobs go when nothing needs them.

@@ -2,6 +2,7 @@
 
 #include "node/access/shared_names.h"
 #include "node/api/image_name.h"
+#include "node/host/images/retention.h"
 #include "node/host/sys/secret.h"
 
 #include <memory>
@@ -34,6 +35,12 @@ private:
         if (done.outcome != store::WriteOutcome::Done) {
             return done_(fail(Errc::Full, "the image is here, and its name '" + names_.back().name +
                                               "' could not be written: " + done.why));
+        }
+        if (const auto& one = names_.back(); one.record.pulled) {
+            // After a failure, the next pull tries again.
+            remove_unused_names(member_,
+                                images::superseded_names(member_.cluster(), one.name, wall_),
+                                [](const Result<void>& /*removed*/) {});
         }
         names_.pop_back();
         next();
@@ -73,6 +80,32 @@ Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
 void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
                  std::function<void(Result<void>)> done) {
     std::make_shared<Naming>(member, wall, std::move(names), std::move(done))->next();
+}
+
+void remove_unused_names(Member& member, const std::vector<images::NamedImage>& names,
+                         const std::function<void(Result<void>)>& done) {
+    const auto& cluster = member.cluster();
+    if (!cluster.settled() || !cluster.view().reaches_half()) {
+        return done(fail(
+            Errc::Unavailable,
+            "this node has just started or reaches too few nodes to know which images are unused"));
+    }
+    if (names.empty()) return done({});
+    const auto unanswered = std::make_shared<std::size_t>(names.size());
+    const auto result = std::make_shared<Result<void>>();
+    const auto written = [unanswered, result, done](const store::WriteDone& one) {
+        if (one.outcome != store::WriteOutcome::Done) {
+            *result = fail(Errc::Io, "the name of an image could not be removed: " + one.why);
+        }
+        if (--*unanswered == 0) done(*result);
+    };
+    for (const auto& image : names) {
+        const auto key = images::image_key(image.name);
+        // Nodes that delete the same version make one write, so they cause no conflict.
+        const SubmissionId submission{cluster.store().map().held(key)->winner, 1};
+        member.write({.key = key, .submission = submission, .wall = member.clock().wall()},
+                     written);
+    }
 }
 
 }  // namespace shoal::host

@@ -24,4 +24,9 @@ struct ImageMeaning {
 void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
                  std::function<void(Result<void>)> done);
 
+// Deletes the names. Unavailable: this node may not know all jobs, so it cannot tell that they are
+// unused.
+void remove_unused_names(Member& member, const std::vector<images::NamedImage>& names,
+                         const std::function<void(Result<void>)>& done);
+
 }  // namespace shoal::host

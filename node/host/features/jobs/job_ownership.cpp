@@ -30,9 +30,7 @@ OperationResult<void> check_image_owner(const ClusterView& cluster, const job::S
     const auto record = images::named(cluster, image->name);
     if (!record || record->projects.empty()) return {};
     const auto& owners = record->projects;
-    if (std::find(owners.begin(), owners.end(), job::project_of(spec.name)) != owners.end()) {
-        return {};
-    }
+    if (access::Grant{.projects = owners}.covers_job(spec.name)) return {};
     return reject(
         Errc::Conflict,
         "the image '" + image->name + "' was loaded with an access token for " +
@@ -88,10 +86,16 @@ OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
 }  // namespace
 
 void limit_docker_sockets(const Caller& caller, job::Spec& spec) {
+    // A socket lists projects by name, so of those with a prefix it shows only the job's own.
+    auto projects = caller.grant.projects;
+    const std::string own{job::project_of(spec.name)};
+    if (std::erase_if(projects, access::is_project_pattern) != 0 &&
+        std::ranges::count(projects, own) == 0) {
+        projects.push_back(own);
+    }
     for (auto& mount : spec.container.mounts) {
-        if (job::is_docker_socket(mount) && mount.source.empty()) {
-            mount.source = join(caller.grant.projects, ",");
-        }
+        if (job::is_docker_socket(mount) && mount.source.empty())
+            mount.source = join(projects, ",");
     }
 }
 

@@ -1,7 +1,9 @@
 #include "node/host/features/services/feature.h"
 
 #include "node/agent/facts.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/services/service_routes.h"
+#include "node/host/sys/lowered_limit.h"
 
 #include <array>
 
@@ -75,6 +77,28 @@ api::Warnings ServicesFeature::warnings(const Member& member) const {
                        .text = "job " + *jobs.begin() + " hides the registered service '" + name +
                                "' from clients; rename the job, or deregister the service",
                        .job = *jobs.begin()});
+    }
+    return out;
+}
+
+LimitUses ServicesFeature::limits(const Member& member) const {
+    const auto& cluster = member.cluster();
+    LimitUses out;
+    for (const auto& [node, facts] : cluster.view().facts) {
+        const auto* log = cluster.store().log(node);
+        if (log == nullptr) continue;
+        std::size_t count = 0;
+        std::size_t bytes = 0;
+        for (auto at = log->records().lower_bound(std::string{agent::kServicePrefix});
+             at != log->records().end() && at->first.starts_with(agent::kServicePrefix); ++at) {
+            if (!at->second.record.tombstone) ++count;
+            bytes += at->second.record.value.size();
+        }
+        if (count == 0) continue;
+        const auto problem = "node " + display_name(cluster, node) + " has many registrations";
+        const char* advice = "register some services with another node";
+        out.push_back({problem, count, lowered_in_tests(Leases::kMost), "services", advice, node});
+        out.push_back({problem, bytes >> 10U, Leases::kBytesMost >> 10U, "KiB", advice, node});
     }
     return out;
 }

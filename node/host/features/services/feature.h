@@ -24,6 +24,7 @@ public:
 
     void begin(Member& member) override;
     void end() override;
+    [[nodiscard]] LimitUses limits(const Member& member) const override;
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
     [[nodiscard]] Directory& directory() { return directory_; }

@@ -5,6 +5,7 @@
 #include "node/catalog/revocations.h"
 #include "node/host/features/services/check_targets.h"
 #include "node/host/features/services/known_services.h"
+#include "node/host/sys/lowered_limit.h"
 #include "node/host/sys/secret.h"
 
 #include <algorithm>
@@ -141,7 +142,7 @@ bool Leases::has_room(const catalog::Registration& what) const {
         ++count;
         bytes += lease.bytes;
     }
-    return count <= kMost && bytes <= kBytesMost;
+    return count <= lowered_in_tests(kMost) && bytes <= kBytesMost;
 }
 
 void Leases::keep(catalog::Registration what) {

@@ -33,6 +33,7 @@ std::vector<std::string> all_projects(const placement::View& view) {
     for (const auto& [name, known] : view.jobs) {
         if (known.spec && !job::project_of(name).empty()) out.emplace(job::project_of(name));
     }
+    if (out.size() > access::kScopesMax) return {"*"};
     return {out.begin(), out.end()};
 }
 
@@ -120,7 +121,7 @@ void create_session(const Call& call) {
     const auto record = requested_session(call);
     if (!record) return call.respond(error(record.error()));
     const auto& owner = call.caller.grant.name;
-    if (const auto good = check_new_access_token(call.member(), record->grant.name); !good)
+    if (const auto good = check_new_access_token(call.member(), record->grant); !good)
         return call.respond(error(good.error()));
     const auto code = call.features.get<UiFeature>().codes().add(
         call.member().cluster().self(), {*record, owner}, call.clock().now());

@@ -29,13 +29,4 @@ constexpr auto kValueRoutes = std::to_array<Route>({
 
 ValuesFeature::ValuesFeature() : Feature(kValueRoutes, kValueShapes) {}
 
-api::Warnings ValuesFeature::warnings(const Member& member) const {
-    const auto store = member.cluster().store();
-    if (store.bytes() <= store.bytes_max() / 8 * 7) return {};
-    return {{"state-full",
-             "the cluster state is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
-                 std::to_string(store.bytes_max() >> 20U) +
-                 " MiB; new values will soon be refused; delete some with 'shoal kv rm'"}};
-}
-
 }  // namespace shoal::host
