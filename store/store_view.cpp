@@ -1,5 +1,6 @@
 #include "store/store_view.h"
 
+#include "store/capacity.h"
 #include "store/store.h"
 
 namespace shoal::store {
@@ -54,6 +55,10 @@ const Config& StoreView::config() const {
 
 std::size_t StoreView::keys_in_use(Instant now, WallTime wall) const {
     return store_->keys_in_use(now, wall);
+}
+
+Capacity capacity_of(StoreView store) {
+    return {store.config().keys_max, store.config().own};
 }
 
 }  // namespace shoal::store

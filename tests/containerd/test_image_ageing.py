@@ -58,7 +58,7 @@ class Ageing(PullTest):
     def test_a_pull_removes_old_unused_tags_that_can_be_pulled_again(self):
         week = pathlib.Path(self.root, "week")
         a, = self.nodes_with("a", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={week}",
-                             "DAY_LATER_WALL=1", "DAY_LATER_WEEK=1")
+                             "DAY_LATER_WALL=1")
         registry = self.registry()
         self.succeeds(a, "image", "load", self.archive([9]), "--name", f"{registry.host}/app:loaded")
         path = self.archive(range(7))
@@ -73,7 +73,7 @@ class Ageing(PullTest):
         self.apply(a, name="web", image=f"{registry.host}/app:0", replicas=0)
         before = self.names(a)
         self.assertEqual(len(before), 7)
-        week.touch()
+        week.write_text("x" * 7)
         pull("app", 5)
         until(lambda: before - self.names(a) == {f"{registry.host}/app:1"}, "one tag is removed", a)
 

@@ -3,7 +3,7 @@
 #include "node/agent/release_records.h"
 #include "node/api/image_name.h"
 #include "node/job/pod.h"
-#include "store/store.h"
+#include "store/capacity.h"
 
 #include <algorithm>
 #include <functional>
@@ -103,7 +103,7 @@ std::vector<ImageRecord> records_to_publish(const ClusterView& cluster,
                                             const std::vector<std::string>& released) {
     constexpr std::size_t kReleasedPercent = 66;
     constexpr std::size_t kUnusedPercent = 50;
-    const auto& limits = cluster.store().config().own;
+    const auto limits = store::capacity_of(cluster.store()).log;
     LogUse use = use_without_images(cluster.store().own_log());
     LogUse with_all = use;
     std::vector<ImageRecord> rest;

@@ -2,7 +2,7 @@
 
 #include "node/host/core/node_names.h"
 #include "node/host/sys/period.h"
-#include "store/store.h"
+#include "store/capacity.h"
 
 #include <fmt/format.h>
 
@@ -42,7 +42,7 @@ void add_log_limits(const ClusterView& cluster, const NodeId& node, LimitUses& o
                        "jobs, images or volumes, or add a node",
                        node});
     };
-    const auto& limits = cluster.store().config().own;
+    const auto limits = store::capacity_of(cluster.store()).log;
     add(log->live_keys(), limits.live_keys, "records");
     add(log->live_weight() >> 10U, limits.live_bytes >> 10U, "KiB");
 }
@@ -75,7 +75,7 @@ LimitUses LimitsFeature::limits(const Member& member) const {
         {"the cluster state is nearly full", store.bytes() >> 20U, store.bytes_max() >> 20U, "MiB",
          "new values will soon be refused; delete some with 'shoal kv rm'"},
         {"the cluster state is nearly full",
-         store.keys_in_use(member.clock().now(), member.clock().wall()), store.config().keys_max,
+         store.keys_in_use(member.clock().now(), member.clock().wall()), store::capacity_of(store).keys,
          "keys",
          "remove unused values, images or jobs, and bring back or forget absent nodes, because a "
          "deleted key counts until an hour after every node has seen the deletion"},
