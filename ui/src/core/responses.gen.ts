@@ -281,6 +281,12 @@ export interface Pending extends Cause {
   of?: string;
 }
 
+export interface PrunedImages {
+  removed: string[];
+  bytes: number;
+  names?: string[];
+}
+
 export interface Release extends ReleaseLine, ReleaseStatus {
   number: number;
   awaits_verdict: boolean;

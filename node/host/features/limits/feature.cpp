@@ -75,8 +75,8 @@ LimitUses LimitsFeature::limits(const Member& member) const {
         {"the cluster state is nearly full", store.bytes() >> 20U, store.bytes_max() >> 20U, "MiB",
          "new values will soon be refused; delete some with 'shoal kv rm'"},
         {"the cluster state is nearly full",
-         store.keys_in_use(member.clock().now(), member.clock().wall()), store::capacity_of(store).keys,
-         "keys",
+         store.keys_in_use(member.clock().now(), member.clock().wall()),
+         store::capacity_of(store).keys, "keys",
          "remove unused values, images or jobs, and bring back or forget absent nodes, because a "
          "deleted key counts until an hour after every node has seen the deletion"},
         {"the member list is nearly full", cluster.trust().list().bytes() >> 10U,
