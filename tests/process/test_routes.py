@@ -427,6 +427,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.assertEqual([one["name"] for one in self.ask(node, "GET /v1/images")], [image])
         self.ask(node, "GET /v1/images/disk")
         self.ask(node, "POST /v1/images/prune", body={})
+        self.ask(node, "POST /v1/images/prune", body={}, query="?all=true&older_than_ms=1h")
         self.ask(node, "DELETE /v1/images/{name}", image)
         self.ask(node, "DELETE /v1/logins/{registry}", registry.host)
         self.ask(node, "POST /v1/reset", body={})
