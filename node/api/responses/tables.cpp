@@ -1,5 +1,6 @@
 // The table of fields of each response. A table must follow those of the types that it uses.
 #include "node/api/responses/hosts.h"
+#include "node/api/responses/images.h"
 #include "node/api/responses/jobs.h"
 #include "node/api/responses/nodes.h"
 #include "node/api/responses/table.h"
@@ -369,6 +370,10 @@ static Table table_of(Volume& v) {
                  ROW(backup));
 }
 
+static Table table_of(PrunedImages& v) {
+    return table("PrunedImages", ROW(removed), ROW(bytes), ROW(names));
+}
+
 #undef ROW
 
 template <class... Responses>
@@ -382,7 +387,7 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage>();
+                  HostUsage, PrunedImages>();
     return kShapes;
 }
 
@@ -403,6 +408,7 @@ template const Codec& codec_of<Node>();
 template const Codec& codec_of<NodeDetails>();
 template const Codec& codec_of<NodeLinks>();
 template const Codec& codec_of<PastRelease>();
+template const Codec& codec_of<PrunedImages>();
 template const Codec& codec_of<ReleaseDiff>();
 template const Codec& codec_of<RemainingReplica>();
 template const Codec& codec_of<Resources>();
