@@ -192,8 +192,8 @@ describe("the web page in an outage", () => {
   });
 
   it("lets a deploy token use a kept copy, unless the volume is a host directory on some node", async () => {
-    const mounts = ["-v", "team_data:/data", "--init", "--constraint", "node.name==n1"];
-    await shoal("run", "--name", "team/db", ...mounts, "test/busybox:1", "sleep", "1000000");
+    const flags = ["-v", "team_data:/data", "--backup", "--init", "--constraint", "node.name==n1"];
+    await shoal("run", "--name", "team/db", ...flags, "test/busybox:1", "sleep", "1000000");
     await shoal("exec", "team/db", "--", "touch", "/data/file");
     await shoal("backup", "now", "team_data");
     await shoal("backup", "restore", "-y", "team_data");
