@@ -50,7 +50,7 @@ function Bands({ node }: { node: string }) {
           {names} {silent.length === 1 ? "is silent; its" : "are silent; their"} replicas may be out of date.
         </p>
       )}
-      {can("admin") && <Progress />}
+      {can("deploy") && <Progress />}
     </div>
   );
 }
