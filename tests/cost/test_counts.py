@@ -7,10 +7,11 @@ After a failure, SHOAL_COST_KEEP=FOLDER keeps the profiles for callgrind_annotat
 import os
 import re
 import shutil
+import signal
 import subprocess
 import time
 
-from harness import DEADLINE, ProcessTest, free_port, main
+from harness import DEADLINE, ProcessTest, free_port, main, until
 
 FEW, MANY = 80, 800
 GROWTH_MAX = 2
@@ -66,8 +67,14 @@ class Agent:
 
     def tell_callgrind(self, *words):
         # The agent takes the command when it next wakes up, so vgdb needs no right to trace it.
-        subprocess.run(["vgdb", self.pipes, "--max-invoke-ms=0", f"--pid={self.node.process.pid}", *words],
-                       check=True, capture_output=True, timeout=DEADLINE)
+        command = ["vgdb", self.pipes, "--max-invoke-ms=0", f"--pid={self.node.process.pid}", *words]
+
+        def is_delivered():
+            ran = subprocess.run(command, check=False, capture_output=True, timeout=DEADLINE)
+            # Valgrind may close the pipe of the previous command just after vgdb has opened it.
+            self.test.assertIn(ran.returncode, (0, -signal.SIGPIPE), ran)
+            return ran.returncode == 0
+        until(is_delivered, "callgrind takes the command", self.node)
 
     def change_job(self, job, verb=""):
         """Asks again only after a change, because polling would add to the count for as long as it went on."""
