@@ -79,7 +79,7 @@ describe("the web page in an outage", () => {
     await show(page, "nodes");
     await page.getByRole("row", { name: /^n2 .*B \d+\.\d\d .*iB .*iB / }).waitFor();
     await inspect(page, "nodes");
-    await show(page, "nodes/n2");
+    await show(page, "nodes/n3");
     await page.locator("main", { hasText: /Load.*CPU.*Memory available.*Free for images/ }).waitFor();
     await inspect(page, "node");
     await show(page, "projects");

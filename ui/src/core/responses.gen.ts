@@ -411,6 +411,7 @@ export interface Rollout {
   jobs: RolloutJob[];
   job?: string;
   failure?: ReleaseFailure;
+  removed_guards?: string[];
 }
 
 export interface RolloutJob {
