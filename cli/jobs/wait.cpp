@@ -164,9 +164,10 @@ private:
         const bool away = failure.exit == Exit::Unreachable || failure.exit == Exit::TimedOut;
         if (!silent_since_) {
             silent_since_ = now();
-            if (away)
+            if (away) {
                 progress_.say(fmt::format("{}; still waiting",
                                           fmt::join(split(failure.happened, '\n'), "; ")));
+            }
         }
         // A node asked instead may not have heard of the job yet; one that had was told of its end.
         const bool unknown = failure.exit == Exit::Failed && job.json.is_null();

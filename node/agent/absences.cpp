@@ -19,6 +19,14 @@ bool is_unbroken(const Absence& absence, const membership::Member& member) {
            (member.heard == Instant{} || member.heard <= absence.since);
 }
 
+// Whether the times have changed, or the wall clock was set since they were saved.
+bool needs_saving(const AbsenceRecord& saved, const AbsenceRecord& next) {
+    if (next.contact != saved.contact || next.members != saved.members) return true;
+    const Duration drift =
+        time_until(next.wall, saved.wall, kDowntimeMaxMs) - (next.written - saved.written);
+    return (next.contact || !next.members.empty()) && std::chrono::abs(drift) > kWallStep;
+}
+
 }  // namespace
 
 Absences::Absences(const Snapshot& rows) {
@@ -57,11 +65,7 @@ std::optional<Row> Absences::update(Instant now, WallTime wall, membership::Rost
             next.contact = now;
         }
     }
-    const Duration drift = time_until(wall, record_.wall, kDowntimeMaxMs) - (now - record_.written);
-    const bool has_times = next.contact || !next.members.empty();
-    const bool was_clock_set = has_times && std::chrono::abs(drift) > kWallStep;
-    if (next.contact == record_.contact && next.members == record_.members && !was_clock_set)
-        return std::nullopt;
+    if (!needs_saving(record_, next)) return std::nullopt;
     record_ = std::move(next);
     return Row{Table::Meta, kAbsencesRow, Blob{wire::encode(record_)}};
 }
