@@ -97,7 +97,7 @@ Cell webhook_status_cell(const Json& webhook) {
 }
 
 Outcome<View> webhook_list(Context& context) {
-    constexpr std::size_t kAlertKinds = 17;
+    constexpr std::size_t kAlertKinds = 21;
     const auto answer = context.client.call({.wanted = "list the webhooks", .path = "/v1/notify"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
