@@ -120,7 +120,7 @@ const std::vector<Case>& cases() {
         in_scenario("expiry", Mutant::ExpireByWall, "ExpireByWall", {"S70"}),
         {Mutant::IgnoreOrder, "IgnoreOrder", {"S20"}},
         {Mutant::ForgetSlotOwner, "ForgetSlotOwner", {"L3"}},
-        {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}},
+        {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}, 5},
         {Mutant::KeepOldBodies, "KeepOldBodies", {"S33"}},
         {Mutant::KeepDeletedBodies, "KeepDeletedBodies", {"S33"}},
         {Mutant::DeleteNeededFiles, "DeleteNeededFiles", {"S50"}},
