@@ -232,7 +232,9 @@ class DockerApi(DockerTest):
                 self.apply(a, name=name, image=image, **on_a)
                 until(lambda: f"/{name}-0" in a.docker.names(filters(status=["running", "exited"])), name, a)
             b.signal(signal.SIGCONT)
-            self.assertEqual([next_event(events) for _ in range(4)], [
+            # The broken replica is replaced if the last job has to wait for b, which may be its coordinator.
+            others = (one for one in iter(lambda: next_event(events), None) if one != ("broken-0", "destroy"))
+            self.assertEqual([next(others) for _ in range(4)], [
                 ("dying-0", "die"), ("removed-0", "die"), ("removed-0", "destroy"), ("last-0", "start")])
 
     def request(self, node, line):
