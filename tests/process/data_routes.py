@@ -21,6 +21,7 @@ class DataRouteExamples:
             self.ask(holder, f"POST /v1/volumes/{{name}}/{verb}", "rows.0", body={})
         self.settles(holder, "GET /v1/volumes", lambda volumes: "sealed" in volumes[0].get("move", {}))
         self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
+        self.settles(holder, "GET /v1/volumes", lambda volumes: "cause" in volumes[0].get("move", {}))
         use = {"copy": ready_copy(standby)["id"], "force": True}
         self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
 
