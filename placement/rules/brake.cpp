@@ -1,4 +1,4 @@
-#include "placement/coordinator/brake.h"
+#include "placement/rules/brake.h"
 
 #include <algorithm>
 
