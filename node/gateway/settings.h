@@ -11,6 +11,14 @@
 
 namespace shoal::gateway {
 
+// The hosts in this zone get their certificates by DNS-01.
+struct DnsZone {
+    std::string zone{};
+    std::string provider{};
+    std::string alias{};  // the name to which their `_acme-challenge` records point, if any
+    friend bool operator==(const DnsZone&, const DnsZone&) = default;
+};
+
 struct Settings {
     std::uint16_t http_port = 80;
     std::uint16_t https_port = 443;
@@ -24,6 +32,7 @@ struct Settings {
     std::vector<std::string> proxy_protocol{};  // the load balancers that send the PROXY protocol
     std::uint32_t max_headers_kib = 32;
     std::uint32_t hold_seconds = 30;  // how long a request waits for a service with a volume
+    std::vector<DnsZone> acme_dns{};
     friend bool operator==(const Settings&, const Settings&) = default;
 };
 
@@ -42,5 +51,8 @@ using SettingTexts = std::map<std::string, std::string>;
 // The suffixes for which the cluster's CA can issue certificates.
 [[nodiscard]] std::vector<std::string> ca_suffixes(const Settings& settings);
 [[nodiscard]] bool is_private_host(const Settings& settings, std::string_view host);
+
+// Returns the longest zone of `acme-dns` that contains the host, or null.
+[[nodiscard]] const DnsZone* dns_zone_of(const Settings& settings, std::string_view host);
 
 }  // namespace shoal::gateway

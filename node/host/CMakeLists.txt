@@ -16,10 +16,10 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
     ASIO_SEPARATE_COMPILATION ASIO_HAS_STD_ALIGNED_ALLOC=1)
 shoal_sanitized_objects(adapters)
 
-shoal_library(host EXTERN fmt json FOLDERS runtime view images copies core router features faces daemon
+shoal_library(host EXTERN fmt json FOLDERS runtime view images copies core providers router features faces daemon
     DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway shoal::ui
     external::timezone OpenSSL::SSL
-    UNITS "(runtime|view|images|copies)/" "(router|daemon)/" "features/(jobs|offers|replicas|images)/"
+    UNITS "(runtime|view|images|copies)/" "(providers|router|daemon)/" "features/(jobs|offers|replicas|images)/"
         "features/(gateway|services|ui)/" "features/(backups|volumes|rounds)/" "features/" "faces/(docker|marathon)/" "faces/"
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

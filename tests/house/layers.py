@@ -70,7 +70,7 @@ THIRD_PARTY = {
 HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view",
                  "containerd copies images")
 FLOORS = {
-    "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
+    "node/host/": HOST_ADAPTERS + ("core", "providers router", "features/*", "faces", "faces/*", "daemon"),
     "placement/": ("model", "rules", "coordinator executor", "controllers copies", ""),
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),

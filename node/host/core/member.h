@@ -75,6 +75,7 @@ public:
         Duration stall_grace = membership::kStallGrace;
         // The interface that has the advertised address, or had it last. Empty behind NAT.
         std::string interface_name{};
+        std::string provider_dir{};
     };
 
     struct Events {
@@ -107,6 +108,8 @@ public:
     [[nodiscard]] Sight sight() const;
 
     [[nodiscard]] const Clock& clock() const { return dependencies_.clock; }
+
+    [[nodiscard]] const SodiumSigner& signer() const { return dependencies_.signer; }
 
     [[nodiscard]] const Birth& birth() const { return birth_; }
 

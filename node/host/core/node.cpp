@@ -148,6 +148,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .stall_grace = std::chrono::milliseconds{options_.stall_grace_ms}};
     const auto lines = address_lines(*address, before);
     if (lines.size() > 1) birth.interface_name = lines[1];
+    birth.provider_dir = options_.provider_dir;
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
         {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,

@@ -89,6 +89,7 @@ struct AgentOptions {
     std::string gateway = "on";             // "on", "off", or the only address that it listens on
     bool secure = false;                    // the cluster that `init` creates has a member list
     std::uint32_t stall_grace_ms = 10'000;  // see membership/stalls.h
+    std::string provider_dir{};             // empty: /etc/shoal/providers
 };
 
 }  // namespace shoal::host

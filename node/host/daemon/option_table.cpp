@@ -226,6 +226,8 @@ const std::vector<Entry>& entries() {
         {{"disk-key", "FILE",
           "key that encrypts this node's data (default: disk.key in the data directory)"},
          text(&AgentOptions::disk_key)},
+        {{"provider-dir", "DIR", "directory of your own providers (default /etc/shoal/providers)"},
+         text(&AgentOptions::provider_dir)},
         {{"socket", "PATH", "the UNIX socket of the API (default /run/shoal/shoal.sock)"},
          text(&AgentOptions::socket)},
         {{"bind", "ADDRESS", "address to listen on and to connect from (default: all addresses)"},
@@ -399,6 +401,7 @@ std::string print_config(const AgentOptions& options) {
     };
     line("data-dir", options.data_dir);
     line("disk-key", options.disk_key);
+    line("provider-dir", options.provider_dir);
     line("socket", options.socket);
     line("bind", options.bind);
     line("advertise", options.advertise);
