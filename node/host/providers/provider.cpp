@@ -43,7 +43,8 @@ std::vector<std::string> confined_command(const Provider& provider, const std::s
     std::vector<std::string> out{"timeout", "-sKILL", std::to_string(provider.timeout.count())};
     out.insert(out.end(), {"prlimit", "--core=0", "--fsize=8388608", "setpriv", "--no-new-privs"});
     // Debian gives this ID to no account. Other processes of `nobody` could read the credentials.
-    if (::geteuid() == 0) out.insert(out.end(), {"--reuid=65533", "--regid=65533", "--clear-groups"});
+    if (::geteuid() == 0)
+        out.insert(out.end(), {"--reuid=65533", "--regid=65533", "--clear-groups"});
     out.insert(out.end(), {"env", "--chdir=/", program});
     return out;
 }
