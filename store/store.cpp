@@ -155,13 +155,12 @@ void Store::on(Instant now, const Receive& receive, Effects& out) {
         overlay_.note(now, receive.message);
 }
 
-void Store::on(Instant now, const PeerChanged& changed, Effects& out) {
+void Store::on(Instant now, const PeerChanged& changed, Effects& /*out*/) {
     if (changed.peer == self_) return;
     const auto known = peers_.find(changed.peer);
     const bool was_present = known != peers_.end() && present(known->second);
     if (changed.standing == Standing::Left) {
         peers_.erase(changed.peer);
-        persist_lazily(in_step_.erase(changed.peer), out);
     } else if (peers_.size() < config_.origins_max || known != peers_.end()) {
         peers_.insert_or_assign(changed.peer, changed.standing);
     }

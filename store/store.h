@@ -119,6 +119,8 @@ public:
     // The number of keys, without the deleted ones that new keys may replace.
     [[nodiscard]] std::size_t keys_in_use(Instant now, WallTime wall) const;
 
+    [[nodiscard]] const SyncTimes& sync_times() const { return in_step_; }
+
     // Why the journal refused the last batch; empty while all is well.
     [[nodiscard]] const std::string& journal_trouble() const { return journal_trouble_; }
 

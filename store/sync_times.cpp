@@ -37,10 +37,9 @@ Batch SyncTimes::record(const NodeId& peer, Instant now) {
     return {sync_row(peer, to_blob(std::to_string(wall_.ms)))};
 }
 
-Batch SyncTimes::erase(const NodeId& peer) {
-    const auto times = peers_.extract(peer);
-    if (!times || times.mapped().saved.ms == 0) return {};
-    return {sync_row(peer, std::nullopt)};
+WallTime SyncTimes::saved(const NodeId& peer) const {
+    const auto found = peers_.find(peer);
+    return found == peers_.end() ? WallTime{} : found->second.saved;
 }
 
 Duration SyncTimes::lag(const NodeId& peer, Instant now, WallTime wall, Duration most) const {

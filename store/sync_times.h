@@ -18,9 +18,11 @@ public:
     // No time is saved until the wall clock is known.
     void set_wall(WallTime wall) { wall_ = wall; }
 
-    // These two return the rows to write.
+    // Returns the rows to write.
     [[nodiscard]] Batch record(const NodeId& peer, Instant now);
-    [[nodiscard]] Batch erase(const NodeId& peer);
+
+    // Returns 0 if the time is unknown. It is also kept for a peer that was forgotten.
+    [[nodiscard]] WallTime saved(const NodeId& peer) const;
 
     // Returns `most` if the time is unknown or longer ago.
     [[nodiscard]] Duration lag(const NodeId& peer, Instant now, WallTime wall, Duration most) const;

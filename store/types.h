@@ -276,6 +276,8 @@ enum class NoticeKind : std::uint8_t {
     Equivocation,   // two signed heads of one (log_epoch, seq) with different content
     OverBudget,     // an own fact does not fit into the budget of a log; `detail` is the key
     NotHandedOver,  // we leave for good, and nobody was there to take what only we may hold
+    PeerOutdated,   // `node`, at the address `detail`, is refused: see horizon.h
+    SelfOutdated,   // `node`, at the address `detail`, refuses this node
 };
 
 struct Notice {

@@ -26,6 +26,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <variant>
@@ -158,6 +159,8 @@ private:
         std::unique_ptr<Absences> absences;
         store::DeletionsKept deletions_kept{};
         Instant done_at{};  // the hourly part
+        // The nodes that the horizon names, and when each is next told that it is refused.
+        std::map<NodeId, Instant> outdated{};
     };
 
     Upkeep upkeep_;

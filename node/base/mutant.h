@@ -52,6 +52,7 @@ enum class Mutant : std::uint8_t {
     KeepOldBodies,          // what a value was stays in memory for ever
     KeepDeletedBodies,      // what a deleted key was stays on disk
     FillTheRegistry,        // clients may write more than there is room for
+    AdmitOutdatedNode,      // a node rejoins although it has missed deletions that have aged out
     BelieveGenerations,     // a version is taken that nothing can follow
     DeleteNeededFiles,      // a node accepts the deletion of a stored file that its jobs need
     // placement

@@ -249,6 +249,9 @@ void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
                  "leaving although no other node was reachable for " + effect.detail +
                      ": data that only this node had is lost");
             break;
+        case store::NoticeKind::PeerOutdated:
+        case store::NoticeKind::SelfOutdated:
+            break;
     }
 }
 
