@@ -9,12 +9,12 @@
 
 #include "node/base/random.h"
 #include "node/base/time.h"
+#include "placement/coordinator/brake.h"
 #include "placement/coordinator/flaps.h"
 #include "placement/coordinator/room_news.h"
 #include "placement/model/agenda.h"
 #include "placement/model/types.h"
 #include "placement/model/view.h"
-#include "placement/rules/brake.h"
 #include "placement/rules/coordinator_config.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/rank.h"

@@ -1,5 +1,5 @@
 // When the brake holds, for how long, and who may go.
-#include "placement/rules/brake.h"
+#include "placement/coordinator/brake.h"
 
 #include "tests/placement/words.h"
 

@@ -1,4 +1,4 @@
-#include "placement/rules/brake.h"
+#include "placement/coordinator/brake.h"
 
 #include <algorithm>
 
