@@ -91,6 +91,10 @@ Effects Placement::step(Instant now, const Input& input) {
                        if (changed.drained) view_.drained.insert(changed.node);
                        changes_.jobs.insert(node_note(changed.node));
                    },
+                   [&](const AddressSeen& seen) {
+                       see_address(view_.addresses, seen);
+                       changes_.jobs.insert(address_note(seen.name));
+                   },
                    [&](const NearLimits& limits) {
                        view_.near_limits = limits;
                        changes_.nodes = true;

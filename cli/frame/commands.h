@@ -43,6 +43,7 @@ void add_kv_commands(Program& program);
 void add_events_command(Program& program);
 void add_audit_command(Program& program);
 void add_context_commands(Program& program);
+void add_address_commands(Program& program);
 void add_notify_commands(Program& program);
 void add_route_commands(Program& program);
 void add_gateway_commands(Program& program);  // gateway, cert, block, unblock

@@ -5,6 +5,7 @@
 #include "cli/text/duration.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/base/alert_names.h"
 
 #include <fmt/format.h>
 
@@ -97,7 +98,6 @@ Cell webhook_status_cell(const Json& webhook) {
 }
 
 Outcome<View> webhook_list(Context& context) {
-    constexpr std::size_t kAlertKinds = 21;
     const auto answer = context.client.call({.wanted = "list the webhooks", .path = "/v1/notify"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
@@ -110,7 +110,7 @@ Outcome<View> webhook_list(Context& context) {
         table.row({{text_at(webhook, "name")},
                    {text_at(webhook, "format")},
                    {text_at(webhook, "project")},
-                   {kinds.size() == kAlertKinds ? "all" : join(kinds, ",")},
+                   {kinds == default_alert_kinds() ? "all" : join(kinds, ",")},
                    {heartbeat.count() == 0 ? "" : time_span(heartbeat)},
                    webhook_status_cell(webhook)});
     }
@@ -157,13 +157,9 @@ void add_notify_commands(Program& program) {
                    "file that contains the URL, or - for standard input")
         .type_name("FILE")
         .required();
-    add.add_option(
-           "--on", arguments->kinds,
-           "kinds to send, separated by commas: job.down, job.up, release.failed, "
-           "release.rolled-back, release.stalled, run.failed, run.missed, node.down, node.up, "
-           "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
-           "backup.ok, certificate.expiring, certificate.ok, disk.filling, disk.ok, "
-           "limit.near, limit.ok, heartbeat (default: all)")
+    add.add_option("--on", arguments->kinds,
+                   "kinds to send, separated by commas: " + join(default_alert_kinds(), ", ") +
+                       ", heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

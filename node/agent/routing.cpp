@@ -91,6 +91,13 @@ void queue_secret(auto& errands, const std::string& key, const store::Store& sto
     errands.push_back(placement::Input{std::move(input)});
 }
 
+void queue_address(auto& errands, const std::string& key, const NodeId& node,
+                   const std::optional<Blob>& value) {
+    if (!key.starts_with(placement::kAddressPrefix)) return;
+    const auto name = key.substr(placement::kAddressPrefix.size());
+    errands.push_back(placement::Input{placement::AddressSeen{name, node, value}});
+}
+
 void queue_copy_fact(auto& errands, const store::FactChanged& changed) {
     if (!placement::is_copy_fact(changed.key)) return;
     std::erase_if(errands, [&](const auto& errand) {
@@ -220,6 +227,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        tell_of_withheld(is_own_claim(e, self_));
                        if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
                        queue_copy_fact(errands_, e);
+                       queue_address(errands_, e.key, e.origin, e.value);
                        tell_placement(e);
                        out.push_back(e);
                    },
@@ -406,6 +414,8 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     if (auto ticket = ticket_change_of(changed)) errands_.push_back(trust::Input{*ticket});
     if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
     queue_secret(errands_, changed.key, store_);
+    queue_address(errands_, changed.key, {},
+                  changed.winner.tombstone ? std::nullopt : std::optional{changed.winner.body});
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());
     }

@@ -204,6 +204,14 @@ enum class Mutant : std::uint8_t {
     OrderReplacements,       // the replacement of a lost slot waits for the lower ones
     // platforms
     AnyArchitecture,  // a node takes a replica although the image has no variant for it
+    // floating addresses
+    AnnounceOnce,      // a holder announces the address only when it takes it
+    EndlessLifetime,   // the address stays on a host whose agent has stopped
+    TakeByMembership,  // a candidate takes the address of an absent member that still answers
+    KeepDeadHolder,    // the majority leaves the address with a node that is certified dead
+    ReleaseFirst,      // a holder releases the address before its successor has it
+    SetInMinority,     // a node calls the provider without a majority
+    GetOnlyOnChange,   // the provider is not asked again while nothing changes
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -17,7 +17,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
 shoal_sanitized_objects(adapters)
 
 shoal_library(host EXTERN fmt json FOLDERS runtime view images copies core providers router features faces daemon
-    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway shoal::ui
+    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::network shoal::gateway shoal::ui
     external::timezone OpenSSL::SSL
     UNITS "(runtime|view|images|copies)/" "(providers|router|daemon)/" "features/(jobs|offers|replicas|images)/"
         "features/(gateway|services|ui)/" "features/(backups|volumes|rounds)/" "features/" "faces/(docker|marathon)/" "faces/"

@@ -1,6 +1,7 @@
 #include "placement/controllers/alert_conditions.h"
 
 #include "node/base/mutant.h"
+#include "placement/rules/address_status.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/slots.h"
@@ -191,6 +192,23 @@ OutageReading OutageMonitor::check_disks(const View& view, const NodeFacts& fact
     out.message =
         "node " + facts.name +
         (is_filling ? " is " + facts.disk_warning : " has enough room on its disks again");
+    return out;
+}
+
+OutageReading OutageMonitor::check_address(const View& view, const std::string& name,
+                                           AlertKind kind, Instant now) {
+    const auto status = address_status(view, view.addresses.at(name));
+    if (kind == AlertKind::AddressDown) {
+        auto out = read(view, !status.holder, kNodeDownAfter, now);
+        out.message = "address " + name +
+                      (status.holder ? " is up on " + view.name_of(*status.holder)
+                                     : " is down: no node holds it");
+        return out;
+    }
+    const auto conflict = address_conflict(view, status);
+    auto out = read(view, !conflict.empty(), kNodeDownAfter, now);
+    out.message = "address " + name +
+                  (conflict.empty() ? " no longer has a conflict" : " has a conflict: " + conflict);
     return out;
 }
 

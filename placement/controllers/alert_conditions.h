@@ -42,6 +42,9 @@ public:
     [[nodiscard]] OutageReading check_job(const View& view, const job::Spec& spec, Instant now);
     [[nodiscard]] OutageReading check_node(const View& view, const NodeId& node, Instant now);
     [[nodiscard]] OutageReading check_disks(const View& view, const NodeFacts& facts, Instant now);
+    // `kind` is AddressDown or AddressConflict.
+    [[nodiscard]] OutageReading check_address(const View& view, const std::string& name,
+                                              AlertKind kind, Instant now);
     // `kind` is one of kVolumeAlerts.
     [[nodiscard]] OutageReading check_volumes(const View& view, const job::Spec& spec,
                                               AlertKind kind,

@@ -56,6 +56,9 @@ void AlertController::watch_everything(Instant now) {
     for (const auto& [node, peer] : view_.peers) {
         watches_.change(node_note(node)).next = now;
     }
+    for (const auto& [name, address] : view_.addresses) {
+        watches_.change(address_note(name)).next = now;
+    }
     for (const auto& [name, webhook] : view_.webhooks) {
         watches_.change(webhook_note(name)).next = now;
     }
@@ -63,6 +66,7 @@ void AlertController::watch_everything(Instant now) {
 
 AlertController::Readings AlertController::read(const std::string& note, Watch& watch,
                                                 Instant now) const {
+    if (const auto address = address_of_note(note)) return read_address(*address, watch, now);
     Readings out;
     const job::Spec* spec = view_.spec(note);
     OutageReading& reading = out[outage_kind_of(note)];
@@ -81,6 +85,20 @@ AlertController::Readings AlertController::read(const std::string& note, Watch& 
         watch.volumes[kKind].damper.apply(
             out[kKind], newest_alert(view_.notes.joined(note).alerts, kKind), now);
         watch.next = std::min(watch.next, out[kKind].changes_at);
+    }
+    return out;
+}
+
+AlertController::Readings AlertController::read_address(const std::string& name, Watch& watch,
+                                                        Instant now) const {
+    Readings out;
+    watch.next = kNever;
+    for (const AlertKind kind : {AlertKind::AddressDown, AlertKind::AddressConflict}) {
+        auto& [monitor, damper] = watch.volumes[kind];
+        out[kind] = monitor.check_address(view_, name, kind, now);
+        damper.apply(out[kind], newest_alert(view_.notes.joined(address_note(name)).alerts, kind),
+                     now);
+        watch.next = std::min(watch.next, out[kind].changes_at);
     }
     return out;
 }
@@ -183,7 +201,7 @@ void AlertController::raise_outage(const std::string& note, AlertKind kind,
     Alert alert = new_alert(view_, kind, reading.message, wall_);
     if (last == nullptr || last->kind != kind) {
         alert.number = last == nullptr ? 1 : last->number + 1;
-        if (!node_of_note(note)) alert.generation = view_.jobs.at(note).gen;
+        if (view_.jobs.contains(note)) alert.generation = view_.jobs.at(note).gen;
     } else if (last->is_from_minority() && !alert.is_from_minority()) {
         alert.number = last->number;
         alert.generation = last->generation;

@@ -57,6 +57,7 @@ private:
     void watch_everything(Instant now);
     void check(const std::string& note, Instant now, Effects& out);
     [[nodiscard]] Readings read(const std::string& note, Watch& watch, Instant now) const;
+    [[nodiscard]] Readings read_address(const std::string& name, Watch& watch, Instant now) const;
     void read_disks(const NodeId& node, Watch& watch, Instant now, Readings& out) const;
     void read_volumes(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
     void read_certificates(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;

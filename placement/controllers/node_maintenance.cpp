@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/base/utf8.h"
+#include "placement/rules/address_status.h"
 #include "placement/rules/drain_status.h"
 
 #include <algorithm>
@@ -96,8 +97,11 @@ void NodeMaintenance::depart(Instant now, Duration limit) {
 }
 
 Departure NodeMaintenance::next_phase(Instant now, const View& view) {
-    if (now >= depart_by_ || !has_open_peer(view) || older_peer(view)) return Departure::Finished;
+    const bool hands_over = has_address_to_hand_over(view, view.self);
+    const bool moves_replicas = has_open_peer(view) && !older_peer(view);
+    if (now >= depart_by_ || (!moves_replicas && !hands_over)) return Departure::Finished;
     if (now < moves_from_) return Departure::Announced;
+    if (hands_over) return Departure::Moving;
     bool pending = false;
     for (const RemainingReplica& replica : drain_status(view, view.self)) {
         if (is_in_progress(replica.state)) {

@@ -125,13 +125,14 @@ void AlertOutbox::send_next(const std::string& name, Queue& queue, Instant now, 
         queue.in_flight = InFlight{++last_request_, *alert};
         queue.ready_at = now + kAlertAnswerMax;
         const auto node = node_of_note(note);
-        out.push_back(
-            SendAlert{.request = last_request_,
-                      .name = name,
-                      .webhook = view_.webhooks.at(name),
-                      .id = alert_id(note, *alert),
-                      .subject = node ? view_.name_of(*node) : webhook_of_note(note).value_or(note),
-                      .alert = *alert});
+        out.push_back(SendAlert{
+            .request = last_request_,
+            .name = name,
+            .webhook = view_.webhooks.at(name),
+            .id = alert_id(note, *alert),
+            .subject = node ? view_.name_of(*node)
+                            : webhook_of_note(note).value_or(address_of_note(note).value_or(note)),
+            .alert = *alert});
         return;
     }
 }

@@ -1,5 +1,7 @@
 #include "placement/model/alert.h"
 
+#include "node/base/alert_names.h"
+
 #include <algorithm>
 #include <array>
 #include <functional>
@@ -11,31 +13,7 @@ namespace {
 
 constexpr std::string_view kNodeNotePrefix = "node:";
 constexpr std::string_view kWebhookNotePrefix = "notify:";
-
-// In the order of AlertKind.
-constexpr auto kAlertKindNames = std::to_array<std::string_view>({"job.down",
-                                                                  "job.up",
-                                                                  "release.failed",
-                                                                  "release.rolled-back",
-                                                                  "run.failed",
-                                                                  "run.missed",
-                                                                  "node.down",
-                                                                  "node.up",
-                                                                  "heartbeat",
-                                                                  "test",
-                                                                  "standby.late",
-                                                                  "standby.ready",
-                                                                  "copy.kept",
-                                                                  "copy.cleared",
-                                                                  "backup.failed",
-                                                                  "backup.ok",
-                                                                  "certificate.expiring",
-                                                                  "certificate.ok",
-                                                                  "release.stalled",
-                                                                  "disk.filling",
-                                                                  "disk.ok",
-                                                                  "limit.near",
-                                                                  "limit.ok"});
+constexpr std::string_view kAddressNotePrefix = "address:";
 
 // Keeps the highest IDs, which are those of the newest webhooks.
 std::vector<WebhookId> join_webhook_ids(std::vector<WebhookId> all,
@@ -109,6 +87,15 @@ std::string node_note(const NodeId& node) {
 
 std::string webhook_note(const std::string& webhook) {
     return std::string{kWebhookNotePrefix} + webhook;
+}
+
+std::string address_note(const std::string& address) {
+    return std::string{kAddressNotePrefix} + address;
+}
+
+std::optional<std::string> address_of_note(std::string_view note) {
+    if (!note.starts_with(kAddressNotePrefix)) return std::nullopt;
+    return std::string{note.substr(kAddressNotePrefix.size())};
 }
 
 std::optional<NodeId> node_of_note(std::string_view note) {

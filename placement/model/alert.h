@@ -49,10 +49,15 @@ enum class AlertKind : std::uint8_t {
     // These concern the limits of the cluster state.
     LimitNear = 21,
     LimitOk = 22,
+    // These concern a floating address.
+    AddressDown = 23,
+    AddressUp = 24,
+    AddressConflict = 25,
+    AddressOk = 26,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::LimitOk;
+    return kind <= AlertKind::AddressOk;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.
@@ -70,7 +75,8 @@ enum class AlertKind : std::uint8_t {
     return kind == AlertKind::JobDown || kind == AlertKind::NodeDown ||
            kind == AlertKind::StandbyLate || kind == AlertKind::CopyKept ||
            kind == AlertKind::BackupFailed || kind == AlertKind::CertificateExpiring ||
-           kind == AlertKind::DiskFilling || kind == AlertKind::LimitNear;
+           kind == AlertKind::DiskFilling || kind == AlertKind::LimitNear ||
+           kind == AlertKind::AddressDown || kind == AlertKind::AddressConflict;
 }
 
 [[nodiscard]] constexpr AlertKind recovery_of(AlertKind outage) {
@@ -87,7 +93,8 @@ enum class AlertKind : std::uint8_t {
 // The webhook of a project receives these kinds only if it lists them.
 [[nodiscard]] constexpr bool is_about_node(AlertKind kind) {
     return series_of(kind) == AlertKind::NodeDown || series_of(kind) == AlertKind::DiskFilling ||
-           series_of(kind) == AlertKind::LimitNear;
+           series_of(kind) == AlertKind::LimitNear || series_of(kind) == AlertKind::AddressDown ||
+           series_of(kind) == AlertKind::AddressConflict;
 }
 
 using WebhookId = std::uint64_t;
@@ -137,9 +144,11 @@ auto fields(Is<WebhookStatus> auto& v) {
 // Returns null if the series has no alert. `alerts` is a result of join_alerts().
 [[nodiscard]] const Alert* newest_alert(const std::vector<Alert>& alerts, AlertKind series);
 
-// Nodes and webhooks have notes too. No job can have their names, which contain a colon.
+// Nodes, addresses and webhooks have notes too. No job can have their names, which contain a colon.
 [[nodiscard]] std::string node_note(const NodeId& node);
 [[nodiscard]] std::string webhook_note(const std::string& webhook);
+[[nodiscard]] std::string address_note(const std::string& address);
+[[nodiscard]] std::optional<std::string> address_of_note(std::string_view note);
 [[nodiscard]] std::optional<NodeId> node_of_note(std::string_view note);
 [[nodiscard]] std::optional<std::string> webhook_of_note(std::string_view note);
 

@@ -1,6 +1,7 @@
 #include "placement/model/codec.h"
 
 #include "node/job/wire_codecs.h"
+#include "placement/model/address.h"
 #include "placement/model/certificate.h"
 #include "placement/model/ledger.h"
 #include "placement/model/node_settings.h"
@@ -56,6 +57,28 @@ Bytes encode_webhook(const Webhook& webhook) {
 
 Result<Webhook> decode_webhook(ByteView bytes) {
     return wire::decode<Webhook>(bytes);
+}
+
+Bytes encode_address(const AddressSpec& spec) {
+    return wire::encode(spec);
+}
+
+Bytes encode_address(const AddressState& state) {
+    return wire::encode(state);
+}
+
+void see_address(FloatingAddresses& all, const AddressSeen& seen) {
+    FloatingAddress& address = all[seen.name];
+    const ByteView bytes = seen.value ? seen.value->view() : ByteView{};
+    if (seen.node.is_zero()) {
+        auto spec = wire::decode<AddressSpec>(bytes);
+        address.spec = spec ? std::optional{std::move(*spec)} : std::nullopt;
+    } else if (auto state = wire::decode<AddressState>(bytes)) {
+        address.nodes[seen.node] = std::move(*state);
+    } else {
+        address.nodes.erase(seen.node);
+    }
+    if (!address.spec && address.nodes.empty()) all.erase(seen.name);
 }
 
 Bytes encode_certificate_status(const CertificateStatus& status) {

@@ -8,6 +8,7 @@
 #include "node/base/shared.h"
 #include "node/base/standing.h"
 #include "node/base/time.h"
+#include "placement/model/address.h"
 #include "placement/model/certificate.h"
 #include "placement/model/claim.h"
 #include "placement/model/container.h"
@@ -314,6 +315,6 @@ using Input =
                         LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
                         OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
                         SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits>>;
+                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen>>;
 
 }  // namespace shoal::placement

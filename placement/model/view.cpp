@@ -293,6 +293,10 @@ bool View::has_subject(const std::string& note) const {
     if (const auto node = node_of_note(note)) {
         return *node == self || (peers.contains(*node) && !has_left(*node));
     }
+    if (const auto name = address_of_note(note)) {
+        const auto address = addresses.find(*name);
+        return address != addresses.end() && address->second.spec;
+    }
     const auto webhook = webhook_of_note(note);
     return webhook ? webhooks.contains(*webhook) : spec(note) != nullptr;
 }

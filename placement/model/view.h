@@ -95,6 +95,7 @@ struct View {
     // The start of a node whose state is old, until it has synchronized with a member. Runs that
     // were due earlier wait, because others have probably run them or deleted their jobs.
     WallTime holds_runs_before{};
+    FloatingAddresses addresses{};
 
     void see(const JobChanged& job);
 
@@ -282,7 +283,7 @@ struct View {
     // With these devices, this node has all that some job had lacked here.
     [[nodiscard]] bool is_helped_by(const HostDevices& now) const;
 
-    // Whether the job, the member or the webhook that a note is about exists.
+    // Whether the job, the member, the address or the webhook that a note is about exists.
     [[nodiscard]] bool has_subject(const std::string& note) const;
 
     [[nodiscard]] std::string name_of(const NodeId& node) const;

@@ -71,14 +71,14 @@ HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "providers router", "features/*", "faces", "faces/*", "daemon"),
-    "placement/": ("model", "rules", "coordinator executor", "controllers copies", ""),
+    "placement/": ("model", "rules", "coordinator executor", "addresses controllers copies", ""),
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/gateway", "features/services", "features/ui", "features/secrets",
+FEATURE_ORDER = ("features/gateway", "features/addresses", "features/services", "features/ui", "features/secrets",
                  "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.

@@ -319,7 +319,8 @@ void Member::carry(const agent::MemberChanged& effect) {
 
 void Member::carry(const agent::FactChanged& effect) {
     if (effect.key.starts_with(agent::kClaimPrefix) ||
-        effect.key.starts_with(agent::kNetworkPrefix)) {
+        effect.key.starts_with(agent::kNetworkPrefix) ||
+        effect.key.starts_with(placement::kAddressPrefix)) {
         containers_->services_changed(effect.key);
     }
     if (effect.key.starts_with(placement::kNotePrefix)) {

@@ -1,6 +1,7 @@
 #include "node/host/net/advertise.h"
 
 #include "node/host/sys/address.h"
+#include "node/os/floating_label.h"
 
 #include <asio/io_context.hpp>
 
@@ -135,6 +136,7 @@ std::vector<Interface> list_interfaces() {
         auto ip = ip_of(entry->ifa_addr);
         if (ip.empty()) continue;
         const std::string name{entry->ifa_name};
+        if (name.ends_with(os::kFloatingLabelSuffix)) continue;
         std::error_code error;
         const bool bridge = std::filesystem::exists("/sys/class/net/" + name + "/bridge", error);
         out.push_back({name, std::move(ip), (entry->ifa_flags & IFF_UP) != 0,

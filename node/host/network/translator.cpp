@@ -42,9 +42,13 @@ std::vector<Subnet> lost_subnets(const std::vector<Peer>& before, const std::vec
     return out;
 }
 
-bool is_on_host(Ipv4 address) {
+// The result has no address if the host lacks it.
+Address find_on_host(Ipv4 address) {
     const auto all = Netlink::routing().and_then([](Netlink kernel) { return addresses(kernel); });
-    return all && std::ranges::count(*all, address, &Address::address) > 0;
+    for (const Address& one : all.value_or(std::vector<Address>{})) {
+        if (one.address == address) return one;
+    }
+    return {.prefix = 32};
 }
 
 // Who has an address of this node is known here better than facts can say.
@@ -116,7 +120,11 @@ Result<std::vector<ServiceMemory::Name>> Translator::take(std::vector<Project> p
     }
     projects_ = std::move(projects);
     around_ = around;
-    if (advertised_ != around.self) advertised_ = is_on_host(around.self) ? around.self : Ipv4{};
+    if (advertised_ != around.self) {
+        const Address own = find_on_host(around.self);
+        advertised_ = own.address;
+        advertised_prefix_ = own.prefix;
+    }
     return without;
 }
 
@@ -170,7 +178,9 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
                               .members = {memory_.members.begin(), memory_.members.end()},
                               .advertised = advertised_},
                 .tunnelled = ways.tunnelled,
-                .self = around_->self};
+                .self = around_->self,
+                .self_prefix = advertised_prefix_,
+                .floating = around_->floating};
     for (const Peer& peer : peers) {
         out.gateways.insert(peer.subnet.gateway());
         if (peer.dead) out.dead.push_back(peer.subnet);

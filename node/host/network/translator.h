@@ -31,6 +31,7 @@ struct Surroundings {
     std::vector<std::string> legacy{};
     std::vector<std::string> allowed{};
     std::vector<Ipv4> allowed_elsewhere{};
+    std::set<Ipv4> floating{};
 };
 
 class Translator {
@@ -72,6 +73,7 @@ private:
     std::optional<Surroundings> around_;
     Silence silence_;
     Ipv4 advertised_{};  // of this node, once it was found on this host; behind NAT it never is
+    unsigned advertised_prefix_ = 32;
     bool has_choice_ = false;  // some connection could go to another replica
     // As the kernel has them:
     std::string text_;

@@ -1,6 +1,7 @@
 #include "node/host/runtime/service_index.h"
 
 #include "node/host/runtime/shared_ports.h"
+#include "placement/rules/address_status.h"
 
 #include <algorithm>
 #include <utility>
@@ -53,6 +54,7 @@ bool ServiceIndex::update(const ServiceSources& from, std::set<std::string> jobs
         update_job(pass.jobs.extract(pass.jobs.begin()).value(), pass);
     }
     update_ports(pass);
+    pass.changed |= assign_if_other(table_.floating, placement::served_addresses(from.view));
     return pass.changed;
 }
 

@@ -146,6 +146,7 @@ struct ServiceTable {
     std::vector<agent::SubnetClaim> to_avoid{};
     std::vector<ChosenPort> chosen{};
     IsolationTable isolation{};
+    std::vector<std::string> floating{};  // see placement::served_addresses()
     bool has_left = false;  // The node has left its cluster, and runs no container any more.
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
 };

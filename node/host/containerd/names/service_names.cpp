@@ -155,6 +155,9 @@ network::Surroundings surroundings_of(const ServiceTable& table, const NameConta
     for (const auto& [node, address, claim, dead] : table.peers) {
         out.peers.push_back({subnet_of(claim), claim.key, address, claim.port, claim.mtu, dead});
     }
+    for (const auto& name : table.floating) {
+        if (const auto address = network::parse_ipv4(name)) out.floating.insert(*address);
+    }
     for (const auto& one : table.shared) {
         if (!one.why_not.empty()) continue;
         out.entrances.push_back({port_of(one.port), one.container_port, one.everywhere,

@@ -68,39 +68,30 @@ bool is_in_node_note(const placement::SendAlert& send) {
     return placement::node_of_note(rest.substr(0, rest.rfind('/'))).has_value();
 }
 
+// Turns "release.rolled-back" into "ShoalReleaseRolledBack".
+std::string alertmanager_name(AlertKind kind) {
+    std::string out = "Shoal";
+    bool begins_word = true;
+    for (const char letter : to_string(kind)) {
+        const bool is_separator = letter == '.' || letter == '-';
+        if (!is_separator) out += begins_word ? static_cast<char>(letter - 'a' + 'A') : letter;
+        begins_word = is_separator;
+    }
+    return out;
+}
+
 // A recovery has the labels of its outage, so it resolves that alert.
 json alertmanager_body(const placement::SendAlert& send, const std::string& cluster, WallTime now) {
-    // In the order of AlertKind.
-    constexpr std::array kAlertNames{"ShoalJobDown",
-                                     "ShoalJobDown",
-                                     "ShoalReleaseFailed",
-                                     "ShoalReleaseRolledBack",
-                                     "ShoalRunFailed",
-                                     "ShoalRunMissed",
-                                     "ShoalNodeDown",
-                                     "ShoalNodeDown",
-                                     "ShoalHeartbeat",
-                                     "ShoalTest",
-                                     "ShoalStandbyLate",
-                                     "ShoalStandbyLate",
-                                     "ShoalCopyKept",
-                                     "ShoalCopyKept",
-                                     "ShoalBackupFailed",
-                                     "ShoalBackupFailed",
-                                     "ShoalCertificateExpiring",
-                                     "ShoalCertificateExpiring",
-                                     "ShoalReleaseStalled",
-                                     "ShoalDiskFilling",
-                                     "ShoalDiskFilling",
-                                     "ShoalLimitNear",
-                                     "ShoalLimitNear"};
     const AlertKind kind = placement::series_of(send.alert.kind);
-    const bool is_down = kind == AlertKind::JobDown || kind == AlertKind::NodeDown;
-    json labels{{"alertname", kAlertNames.at(static_cast<std::size_t>(kind))},
+    const bool is_down =
+        kind == AlertKind::JobDown || kind == AlertKind::NodeDown || kind == AlertKind::AddressDown;
+    json labels{{"alertname", alertmanager_name(kind)},
                 {"cluster", cluster},
                 {"severity", is_down ? "critical" : "warning"}};
     if (kind == AlertKind::NodeDown || is_in_node_note(send)) {
         labels["node"] = send.subject;
+    } else if (kind == AlertKind::AddressDown || kind == AlertKind::AddressConflict) {
+        labels["address"] = send.subject;
     } else if (kind == AlertKind::Heartbeat || kind == AlertKind::Test) {
         labels["severity"] = "none";
     } else {

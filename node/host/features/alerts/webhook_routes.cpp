@@ -1,5 +1,7 @@
 #include "node/host/features/alerts/webhook_routes.h"
 
+#include "node/base/alert_names.h"
+#include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/alerts/webhook_url.h"
@@ -68,14 +70,8 @@ void read_alert_kinds(FieldReader& body, Webhook& webhook) {
         const auto kind = placement::parse_alert_kind(text);
         if (!kind) {
             return body.refuse(
-                "on",
-                fmt::format(
-                    "'{}' is not a kind of alert; expected job.down, job.up, "
-                    "release.failed, release.rolled-back, release.stalled, run.failed, run.missed, "
-                    "node.down, node.up, standby.late, standby.ready, copy.kept, "
-                    "copy.cleared, backup.failed, backup.ok, certificate.expiring, "
-                    "certificate.ok, disk.filling, disk.ok, limit.near, limit.ok or heartbeat",
-                    text.substr(0, 64)));
+                "on", fmt::format("'{}' is not a kind of alert; expected {} or heartbeat",
+                                  text.substr(0, 64), shoal::join(default_alert_kinds(), ", ")));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);
     }

@@ -5,6 +5,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/sys/clock.h"
+#include "placement/rules/address_status.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/drain_status.h"
 
@@ -82,7 +83,8 @@ api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
     }
     out.name = display_name(cluster, node);
     out.standing = std::string{to_string(standing_of(cluster, node))};
-    out.finished = api::is_drain_finished(out);
+    out.finished =
+        api::is_drain_finished(out) && !placement::has_address_to_hand_over(cluster.view(), node);
     out.remark = older_node_remark(cluster);
     return out;
 }

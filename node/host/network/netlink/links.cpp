@@ -1,9 +1,12 @@
 #include "node/host/network/netlink/links.h"
 
+#include "node/os/floating_label.h"
+
 #include <linux/if.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
+#include <net/if_arp.h>
 #include <sys/socket.h>
 
 namespace shoal::network {
@@ -40,6 +43,11 @@ Link link_of(ByteView payload) {
     out.up = (info.ifi_flags & IFF_UP) != 0;
     out.mtu = attributes.u32(IFLA_MTU).value_or(0);
     out.master = static_cast<int>(attributes.u32(IFLA_MASTER).value_or(0));
+    out.has_carrier = (info.ifi_flags & IFF_LOWER_UP) != 0;
+    if (info.ifi_type != ARPHRD_ETHER || (info.ifi_flags & IFF_NOARP) != 0) return out;
+    for (const std::uint8_t byte : attributes.find(IFLA_ADDRESS).value_or(ByteView{})) {
+        out.mac = out.mac << 8U | byte;
+    }
     return out;
 }
 
@@ -155,9 +163,13 @@ Result<std::vector<Address>> addresses(Netlink& kernel) {
     std::vector<Address> out;
     for (const Reply& reply : *replies) {
         const auto info = read_fixed<ifaddrmsg>(reply.payload);
-        const auto local = attributes_after<ifaddrmsg>(reply.payload).u32_network(IFA_LOCAL);
+        const auto attributes = attributes_after<ifaddrmsg>(reply.payload);
+        const auto local = attributes.u32_network(IFA_LOCAL);
         if (reply.type != RTM_NEWADDR || !local) continue;
-        out.push_back({static_cast<int>(info.ifa_index), {*local}, info.ifa_prefixlen});
+        out.push_back({static_cast<int>(info.ifa_index),
+                       {*local},
+                       info.ifa_prefixlen,
+                       attributes.text(IFA_LABEL).ends_with(os::kFloatingLabelSuffix)});
     }
     return out;
 }
@@ -167,6 +179,18 @@ Result<void> add_address(Netlink& kernel, const Address& address) {
                              "adding address " + to_string(address.address));
     if (!added && added.error().code == Errc::Conflict) return {};
     return added;
+}
+
+Result<void> set_floating_address(Netlink& kernel, const Link& link, Ipv4 address,
+                                  std::uint32_t seconds) {
+    auto label = link.name.substr(0, IFNAMSIZ - 1 - os::kFloatingLabelSuffix.size());
+    ifa_cacheinfo lifetime{};
+    lifetime.ifa_valid = lifetime.ifa_prefered = seconds == 0 ? ~std::uint32_t{0} : seconds;
+    auto message =
+        address_message(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, {link.index, address, 32});
+    message.text(IFA_LABEL, label.append(os::kFloatingLabelSuffix));
+    message.raw(IFA_CACHEINFO, {reinterpret_cast<const std::uint8_t*>(&lifetime), sizeof lifetime});
+    return kernel.tell(message, "adding address " + to_string(address));
 }
 
 Result<void> remove_address(Netlink& kernel, const Address& address) {

@@ -20,6 +20,8 @@ struct Link {
     bool up = false;
     unsigned mtu = 0;  // bytes
     int master = 0;    // index of the bridge it is a port of; 0: none
+    bool has_carrier = false;
+    std::uint64_t mac = 0;  // 0: it is not an Ethernet link with ARP
 };
 
 [[nodiscard]] Result<std::vector<Link>> links(Netlink& kernel);
@@ -59,6 +61,7 @@ struct Address {
     int link = 0;
     Ipv4 address{};
     unsigned prefix = 0;
+    bool is_floating = false;  // set_floating_address() has added it
 
     friend bool operator==(const Address&, const Address&) = default;
 };
@@ -66,6 +69,9 @@ struct Address {
 [[nodiscard]] Result<std::vector<Address>> addresses(Netlink& kernel);
 // Has it already: fine.
 [[nodiscard]] Result<void> add_address(Netlink& kernel, const Address& address);
+// Adds or renews the address as a /32 for that many seconds, or for good if they are zero.
+[[nodiscard]] Result<void> set_floating_address(Netlink& kernel, const Link& link, Ipv4 address,
+                                                std::uint32_t seconds);
 [[nodiscard]] Result<void> remove_address(Netlink& kernel, const Address& address);
 
 }  // namespace shoal::network

@@ -243,9 +243,22 @@ Lines entrance_chain(const Translation& all, const Routing& routing) {
     return out;
 }
 
-std::string translations_text(const Routing& routing) {
+// Only packets for this host are compared with the set. So the subnet matches an address as soon as
+// a program such as keepalived adds it.
+std::string known_set(const Routing& routing) {
     constexpr Ipv4 kLoopback{0x7f000001};
-    std::string out = address_set("known", {routing.self, routing.subnet.gateway(), kLoopback});
+    const Subnet own = masked(routing.self, routing.self.is_loopback() ? 32 : routing.self_prefix);
+    auto others = routing.floating;
+    others.insert({routing.subnet.gateway(), kLoopback});
+    Lines elements{to_string(own)};
+    for (const Ipv4 address : others) {
+        if (!own.contains(address)) elements.push_back(to_string(address));
+    }
+    return set_block("set known", "ipv4_addr; flags interval", elements);
+}
+
+std::string translations_text(const Routing& routing) {
+    std::string out = known_set(routing);
     Lines ways;
     Lines entrances;
     for (const Translation& one : routing.translations) {

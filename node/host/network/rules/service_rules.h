@@ -26,8 +26,11 @@ struct Routing {
     std::vector<Subnet> dead{};
     std::vector<Subnet> tunnelled{};
     Ipv4 self{};  // where members know this node
-    std::set<Port>
-        everywhere{};  // entrances at all addresses; the others are at `self` and loopback
+    unsigned self_prefix = 32;
+    std::set<Ipv4> floating{};
+    // These entrances are at all addresses. The others are at loopback, at the floating addresses,
+    // and at those in the subnet of `self`.
+    std::set<Port> everywhere{};
 };
 
 // In place of whatever was there. What is sent to an address of `services` and not translated is
