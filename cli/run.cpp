@@ -50,6 +50,7 @@ void add_commands(Program& program) {
     add_context_commands(program);
     add_isolation_commands(program);
     add_notify_commands(program);
+    add_address_commands(program);
     add_route_commands(program);
     add_gateway_commands(program);
     add_ui_command(program);

@@ -22,6 +22,8 @@ std::optional<Violation> run_schedule_story(const ScenarioOptions& options) {
 
 const std::vector<NamedScenario>& all_scenarios() {
     static const std::vector<NamedScenario> kAll{
+        {"addresses", run_addresses, 7},
+        {"address-providers", run_provider_addresses, 4},
         {"alerts", run_alerts, 6},
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},

@@ -31,7 +31,7 @@ Images and data
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, cluster, rebalance, agent  manage nodes and members; run the agent
-Also: doctor, context, access, isolation, gateway, version, completion
+Also: doctor, context, access, isolation, gateway, address, version, completion
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
 Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),
 --timeout 3s, --node NAME (query that node). Some commands take -w (watch) or

@@ -20,6 +20,6 @@ shoal_library(host EXTERN fmt json FOLDERS runtime view images copies core provi
     DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::network shoal::gateway shoal::ui
     external::timezone OpenSSL::SSL
     UNITS "(runtime|view|images|copies)/" "(providers|router|daemon)/" "features/(jobs|offers|replicas|images)/"
-        "features/(gateway|services|ui)/" "features/(backups|volumes|rounds)/" "features/" "faces/(docker|marathon)/" "faces/"
+        "features/(addresses|gateway|services|ui)/" "features/(backups|volumes|rounds)/" "features/" "faces/(docker|marathon)/" "faces/"
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

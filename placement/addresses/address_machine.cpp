@@ -72,8 +72,19 @@ void AddressMachine::assess(const AddressStep& step) {
         // A holder that cannot call the provider still serves its clients, so it does not yield.
         if (problem.empty()) problem = provider_->problem();
     }
-    state_.fit = problem.empty();
+    state_.fit = problem.empty() && (!provider_ || provider_->is_working());
     state_.problem = std::move(problem);
+}
+
+bool AddressMachine::is_outdated(const FloatingAddress& address, const NodeId& self) const {
+    if (!address.spec) return true;
+    if (started_with_) {
+        return started_with_->provider != address.spec->provider ||
+               started_with_->external != address.spec->external;
+    }
+    const auto own = address.nodes.find(self);
+    return own != address.nodes.end() &&
+           own->second.target.empty() != address.spec->provider.empty();
 }
 
 AddressEffects AddressMachine::run(const Inputs& inputs,
@@ -81,10 +92,7 @@ AddressEffects AddressMachine::run(const Inputs& inputs,
     const View& view = inputs.view;
     if (has_ended_ || !view.facts.contains(view.self)) return {};
     const auto found = view.addresses.find(name_);
-    const auto* spec =
-        found == view.addresses.end() || !found->second.spec ? nullptr : &*found->second.spec;
-    has_ended_ = spec == nullptr || (started_with_ && (started_with_->provider != spec->provider ||
-                                                       started_with_->external != spec->external));
+    has_ended_ = found == view.addresses.end() || is_outdated(found->second, view.self);
     if (has_ended_) {
         arp_.reset();
         state_ = {};
@@ -98,7 +106,8 @@ AddressEffects AddressMachine::run(const Inputs& inputs,
     assess(step);
     if (arp_) arp_->advance(step);
     if (provider_) provider_->advance(step);
-    if (spec->external) state_.holds = state_.candidate && inputs.host.is_configured_by_other;
+    if (started_with_->external)
+        state_.holds = state_.candidate && inputs.host.is_configured_by_other;
     publish(step, inputs.wall);
     return out;
 }
@@ -131,13 +140,15 @@ AddressEffects AddressMachine::answered(const Inputs& inputs, const Result<std::
     });
 }
 
-AddressEffects AddressMachine::take(const Inputs& inputs, Result<void>& result) {
+AddressEffects AddressMachine::request(const Inputs& inputs, Result<void>& result) {
     result = fail(Errc::NotFound, "the address was removed");
     return run(inputs, [&](const AddressStep& step) {
         if (!arp_ && !provider_) {
             result = fail(Errc::Conflict, "another program moves this address");
         } else if (!state_.fit) {
-            result = fail(Errc::Conflict, step.view.name_of(step.view.self) + " " + state_.problem);
+            const auto why =
+                state_.problem.empty() ? "is still checking the provider" : state_.problem;
+            result = fail(Errc::Conflict, step.view.name_of(step.view.self) + " " + why);
         } else {
             result = arp_ ? arp_->take_on_request(step) : Result<void>{};
             if (provider_) provider_->take_on_request();

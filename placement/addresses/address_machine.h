@@ -25,7 +25,7 @@ public:
     [[nodiscard]] AddressEffects hear(const Inputs& inputs, const ArpHeard& packet);
     [[nodiscard]] AddressEffects answered(const Inputs& inputs, const Result<std::string>& result);
     // An operator wants the address on this node. `result` says whether the move has begun.
-    [[nodiscard]] AddressEffects take(const Inputs& inputs, Result<void>& result);
+    [[nodiscard]] AddressEffects request(const Inputs& inputs, Result<void>& result);
     // The agent stops gracefully. No other call follows.
     [[nodiscard]] AddressEffects stop(const Inputs& inputs);
 
@@ -39,6 +39,7 @@ public:
 private:
     [[nodiscard]] AddressEffects run(const Inputs& inputs,
                                      const std::function<void(const AddressStep&)>& event);
+    [[nodiscard]] bool is_outdated(const FloatingAddress& address, const NodeId& self) const;
     void start(const AddressStep& step);
     void assess(const AddressStep& step);
     void publish(const AddressStep& step, WallTime wall);

@@ -72,7 +72,7 @@ void ProviderHolder::advance(const AddressStep& step) {
         return;
     }
     // After a reboot, the holder must not depend on the provider's API.
-    const bool needs_address = own.holds || (own.candidate && problem_.empty());
+    const bool needs_address = own.holds || (own.candidate && is_working_);
     if (needs_address && !step.host.is_configured && !step.host.is_configured_by_other) {
         step.out.push_back({AddressEffect::Kind::Configure});
     }
@@ -83,7 +83,7 @@ void ProviderHolder::advance(const AddressStep& step) {
 
 bool ProviderHolder::should_get(const AddressStep& step) {
     if (!step.own.candidate && !step.own.holds) return false;
-    if (!problem_.empty()) return step.now >= retry_at_;
+    if (!is_working_) return step.now >= retry_at_;
     const Duration age = step.now - called_at_;
     if (age < kProviderCallsApart) return false;
     if (!watches_provider(step)) {
@@ -121,6 +121,7 @@ void ProviderHolder::answered(const AddressStep& step, const Result<std::string>
     if (call == Call::None) return;
     called_at_ = step.now;
     if (!result) {
+        is_working_ = false;
         problem_ = "cannot use the provider: " + result.error().detail;
         retry_pause_ = std::clamp(2 * retry_pause_, kProviderRetryFirst, kProviderGetEvery);
         retry_at_ = step.now + retry_pause_;
@@ -140,6 +141,7 @@ void ProviderHolder::answered(const AddressStep& step, const Result<std::string>
         }
         step.own.points_to = step.own.target;
     }
+    is_working_ = true;
     problem_.clear();
     retry_pause_ = {};
 }

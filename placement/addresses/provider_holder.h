@@ -19,7 +19,9 @@ public:
 
     void take_on_request() { is_requested_ = true; }
 
-    // Why this node cannot use the provider; empty if its last calls have succeeded.
+    // Whether its last calls have succeeded, and the error if they have failed.
+    [[nodiscard]] bool is_working() const { return is_working_; }
+
     [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
@@ -34,7 +36,8 @@ private:
 
     Call call_ = Call::None;  // in progress
     bool is_requested_ = false;
-    std::string problem_ = "has not asked the provider yet";
+    bool is_working_ = false;
+    std::string problem_;
     Candidates candidates_;
     std::set<std::string> targets_;  // of members, also of those that have gone
     Instant called_at_{};

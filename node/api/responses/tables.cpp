@@ -1,4 +1,5 @@
 // The table of fields of each response. A table must follow those of the types that it uses.
+#include "node/api/responses/addresses.h"
 #include "node/api/responses/hosts.h"
 #include "node/api/responses/images.h"
 #include "node/api/responses/jobs.h"
@@ -329,6 +330,15 @@ static Table table_of(Status& v) {
                  ROW(capacity).when(in_cluster), ROW(committed).when(in_cluster));
 }
 
+static Table table_of(AddressNode& v) {
+    return table("AddressNode", ROW(node), ROW(state), ROW(problem), ROW(target));
+}
+
+static Table table_of(FloatingAddress& v) {
+    return table("FloatingAddress", ROW(address), ROW(constraints), ROW(provider), ROW(unwitnessed),
+                 ROW(external), ROW(state), ROW(node), ROW(since), ROW(note), ROW(nodes));
+}
+
 static Table table_of(VolumeLocation& v) {
     return table("VolumeLocation", ROW(node), ROW(node_id), ROW(standing));
 }
@@ -387,7 +397,7 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage, PrunedImages>();
+                  HostUsage, PrunedImages, FloatingAddress>();
     return kShapes;
 }
 
@@ -395,6 +405,7 @@ const Shapes& response_shapes() {
 template const Codec& codec_of<Drain>();
 template const Codec& codec_of<EndingSlot>();
 template const Codec& codec_of<Explanation>();
+template const Codec& codec_of<FloatingAddress>();
 template const Codec& codec_of<HostStats>();
 template const Codec& codec_of<HostUsage>();
 template const Codec& codec_of<JobDetails>();

@@ -10,6 +10,7 @@
 #include "node/host/faces/prometheus/prometheus.h"
 #include "node/host/faces/spring/spring.h"
 #include "node/host/features/access/feature.h"
+#include "node/host/features/addresses/feature.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/features/backups/feature.h"
@@ -50,7 +51,9 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));
-    all.push_back(std::make_unique<GatewayFeature>(loop, node));
+    auto gateway = std::make_unique<GatewayFeature>(loop, node);
+    all.push_back(std::make_unique<AddressesFeature>(loop, node, *gateway));
+    all.push_back(std::move(gateway));
     all.push_back(std::make_unique<DockerSockets>(loop, node));
     all.push_back(std::make_unique<UiFeature>());
     all.push_back(std::make_unique<VolumesFeature>());

@@ -1,0 +1,128 @@
+#include "node/host/features/addresses/feature.h"
+
+#include "node/host/features/addresses/driver.h"
+#include "node/host/features/addresses/routes.h"
+#include "node/host/features/gateway/feature.h"
+#include "node/host/features/gateway/supervisor.h"
+
+#include <spdlog/spdlog.h>
+
+#include <array>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kAddressRoutes = std::to_array<Route>({
+    {"GET", "/v1/addresses", Who::Member, "", "", "[FloatingAddress]", "lists the floating addresses", addresses::list_all},
+    {"POST", "/v1/addresses/{name}/take", Who::Member, "", "{}", "address:text", "begins to move a floating address to this node", addresses::take_one},
+    {"PUT", "/v1/addresses/{name}", Who::Member, kOfNewWrite, "constraints?:[text] provider?:text unwitnessed?:flag external?:flag", "Written address:text", "adds a floating address, or replaces its settings", addresses::put_one},
+    {"DELETE", "/v1/addresses/{name}", Who::Member, kOfWrite, "", "Written address:text", "removes a floating address", addresses::delete_one},
+});
+
+// clang-format on
+
+// This node's fact about a removed address shows that the host may still have it.
+std::vector<std::string> addresses_to_drive(const placement::View& view) {
+    std::vector<std::string> out;
+    for (const auto& [name, address] : view.addresses) {
+        if (address.spec || address.nodes.contains(view.self)) out.push_back(name);
+    }
+    return out;
+}
+
+}  // namespace
+
+struct AddressesFeature::Drivers {
+    Alarm alarm;
+    bool changes_host = false;
+    std::map<std::string, std::shared_ptr<addresses::Driver>> by_name{};
+};
+
+AddressesFeature::AddressesFeature(asio::io_context& loop, Node& node,
+                                   const GatewayFeature& gateway)
+    : Feature(kAddressRoutes), loop_(loop), node_(node), gateway_(gateway) {}
+
+AddressesFeature::~AddressesFeature() {
+    if (!drivers_) return;
+    for (const auto& [name, driver] : drivers_->by_name) {
+        driver->stop();
+    }
+}
+
+void AddressesFeature::begin(Member& member) {
+    drivers_ = std::make_shared<Drivers>(Drivers{Alarm{loop_}, member.birth().facts.routes});
+    poll();
+}
+
+void AddressesFeature::end() {
+    const auto drivers = std::exchange(drivers_, nullptr);
+    if (!drivers || !drivers->changes_host) return;
+    for (const auto& [name, driver] : drivers->by_name) {
+        const auto address = network::parse_ipv4(name);
+        const auto removed = address ? addresses::remove_floating(*address) : Result<void>{};
+        if (!removed) spdlog::warn("{}", removed.error().detail);
+    }
+}
+
+void AddressesFeature::poll() {
+    const Member& member = *node_.member();
+    const std::weak_ptr<Drivers> weak = drivers_;
+    std::erase_if(drivers_->by_name, [](const auto& one) { return one.second->has_ended(); });
+    if (drivers_->by_name.empty() && addresses_to_drive(member.cluster().view()).empty()) {
+        return node_.changes().await({std::string{placement::kAddressPrefix}},
+                                     node_.changes().now(), std::chrono::years{100}, [this, weak] {
+                                         if (!weak.expired()) poll();
+                                     });
+    }
+    member.birth().disks->run(
+        {addresses::kLinksPlace, "listing links"}, [] { return addresses::list_host_links(); },
+        [this, weak](const Result<addresses::HostLinks>& links) {
+            if (weak.expired()) return;
+            drivers_->alarm.set_in(std::chrono::seconds{1}, [this] { poll(); });
+            if (!links) return spdlog::warn("{}", links.error().detail);
+            update(*links);
+        });
+}
+
+void AddressesFeature::update(const addresses::HostLinks& links) {
+    Member& member = *node_.member();
+    for (const auto& name : addresses_to_drive(member.cluster().view())) {
+        auto& driver = drivers_->by_name[name];
+        if (!driver) driver = std::make_shared<addresses::Driver>(loop_, member, name);
+    }
+    for (const auto& [name, driver] : drivers_->by_name) {
+        driver->update(links, gateway_fault(name, driver->state().target));
+    }
+}
+
+std::string AddressesFeature::gateway_fault(const std::string& name,
+                                            const std::string& target) const {
+    const auto& report = gateway_.supervisor().report();
+    const bool is_starting =
+        report.snapshot->now.ms == 0 && !node_.member()->cluster().view().routed.empty();
+    if (!is_starting && report.snapshot->wanted.table.empty()) return {};
+    const std::string& option = node_.options().gateway;
+    if (option != "on" && option != name && option != target)
+        return "runs with --gateway " + option;
+    return report.is_running ? "" : "has no running gateway";
+}
+
+Result<void> AddressesFeature::take_over(const std::string& name) {
+    const auto driver = drivers_->by_name.find(name);
+    if (driver != drivers_->by_name.end()) return driver->second->take_over();
+    return fail(Errc::Unavailable, "this node is still checking the address");
+}
+
+api::Warnings AddressesFeature::warnings(const Member& member) const {
+    api::Warnings out;
+    for (const auto& address : addresses::view_all(member.cluster())) {
+        if (address.note.empty()) continue;
+        out.push_back({"floating-address", "address " + address.address + ": " + address.note +
+                                               "; see 'shoal address ls'"});
+    }
+    return out;
+}
+
+}  // namespace shoal::host
