@@ -22,7 +22,7 @@ struct AddressArguments {
     std::string node{};
 
     [[nodiscard]] std::string name() const {
-        auto out = to_lower(settings.address);
+        auto out = lower(settings.address);
         if (out.ends_with('.')) out.pop_back();
         return out;
     }

@@ -119,6 +119,7 @@ class Member:
         """Disconnects the host and kills its processes. Under cgroup v1, paused ones die only when they are thawed."""
         self.host.cut()
         self.kill_tree()
+        subprocess.run([*self.host.inside, "ip", "-4", "address", "flush", "label", "*:sh"], check=True)
         for path in glob.glob(f"/sys/fs/cgroup/freezer/shoal/{self.name_space}/*/freezer.state"):
             with contextlib.suppress(OSError), open(path, "w", encoding="ascii") as freezer:
                 freezer.write("THAWED")
@@ -150,7 +151,7 @@ class Cluster:
             [link["way"] for link in member.ways()] == [way] * (len(self.members) - 1) for member in self.members))
 
     def standings(self, through: Member) -> list[str]:
-        return [node["standing"] for node in through.ask("node", "ls")]
+        return [node["standing"] for node in through.ask("node", "ls") if node["standing"] != "left"]
 
     def healthy(self, through: Member, without: Member | None = None, job: str = JOB) -> list[dict[str, Any]]:
         """Those healthy, on other nodes than this one."""

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 import run
 
 OUTSIDE = "10.99.0.254"
+FLOATING = "10.99.0.100"  # no host has it at first
 
 
 def ip(*words: str) -> None:
@@ -38,6 +39,9 @@ class Host:
 
     def heal(self) -> None:
         ip("link", "set", self.cable, "up")
+
+    def has(self, address: str) -> bool:
+        return bool(subprocess.check_output(["ip", "-netns", self.namespace, "-brief", "address", "show", "to", address]))
 
     def links(self) -> list[str]:
         """Names of the links in this host. That some came or went meanwhile, as ip complains, is expected."""

@@ -237,8 +237,8 @@ def main() -> None:
     figures |= {"begun": play.begun, "failed": len(play.failed), "last": max(play.failed, default=0)}
     figures |= {"visits": len(play.visits), "lost": sum(bool(one.failure) for one in play.visits)}
     play.entrances()
-    say(survive_power_cut(play.cluster))
     figures["left"] = play.remove()
+    say(survive_power_cut(play.cluster))
     with os.fdopen(int(sys.argv[1]), "w") as outside:
         json.dump(figures, outside)
 

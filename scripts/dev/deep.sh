@@ -234,6 +234,7 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half"
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --teams --actions $((4 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --pauses "$half"
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --address --actions $((2 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
 }
 

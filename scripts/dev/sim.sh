@@ -34,8 +34,8 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        build | data | docker | first-light | gateway | membership | images | large | network | page | registry | \
-            release | schedulers | schedules)
+        address | build | data | docker | first-light | gateway | membership | images | large | network | page | \
+            registry | release | schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -53,14 +53,22 @@ bench_build() {
 }
 
 # What standbys, a move and a takeover cost a real database.
-bench_data() {
-    have_root || die 'this creates real containers and file systems, and needs root: sudo ./dev bench data'
+bench_data() { bench_with_database data "$@"; }
+
+# How long a site on two nodes is down after a power cut.
+bench_address() {
+    need bench
+    bench_with_database address "$@"
+}
+
+bench_with_database() {
+    have_root || die "this creates real containers and file systems, and needs root: sudo ./dev bench $1"
     need test
     compile release shoal >&2
     as_root 'making images of real servers' python3 -B tests/images/real_images.py >/dev/null
-    as_root 'measuring with real containers' \
-        env PYTHONPATH="$root/scripts/lab:$root/scripts/demo:$root/tests/process:$root/tests/containerd:$root/tests/images" \
-        tests/bench/alone.py data_rounds.py "$@"
+    as_root 'measuring with real containers' env KEEPALIVED="$kept/keepalived" \
+        PYTHONPATH="$root/scripts/lab:$root/scripts/demo:$root/tests/process:$root/tests/containerd:$root/tests/images" \
+        tests/bench/alone.py "$1_rounds.py" "${@:2}"
 }
 
 # Real containers: how fast they start beside bare calls of containerd, and are replaced.

@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import scratch_disks
 from data.scenario import Data
+from floating import Floating
 from pauses import Pauses
 from project_releases.scenario import Releases
 from services.scenario import Services
@@ -20,7 +21,7 @@ from violations import known_fault
 def play(options):
     counts, played, name, failure = Counter(), [], "start", ""
     kind = Releases if options.releases else Teams if options.teams else Services if options.nodes == 5 else Data
-    scenario = (Pauses if options.pauses else kind)(options, counts)
+    scenario = (Pauses if options.pauses else Floating if options.address else kind)(options, counts)
     fleet, logs = scenario.fleet, pathlib.Path(options.logs)
     try:
         scenario.start()

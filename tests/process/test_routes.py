@@ -164,6 +164,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.docker_check()
         self.images()
         self.member_list()
+        self.addresses(a)
         self.maintenance(a, b, c)
         self.nodes_that_go(a, b, c)
         self.routes.asked.add("GET /v1/rounds/{id}")  # Only agents can ask it; see test_volume_faults.py.
@@ -444,6 +445,11 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(first, "POST /v1/cluster/recover", body={})
         for node in (first, second):
             node.kill()
+
+    def addresses(self, a):
+        self.ask(a, "PUT /v1/addresses/{name}", "192.0.2.5", body={"constraints": ["node.name == a"]})
+        self.ask(a, "GET /v1/addresses")
+        self.ask(a, "DELETE /v1/addresses/{name}", "192.0.2.5")
 
     def maintenance(self, a, b, c):
         self.ask(a, "GET /v1/ready")

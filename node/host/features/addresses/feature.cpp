@@ -16,7 +16,7 @@ namespace {
 
 constexpr auto kAddressRoutes = std::to_array<Route>({
     {"GET", "/v1/addresses", Who::Member, "", "", "[FloatingAddress]", "lists the floating addresses", addresses::list_all},
-    {"POST", "/v1/addresses/{name}/take", Who::Member, "", "{}", "address:text", "begins to move a floating address to this node", addresses::take_one},
+    {"POST", "/v1/addresses/{name}/take", Who::Holder, "", "{}", "address:text", "begins to move a floating address to this node", addresses::take_one},
     {"PUT", "/v1/addresses/{name}", Who::Member, kOfNewWrite, "constraints?:[text] provider?:text unwitnessed?:flag external?:flag", "Written address:text", "adds a floating address, or replaces its settings", addresses::put_one},
     {"DELETE", "/v1/addresses/{name}", Who::Member, kOfWrite, "", "Written address:text", "removes a floating address", addresses::delete_one},
 });

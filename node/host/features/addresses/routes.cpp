@@ -103,7 +103,7 @@ Result<void> check_name(const std::string& name, const AddressSpec& spec) {
         return fail(Errc::Malformed,
                     name + " is a loopback, link-local, multicast or reserved address");
     }
-    const bool is_dns_name = job::is_host_name(name) && to_lower(name) == name &&
+    const bool is_dns_name = job::is_host_name(name) && lower(name) == name &&
                              name.find('.') != std::string::npos &&
                              name.find_first_not_of("0123456789.") != std::string::npos;
     if (is_dns_name && !spec.provider.empty()) return {};
