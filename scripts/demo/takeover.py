@@ -3,6 +3,8 @@ import http.client
 import json
 import socket
 import ssl
+import subprocess
+import tempfile
 import time
 from typing import Any
 
@@ -27,11 +29,17 @@ class Site:
         standby = {"on_volume_node_loss": "standby", "standby": {"after": f"{AFTER_SECONDS}s", "unwitnessed": True}}
         services = {"db": {"restart": "always", "volumes": ["data:/data"], "x-shoal": standby, **db},
                     "web": {"restart": "always", "deploy": {"mode": "global"},
-                            "x-shoal": {"routes": [{"host": HOST, "port": 9000}]}, **web}}
-        project = {"name": "shop", "services": services, "volumes": {"data": {}}}
+                            "x-shoal": {"routes": [{"host": HOST, "port": 9000, "tls": {"cert": "cert", "key": "key"}}]},
+                            **web}}
+        folder = tempfile.mkdtemp()
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-subj", f"/CN={HOST}",
+                        "-addext", f"subjectAltName=DNS:{HOST}", "-keyout", "key", "-out", "cert"],
+                       cwd=folder, check=True, capture_output=True)
+        project = {"name": "shop", "services": services, "volumes": {"data": {}},
+                   "secrets": {name: {"file": f"{folder}/{name}"} for name in ("cert", "key")}}
         self.first.shoal("up", "-y", "-", stdin=json.dumps(project).encode())
         self.first.shoal("address", "add", "-y", lab.FLOATING)
-        self.tls = ssl.create_default_context(cadata=self.first.shoal("cert", "ca").out)
+        self.tls = ssl.create_default_context(cafile=f"{folder}/cert")
 
     def visit(self) -> tuple[str, bytes | None]:
         """Returns the page and the certificate, or the error."""

@@ -9,8 +9,8 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
     libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
 # The demo and the playground: the compiler of the preset `dev`, and what their nodes run.
 run_packages=(clang python3 nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables curl procps
-    containerd runc busybox-static restic mmdebstrap debian-archive-keyring)
-test_packages=(libgtest-dev libgmock-dev librapidcheck-dev valgrind openssl libclang-rt-dev clang-tidy binutils
+    containerd runc busybox-static restic openssl mmdebstrap debian-archive-keyring)
+test_packages=(libgtest-dev libgmock-dev librapidcheck-dev valgrind libclang-rt-dev clang-tidy binutils
     shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs musl-tools openssh-client
     chromium-headless-shell fonts-dejavu-core)
 bench_packages=(iproute2 python3)
