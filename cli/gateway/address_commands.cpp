@@ -47,8 +47,8 @@ Outcome<Floating> fetch_address(Context& context, const std::string& wanted,
     if (!all) return failed(all.error());
     const auto found = std::ranges::find(*all, name, &api::FloatingAddress::address);
     if (found != all->end()) return *found;
-    return failed({Exit::NotFound, wanted, "there is no floating address '" + name + "'",
-                   "shoal address ls"});
+    return failed(
+        {Exit::Failed, wanted, "there is no floating address '" + name + "'", "shoal address ls"});
 }
 
 std::vector<std::string> address_nodes(const Floating& address, std::string_view state) {
@@ -77,7 +77,7 @@ Outcome<View> address_list(Context& context) {
     table.wrap_last_column(context.width());
     for (const auto& one : *all) {
         const std::string without_provider = one.external ? "external" : "arp";
-        table.add({{one.address},
+        table.row({{one.address},
                    {one.provider.empty() ? without_provider : one.provider},
                    {one.state, one.state == "up" ? Tone::Good : Tone::Bad},
                    {one.node},

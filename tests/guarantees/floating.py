@@ -17,8 +17,8 @@ WEB = {"image": make_image.NAME, "restart": "always", "ports": ["8080:9000"], "d
        "command": ["sh", "-c", "trap exit TERM; echo web > /tmp/index.html; httpd -f -p 9000 -h /tmp & wait"],
        "healthcheck": {"test": "wget -qO- 127.0.0.1:9000", "interval": "10s", "start_period": "60s", "start_interval": "250ms"},
        "x-shoal": {"routes": [{"host": "*", "port": 9000, "tls": "off"}]}}
-FIREWALL = """table inet agents { chain input { type filter hook input priority 0
-    th dport 7373 drop; th sport 7373 drop; }; }"""
+FIREWALL = "".join(f"table inet agents {{ chain {hook} {{ type filter hook {hook} priority 0; "
+                   "th dport 7373 drop; th sport 7373 drop; }; }\n" for hook in ("input", "output"))
 LOSSES = {"power-cut": "power cut", "cut": "cut", "partition": "partition", "kill-agent": "agent kill", "freeze": "freeze"}
 ACTIONS = sorted([*LOSSES, "drain", "firewall", "move", "reboot", "restart-agent"])
 
