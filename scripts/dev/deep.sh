@@ -144,8 +144,10 @@ deep_scale() {
     both 'sim scale 100 300' 'sim scale --packing 40 100'
 }
 
+# 400 days take longer than the gate has, so year_options can shorten the run.
 deep_year() {
-    sim year
+    # shellcheck disable=SC2086  # a list of options
+    sim year ${year_options:-}
 }
 
 # Small clusters, which most people have: 3,000 short runs of seeds that nobody has tried. All of them are

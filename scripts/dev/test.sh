@@ -145,7 +145,8 @@ stage_rotation() {
     local part
     part=$(rotating_part) || exit
     # New seeds, too, follow from the counter: what fails fails again.
-    soak_minutes=8 chaos_minutes=6 first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
+    soak_minutes=8 chaos_minutes=6 year_options='--days 200 --keep-deletions 30' \
+        first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
 }
 
 stage_daemon() { deep "$(daemon_part)"; }

@@ -62,6 +62,7 @@ class Addresses(Wired):
     def test_it_moves_on_request_for_a_drain_and_for_a_constraint(self):
         with self.added(FLOATING):
             self.assertEqual(self.address("mv", FLOATING, "n2").out, f"{FLOATING} is on n2\n")
+            self.assertIn(f"n2 holds the address {FLOATING}", self.first.shoal("events").out)
             self.is_on(self.second)
             self.answers()
 

@@ -112,6 +112,9 @@ void Reporter::flows(const NodeId& node) {
 }
 
 void Reporter::report(const ClusterView& cluster, const agent::FactChanged& effect) {
+    if (effect.key.starts_with(placement::kAddressPrefix)) {
+        tell_address(cluster, effect.key.substr(placement::kAddressPrefix.size()), effect.origin);
+    }
     if (effect.key != agent::kSelfFact) return;
     const auto name = display_name(cluster, effect.origin);
     tell_member(name, news_.named(effect.origin, name));
@@ -119,6 +122,19 @@ void Reporter::report(const ClusterView& cluster, const agent::FactChanged& effe
     for (const auto& text : news_.new_clashes(name_clashes(cluster))) {
         tell("notice", "", text);
     }
+}
+
+void Reporter::tell_address(const ClusterView& cluster, const std::string& address,
+                            const NodeId& node) {
+    const auto& all = cluster.view().addresses;
+    const auto found = all.find(address);
+    const bool holds = found != all.end() && found->second.nodes.contains(node) &&
+                       found->second.nodes.at(node).holds;
+    const bool has_changed = holds ? held_addresses_.emplace(address, node).second
+                                   : held_addresses_.erase({address, node}) != 0;
+    if (!has_changed || remembering_) return;
+    const auto name = display_name(cluster, node);
+    tell("node", name, name + (holds ? " holds" : " no longer holds") + " the address " + address);
 }
 
 void Reporter::tell_availability(const ClusterView& cluster, const NodeId& node) {

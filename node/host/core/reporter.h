@@ -48,6 +48,7 @@ public:
 private:
     void tell_member(const std::string& name, const std::string& text);
     void tell_availability(const ClusterView& cluster, const NodeId& node);
+    void tell_address(const ClusterView& cluster, const std::string& address, const NodeId& node);
     void twin_seen(const ClusterView& cluster, const Endpoint& at);
     // Datagrams to and from the node pass again, or the node has left.
     void flows(const NodeId& node);
@@ -59,6 +60,7 @@ private:
     Warnings warnings_;
     std::map<NodeId, Blocked> blocked_;
     std::map<NodeId, std::string> closed_;  // the nodes that are not open, as last reported
+    std::set<std::pair<std::string, NodeId>> held_addresses_;
     MemberNews news_;
     bool remembering_ = false;
 };

@@ -142,10 +142,6 @@ void Driver::call_provider(std::vector<std::string> arguments) {
 }
 
 void Driver::publish_state(const std::optional<placement::AddressState>& state) {
-    const bool holds = state && state->holds;
-    if (std::exchange(was_holding_, holds) != holds) {
-        spdlog::info("this node {} the address {}", holds ? "holds" : "has released", name_);
-    }
     store::Fact fact{std::string{placement::kAddressPrefix} + name_, std::nullopt};
     if (state) fact.value = Blob{placement::encode_address(*state)};
     member_.publish({.facts = {std::move(fact)}});

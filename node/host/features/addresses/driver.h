@@ -55,7 +55,6 @@ private:
     Alarm alarm_;
     std::string kernel_error_;  // of the last attempt to add the address
     Instant kernel_error_until_{};
-    bool was_holding_ = false;
 };
 
 }  // namespace shoal::host::addresses
