@@ -90,6 +90,7 @@ target_link_options(shoal PRIVATE LINKER:--push-state,--no-as-needed,$<TARGET_FI
 install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
 install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service ${parts}/shoal-drain.service
     DESTINATION /usr/lib/systemd/system)
+install(PROGRAMS ${parts}/providers/rfc2136 DESTINATION /usr/lib/shoal/providers)
 install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
 install(FILES ${parts}/needrestart.conf DESTINATION /etc/needrestart/conf.d RENAME shoal.conf)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
@@ -119,8 +120,8 @@ containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
 # The agent loads its AppArmor profile with apparmor_parser. It is no dependency, because installing it also
 # enables the profiles of other packages.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "apparmor, haproxy, restic, openssh-client")
-# For kernels without WireGuard. Debian's have it.
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)
+# For kernels without WireGuard. Debian's have it. The provider rfc2136 needs knot-dnsutils.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "wireguard-go, knot-dnsutils")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${parts}/postinst ${parts}/prerm ${parts}/postrm ${made}/conffiles)
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "container scheduler and service registry with no master

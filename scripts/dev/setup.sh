@@ -12,7 +12,7 @@ run_packages=(clang python3 nftables netbase tzdata wireguard-tools wireguard-go
     containerd runc busybox-static restic mmdebstrap debian-archive-keyring)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev valgrind openssl libclang-rt-dev clang-tidy binutils
     shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs musl-tools openssh-client
-    chromium-headless-shell fonts-dejavu-core)
+    chromium-headless-shell fonts-dejavu-core knot-dnsutils jq)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
 package_packages=(dpkg-dev file lintian mmdebstrap python3)
@@ -48,6 +48,8 @@ client_packages=(prometheus victoria-metrics python3-consul
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
 # The proxy of the gateway, and an ACME server for its tests; likewise.
 gateway_packages=(haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 pebble)
+# The name server for the tests of providers; likewise.
+knot_packages=(knot libknot13 libdnssec9 libzscanner4 liburcu8 liblmdb0 libxdp1 libbpf1)
 
 is_supported() { [[ "$(distribution) $(uname -m)" =~ ^debian\ (12|13)\ (x86_64|aarch64)$ ]]; }
 
@@ -166,6 +168,7 @@ unpacked_for() {
             released_libraries
             registry_server
             sftp_server
+            knot_server
             image_builder
             docker_engine
             service_clients
@@ -218,6 +221,10 @@ registry_server() {
 
 sftp_server() {
     [ -x "$kept/sshd/usr/sbin/sshd" ] || unpack "$kept/sshd" "${sshd_packages[@]}"
+}
+
+knot_server() {
+    [ -x "$kept/knot/usr/sbin/knotd" ] || unpack "$kept/knot" "${knot_packages[@]}"
 }
 
 service_clients() {

@@ -32,7 +32,7 @@ check_tarball() {
     mkdir -p "$folder"
     tar -C "$folder" -xzf "$(tarball_file)"
     top=$folder/$(basename "$(tarball_file)" .tar.gz)
-    for file in install uninstall files/usr/bin/shoal; do
+    for file in install uninstall files/usr/bin/shoal files/usr/lib/shoal/providers/rfc2136; do
         [ -x "$top/$file" ] || die "the tarball has no executable $file"
     done
     for file in etc/shoal/agent.yaml usr/lib/systemd/system/shoal{,-containers,-drain}.service usr/lib/shoal/{prerm,postrm}; do

@@ -25,6 +25,7 @@ Result<std::string> protected_path(const std::string& path) {
     std::error_code error;
     const auto resolved = std::filesystem::canonical(path, error);
     if (error) return fail(Errc::Io, path + ": " + error.message());
+    const mode_t executable = ::geteuid() == 0 ? S_IXOTH : S_IXUSR;
     for (auto part = resolved; part.has_relative_path(); part = part.parent_path()) {
         struct stat facts {};
 
@@ -33,6 +34,9 @@ Result<std::string> protected_path(const std::string& path) {
         const bool is_sticky_parent = part != resolved && (facts.st_mode & S_ISVTX) != 0;
         if (!is_owned || ((facts.st_mode & (S_IWGRP | S_IWOTH)) != 0 && !is_sticky_parent)) {
             return fail(Errc::Refused, "users other than root can write to " + part.string());
+        }
+        if ((facts.st_mode & executable) == 0) {
+            return fail(Errc::Refused, part.string() + " is not executable for all users");
         }
     }
     return resolved.string();
@@ -65,6 +69,22 @@ std::string without_credentials(std::string_view text, std::string_view credenti
     return std::string{trim(out)};
 }
 
+Result<std::string> result_of_exit(const Provider& provider, const os::ExitStatus& status,
+                                   const os::MemoryFile& output, const os::MemoryFile& errors) {
+    const auto subject = "the provider '" + provider.name + "' ";
+    if (status.failed() || status.wait_error != 0) {
+        auto text = without_credentials(errors.content(), provider.credentials);
+        if (text.size() > kErrorBytesMax) text.replace(0, text.size() - kErrorBytesMax, "...");
+        return fail(Errc::Unavailable,
+                    subject + os::describe(status) + (text.empty() ? "" : ": ") + text);
+    }
+    const auto text = output.content();
+    if (text.size() > kOutputBytesMax) return fail(Errc::TooLarge, subject + "printed over 1 KiB");
+    // A target can equal a value of the credentials, such as the address of the name server.
+    const bool is_address = text.find_first_not_of("0123456789., \n") == std::string::npos;
+    return without_credentials(text, is_address ? "" : provider.credentials);
+}
+
 }  // namespace
 
 Result<std::string> find_program(const Provider& provider) {
@@ -81,10 +101,8 @@ Result<std::string> find_program(const Provider& provider) {
         if (!std::filesystem::is_regular_file(path, ignored)) continue;
         auto program = protected_path(directory);
         if (program) program = protected_path(path);
-        if (program && ::access(program->c_str(), X_OK) == 0) return program;
-        return fail(Errc::Refused,
-                    subject + "cannot be used: " +
-                        (program ? path + " is not executable" : program.error().detail));
+        if (program) return program;
+        return fail(Errc::Refused, subject + "cannot be used: " + program.error().detail);
     }
     return fail(Errc::NotFound, subject + "is not installed in " + directories.front());
 }
@@ -123,17 +141,7 @@ Result<std::string> run_program(const Provider& provider, const std::vector<std:
         return fail(Errc::TimedOut, subject + "did not finish within " +
                                         std::to_string(provider.timeout.count()) + " seconds");
     }
-    if (status.failed() || status.wait_error != 0) {
-        auto text = without_credentials(errors.content(), provider.credentials);
-        if (text.size() > kErrorBytesMax) text.replace(0, text.size() - kErrorBytesMax, "...");
-        return fail(Errc::Unavailable,
-                    subject + os::describe(status) + (text.empty() ? "" : ": ") + text);
-    }
-    const auto text = output.content();
-    if (text.size() > kOutputBytesMax) return fail(Errc::TooLarge, subject + "printed over 1 KiB");
-    // A target can equal a value of the credentials, such as the address of the name server.
-    const bool is_address = text.find_first_not_of("0123456789., \n") == std::string::npos;
-    return without_credentials(text, is_address ? "" : provider.credentials);
+    return result_of_exit(provider, status, output, errors);
 }
 
 }  // namespace shoal::host::providers

@@ -18,6 +18,9 @@ Result<Provider> load_provider(const Member& member, const std::string& name) {
         return fail(Errc::Refused, "the secret '" + secret +
                                        "' belongs to a project; remove it, and store it again");
     }
+    if (!member.cluster().view().secrets.users(secret).empty()) {
+        return fail(Errc::Refused, "a job uses the secret '" + secret + "'; see 'shoal secret ls'");
+    }
     const auto value = record->boxes.empty() ? std::optional{record->value}
                                              : decrypt_secret(member.signer(), secret, *record);
     if (!value) return fail(Errc::Refused, "the secret '" + secret + "' is limited to other nodes");
