@@ -198,6 +198,7 @@ void add_gateway_commands(Program& program) {
         .add_option("SETTING", arguments->settings,
                     "ports=80,443, trusted=CIDR,..., ui=HOST, ca-names=DOMAIN,..., "
                     "proxy-protocol=CIDR,..., max-headers=32k, hold=30s, "
+                    "acme-dns=ZONE:PROVIDER[:ALIAS],..., "
                     "acme-email=ADDRESS, acme-directory=URL, acme-eab=SECRET or acme-ca=FILE")
         .required();
     add_cert_commands(program, arguments);

@@ -183,4 +183,21 @@ Result<void> admit_settings(const Cluster& cluster) {
     return port_conflict(rivals.begin()->second, rivals.begin()->first, "its routes");
 }
 
+Result<void> admit_dns_zones(const Cluster& cluster, const Settings& before) {
+    for (const DnsZone& one : cluster.settings.acme_dns) {
+        if (!is_private_host(cluster.settings, one.zone)) continue;
+        return fail(
+            Errc::Malformed,
+            "acme-dns: " + one.zone + " is a private name, which the cluster's own CA certifies");
+    }
+    for (const auto& [key, entry] : make_table({cluster.view, before}).entries) {
+        if (entry.route.tls != job::RouteTls::Auto || resolve_route(cluster, {}, entry.route))
+            continue;
+        return fail(Errc::Conflict, "acme-dns: job " + entry.job +
+                                        " needs a wildcard certificate for its route " +
+                                        entry.route.host + "; change that route first");
+    }
+    return {};
+}
+
 }  // namespace shoal::gateway

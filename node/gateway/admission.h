@@ -20,4 +20,7 @@ namespace shoal::gateway {
 // Checks settings that are about to be written, and are those of `cluster`.
 [[nodiscard]] Result<void> admit_settings(const Cluster& cluster);
 
+// Refuses a zone of `acme-dns` that has no effect, and the removal of one that a route needs.
+[[nodiscard]] Result<void> admit_dns_zones(const Cluster& cluster, const Settings& before);
+
 }  // namespace shoal::gateway

@@ -75,7 +75,7 @@ placement::CertificateStatus after_failure(placement::CertificateStatus status,
     status.retry_at = {now.ms + std::max<std::int64_t>(delay, failure.retry_after.count() * 1000)};
     status.attempt_tag = attempt_tag;
     status.awaits_host = failure.awaits_host;
-    if (failure.is_ca_unreachable) status.cut_off.clear();  // All nodes try again.
+    if (failure.is_local) status.cut_off.clear();  // All nodes try again.
     return status;
 }
 

@@ -24,10 +24,10 @@ struct WantedCertificate {
 
 // Whether this node is the first present one for the subject. Both sides of a partition may have
 // such a node, which does no harm: the later result counts. For a host, the nodes that could not
-// reach the CA come last.
+// reach the CA or use the provider come last.
 [[nodiscard]] bool is_responsible(const placement::View& view, std::string_view subject);
 
-// This node could not reach the CA. Returns the status that makes the next node responsible, or
+// This node had a local failure. Returns the status that makes the next node responsible, or
 // nothing if all nodes have tried.
 [[nodiscard]] std::optional<placement::CertificateStatus> passed_on(
     const placement::View& view, const std::string& host, placement::CertificateStatus status);
@@ -44,8 +44,11 @@ struct RenewalFacts {
 struct OrderFailure {
     std::string error{};
     std::chrono::seconds retry_after{0};  // as the CA has demanded
-    bool is_ca_unreachable = false;
+    bool is_local =
+        false;  // The CA is unreachable or the provider fails; another node may succeed.
     bool awaits_host = false;  // The challenge failed, and the host does not lead to a gateway.
+    bool uses_dns = false;
+    bool lacks_provider = false;  // This node has not tried, so the error of another one says more.
 };
 
 // The next attempt follows after one minute. The delay doubles up to six hours, and starts again

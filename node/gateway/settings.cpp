@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/job/cidr.h"
+#include "node/job/provider_name.h"
 #include "node/job/route_rules.h"
 
 #include <algorithm>
@@ -41,6 +42,36 @@ bool read_ca_names(Settings& out, const std::string& value) {
     });
 }
 
+bool is_dns_name(const std::string& name) {
+    return job::is_route_host(name) && !job::parse_cidr(name);
+}
+
+bool read_dns_zones(Settings& out, const std::string& value) {
+    out.acme_dns.clear();
+    if (value.empty()) return true;
+    for (const auto item : split(value, ',')) {
+        const auto parts = split(trim(item), ':');
+        if (parts.size() < 2 || parts.size() > 3 || out.acme_dns.size() == 64) return false;
+        DnsZone zone{job::normalized_host(parts[0]), std::string{parts[1]},
+                     parts.size() == 3 ? job::normalized_host(parts[2]) : ""};
+        const bool is_valid = is_dns_name(zone.zone) && job::check_provider_name(zone.provider) &&
+                              (parts.size() == 2 || is_dns_name(zone.alias));
+        if (!is_valid || std::ranges::count(out.acme_dns, zone.zone, &DnsZone::zone) != 0)
+            return false;
+        out.acme_dns.push_back(std::move(zone));
+    }
+    return true;
+}
+
+std::string dns_zones_text(const Settings& settings) {
+    std::vector<std::string> out;
+    for (const auto& [zone, provider, alias] : settings.acme_dns) {
+        out.emplace_back(zone).append(":").append(provider);
+        if (!alias.empty()) out.back().append(":").append(alias);
+    }
+    return join(out, ",");
+}
+
 // Reads a number that is followed by its unit.
 bool read_amount(std::string_view value, char unit, std::uint32_t& out) {
     if (!value.ends_with(unit)) return false;
@@ -68,6 +99,10 @@ constexpr auto kSettingRules = std::to_array<SettingRule>({
          out.acme_directory = value;
          return value.starts_with("https://") && is_single_word(value);
      }},
+    {"acme-dns",
+     "ZONE:PROVIDER[:ALIAS] for up to 64 different zones, separated by commas, such as "
+     "example.com:rfc2136",
+     read_dns_zones},
     {"acme-eab", "the name of a secret that contains KEY_ID:HMAC_KEY",
      [](Settings& out, const std::string& value) {
          out.acme_eab = value;
@@ -126,6 +161,7 @@ SettingTexts setting_texts(const Settings& settings) {
     return {
         {"acme-ca", settings.acme_ca},
         {"acme-directory", settings.acme_directory},
+        {"acme-dns", dns_zones_text(settings)},
         {"acme-eab", settings.acme_eab},
         {"acme-email", settings.acme_email},
         {"ca-names", join(settings.ca_names, ",")},
@@ -138,7 +174,7 @@ SettingTexts setting_texts(const Settings& settings) {
 }
 
 std::string newer_setting(const Settings& settings) {
-    for (const auto* name : {"acme-eab", "hold", "max-headers", "proxy-protocol"}) {
+    for (const auto* name : {"acme-dns", "acme-eab", "hold", "max-headers", "proxy-protocol"}) {
         if (setting_texts(settings).at(name) != setting_texts({}).at(name)) return name;
     }
     return {};
@@ -154,6 +190,15 @@ bool is_private_host(const Settings& settings, std::string_view host) {
     return std::ranges::any_of(ca_suffixes(settings), [&](const std::string& suffix) {
         return host == suffix || host.ends_with("." + suffix);
     });
+}
+
+const DnsZone* dns_zone_of(const Settings& settings, std::string_view host) {
+    const DnsZone* out = nullptr;
+    for (const DnsZone& one : settings.acme_dns) {
+        if (host != one.zone && !host.ends_with("." + one.zone)) continue;
+        if (out == nullptr || one.zone.size() > out->zone.size()) out = &one;
+    }
+    return out;
 }
 
 }  // namespace shoal::gateway

@@ -181,10 +181,12 @@ Result<job::Route> resolve_route(const Cluster& cluster, const job::Spec& spec, 
         route.replica_hosts = has_replica_hosts;
         return route;
     }
-    if (route.host.starts_with('*') || route.replica_hosts) {
+    const bool needs_wildcard = route.host.starts_with('*') || route.replica_hosts;
+    if (needs_wildcard && dns_zone_of(cluster.settings, route.host) == nullptr) {
         return fail(Errc::Malformed,
                     "this needs a wildcard certificate, which ACME over HTTP "
-                    "cannot issue; set 'tls' to your own certificate, or to off");
+                    "cannot issue; set 'tls' to your own certificate, or to off, or use DNS: "
+                    "shoal gateway set acme-dns=ZONE:PROVIDER");
     }
     if (route.host.find('.') != std::string::npos && route.host.find('_') == std::string::npos) {
         return route;

@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates)
 asked_parts=(released tidy consul docker compose openapi s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -205,6 +205,12 @@ deep_stacks() {
 deep_operations() {
     compile release test_programs shoal
     run_tests release deep -R '^containerd\.(real_)?operations$'
+}
+
+# Orders by DNS-01 while nodes, providers and name servers fail, and the example providers.
+deep_certificates() {
+    compile release shoal
+    run_tests release deep -R '^containerd\.(dns01_outages|provider_examples)$'
 }
 
 # Standbys and moves with full disks, cut links and power cuts.

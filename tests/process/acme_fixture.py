@@ -18,8 +18,8 @@ class AcmeTest(GatewayTest):
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
 
-    def start_pebble(self, node, **settings):
-        """Every name resolves to the node. Returns the address of the ACME server, and the root certificate."""
+    def start_pebble(self, node, resolver=None, **settings):
+        """Without a resolver, all names lead to the node. Returns the server's address and the root certificate."""
         acme, management, dns, self.name_server = (f"127.0.0.1:{free_port()}" for _ in range(4))
         context = ssl.create_default_context(cadata=self.self_signed("pebble")[0])
         with open(os.path.join(self.root, "pebble.json"), "w", encoding="ascii") as file:
@@ -29,7 +29,7 @@ class AcmeTest(GatewayTest):
                       file)
         self.start("pebble-challtestsrv", "-defaultIPv4", node.ip, "-defaultIPv6", "", "-dns01", dns, "-http01", "",
                    "-https01", "", "-tlsalpn01", "", "-management", self.name_server)
-        self.start("pebble", "-config", "pebble.json", "-dnsserver", dns)
+        self.start("pebble", "-config", "pebble.json", "-dnsserver", resolver or dns)
         roots = []
 
         def fetch_root():

@@ -1,6 +1,8 @@
 #include "node/host/features/gateway/acme.h"
 
 #include "node/api/json.h"
+#include "node/base/ascii.h"
+#include "node/host/dns/propagation.h"
 #include "node/host/features/gateway/credentials.h"
 #include "node/host/features/gateway/x509.h"
 #include "node/host/registry/transfer.h"
@@ -73,12 +75,13 @@ bool is_example_host(const std::string& host) {
 
 class AcmeClient {
 public:
-    AcmeClient(const Settings& settings, Key key, const StillWanted& wanted, OrderFailure& failure)
-        : settings_(settings), key_(std::move(key)), wanted_(wanted), failure_(failure) {}
+    AcmeClient(CertificateOrder order, Key key) : order_(std::move(order)), key_(std::move(key)) {
+        if (order_.with_replicas) names_.push_back("*." + order_.host);
+    }
 
     Result<void> log_in(const AccountBinding& binding) {
         const auto directory = send({.url = settings_.acme_directory});
-        failure_.is_ca_unreachable = !directory;
+        failure_.is_local = !directory;
         if (!directory) return fail(directory.error());
         directory_ = json_body(*directory);
         if (api::text_at(directory_, "newAccount").empty()) {
@@ -101,25 +104,40 @@ public:
         return post(account_url_, {{"contact", account["contact"]}}).map([](const auto&) {});
     }
 
-    Result<std::string> order(const std::string& host) {
-        const json identifier{{"type", "dns"}, {"value", host}};
-        const auto created = post(api::text_at(directory_, "newOrder"),
-                                  {{"identifiers", json::array({identifier})}});
+    // Returns the TXT values that the order needs.
+    Result<std::vector<std::string>> open() {
+        json identifiers = json::array();
+        for (const auto& name : names_) {
+            identifiers.push_back({{"type", "dns"}, {"value", name}});
+        }
+        const auto created =
+            post(api::text_at(directory_, "newOrder"), {{"identifiers", identifiers}});
         if (!created) return fail(created.error());
-        const std::string url{created->headers.get("location")};
+        order_url_ = created->headers.get("location");
         const json order = json_body(*created);
-        for (const auto& authorization : api::member(order, "authorizations")) {
-            const auto done =
-                authorize(authorization.is_string() ? authorization.get<std::string>() : "");
+        for (const auto& url : api::member(order, "authorizations")) {
+            const auto done = choose_challenge(url.is_string() ? url.get<std::string>() : "");
             if (!done) return fail(done.error());
         }
-        if (const auto ready = await(url, "ready"); !ready) return fail(ready.error());
+        return txt_values_;
+    }
+
+    Result<std::string> finish() {
+        if (const auto published = publish_txt_values(); !published) return fail(published.error());
+        for (const auto& [authorization, challenge] : challenges_) {
+            const auto started = post(challenge, json::object());
+            if (!started) return fail(started.error());
+            if (const auto valid = await(authorization, "valid"); !valid)
+                return fail(valid.error());
+        }
+        const auto ready = await(order_url_, "ready");
+        if (!ready) return fail(ready.error());
         const auto key = generate_key();
-        auto request = signing_request(key, host);
+        auto request = signing_request(key, names_);
         if (!request) return request;
-        const auto sent = post(api::text_at(order, "finalize"), {{"csr", to_base64url(*request)}});
+        const auto sent = post(api::text_at(*ready, "finalize"), {{"csr", to_base64url(*request)}});
         if (!sent) return fail(sent.error());
-        const auto valid = await(url, "valid");
+        const auto valid = await(order_url_, "valid");
         if (!valid) return fail(valid.error());
         const auto chain = post(api::text_at(*valid, "certificate"), nullptr);
         if (!chain) return fail(chain.error());
@@ -129,7 +147,7 @@ public:
 private:
     Result<Answer> send(Question question) {
         auto answer = https_request(transfer_, std::move(question), settings_.acme_ca, [this] {
-            return wanted_() && std::chrono::steady_clock::now() < deadline_;
+            return order_.wanted() && std::chrono::steady_clock::now() < deadline_;
         });
         if (answer) nonce_ = answer->headers.get("replay-nonce");
         failure_.retry_after =
@@ -174,18 +192,35 @@ private:
         }
     }
 
-    Result<void> authorize(const std::string& url) {
+    Result<void> choose_challenge(const std::string& url) {
+        const std::string type = order_.txt_name.empty() ? "http-01" : "dns-01";
         const auto answer = post(url, nullptr);
         if (!answer) return fail(answer.error());
         const json authorization = json_body(*answer);
         if (api::text_at(authorization, "status") == "valid") return {};
         for (const auto& challenge : api::member(authorization, "challenges")) {
-            if (api::text_at(challenge, "type") != "http-01") continue;
-            const auto started = post(api::text_at(challenge, "url"), json::object());
-            if (!started) return fail(started.error());
-            return await(url, "valid").map([](const auto&) {});
+            if (api::text_at(challenge, "type") != type) continue;
+            challenges_[url] = api::text_at(challenge, "url");
+            const auto proof = api::text_at(challenge, "token") + "." + thumbprint_of(key_);
+            if (!order_.txt_name.empty()) txt_values_.push_back(to_base64url(sha256_of(proof)));
+            return {};
         }
-        return fail(Errc::Refused, "the CA offers no HTTP-01 challenge");
+        return fail(Errc::Refused, "the CA offers no " + upper(type) + " challenge");
+    }
+
+    // All values are published before the first challenge is answered, because the CA may cache
+    // them.
+    Result<void> publish_txt_values() {
+        if (txt_values_.empty()) return {};
+        for (const auto& value : txt_values_) {
+            const auto added =
+                run_program(order_.provider, {"txt-add", order_.txt_name, value}, order_.wanted);
+            failure_.is_local = !added;
+            if (!added) return fail(added.error());
+        }
+        auto arrived = dns::await_txt(order_.txt_name, txt_values_, order_.wanted);
+        deadline_ = std::chrono::steady_clock::now() + kOrderTimeout;
+        return arrived;
     }
 
     // Polls an order or an authorization until it has that status.
@@ -210,36 +245,49 @@ private:
             "the status is '" + registry::presentable(api::text_at(object, "status")) + "'";
         for (const auto& challenge : api::member(object, "challenges")) {
             if (!challenge.contains("error")) continue;
-            failure_.awaits_host = true;
+            failure_.awaits_host = order_.txt_name.empty();
             return ca_error(challenge["error"], status);
         }
         return ca_error(api::member(object, "error"), status);
     }
 
-    const Settings& settings_;
+    CertificateOrder order_;
+    const Settings& settings_ = order_.settings;
     Key key_;
-    const StillWanted& wanted_;
-    OrderFailure& failure_;
+    OrderFailure& failure_ = *order_.failure;
     std::chrono::steady_clock::time_point deadline_ =
         std::chrono::steady_clock::now() + kOrderTimeout;
     registry::Transfer transfer_;
     json directory_;
     std::string nonce_;
     std::string account_url_;
+    std::string order_url_;
+    std::vector<std::string> names_{order_.host};
+    std::map<std::string, std::string> challenges_;  // their URLs, by that of the authorization
+    std::vector<std::string> txt_values_;
 };
 
 }  // namespace
 
-Result<std::string> order_certificate(const CertificateOrder& order, const StillWanted& wanted,
-                                      OrderFailure& failure) {
+Result<OpenOrder> open_order(const CertificateOrder& order) {
     auto key = read_private_key(order.account_key);
     if (!key) return fail(Errc::Malformed, "the key of the ACME account is damaged");
-    AcmeClient client{order.settings, std::move(key), wanted, failure};
-    auto pem = client.log_in(order.binding).and_then([&] { return client.order(order.host); });
-    // If the host leads here already, the challenge has failed for another reason.
-    failure.awaits_host = failure.awaits_host && !is_example_host(order.host) &&
-                          !leads_to_gateway(order.host, order.account_key);
-    return pem;
+    if (!order.txt_name.empty()) {
+        const auto program = find_program(order.provider);
+        order.failure->is_local = order.failure->lacks_provider = !program;
+        if (!program) return fail(program.error());
+    }
+    const auto client = std::make_shared<AcmeClient>(order, std::move(key));
+    auto values = client->log_in(order.binding).and_then([&] { return client->open(); });
+    if (!values) return fail(values.error());
+    auto finish = [client, order] {
+        auto pem = client->finish();
+        // If the host leads here already, the challenge has failed for another reason.
+        order.failure->awaits_host = order.failure->awaits_host && !is_example_host(order.host) &&
+                                     !leads_to_gateway(order.host, order.account_key);
+        return pem;
+    };
+    return OpenOrder{std::move(*values), std::move(finish)};
 }
 
 bool leads_to_gateway(const std::string& host, const std::string& account_key) {

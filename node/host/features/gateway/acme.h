@@ -4,9 +4,12 @@
 #include "node/base/result.h"
 #include "node/gateway/certificates.h"
 #include "node/host/features/gateway/stored.h"
+#include "node/host/providers/provider.h"
 
 #include <functional>
+#include <memory>
 #include <string>
+#include <vector>
 
 namespace shoal::host::gateway {
 
@@ -20,14 +23,23 @@ struct CertificateOrder {
     std::string account_key{};
     AccountBinding binding{};
     std::string host{};
+    bool with_replicas = false;  // The certificate also covers "*.HOST".
+    std::string txt_name{};      // of the DNS-01 challenges; empty: the order uses HTTP-01
+    providers::Provider provider{};
+    StillWanted wanted{};
+    // After an error, it says how to retry.
+    std::shared_ptr<OrderFailure> failure = std::make_shared<OrderFailure>();
 };
 
-// Returns the chain and the key of a new certificate. Every gateway must already answer HTTP-01
-// challenges for the host with the thumbprint of the account's key. After an error, `failure` says
-// how to retry.
-[[nodiscard]] Result<std::string> order_certificate(const CertificateOrder& order,
-                                                    const StillWanted& wanted,
-                                                    OrderFailure& failure);
+struct OpenOrder {
+    std::vector<std::string> txt_values{};  // `finish` adds them, and the caller removes them.
+    // Answers the challenges, and returns the chain and the key of the new certificate.
+    std::function<Result<std::string>()> finish{};
+};
+
+// For HTTP-01, every gateway must already answer challenges for the host with the thumbprint of the
+// account's key.
+[[nodiscard]] Result<OpenOrder> open_order(const CertificateOrder& order);
 
 // Requests a challenge from the host as a CA does, and returns true if a gateway has answered.
 [[nodiscard]] bool leads_to_gateway(const std::string& host, const std::string& account_key);

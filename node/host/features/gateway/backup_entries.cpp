@@ -34,7 +34,7 @@ Result<Settings> merge_settings(const ClusterView& cluster, const Settings& save
     const auto present = shoal::gateway::setting_texts(out);
     const auto defaults = shoal::gateway::setting_texts({});
     for (const auto& [name, value] : shoal::gateway::setting_texts(saved)) {
-        if (present.at(name) == value) continue;
+        if (present.at(name) == value || name == "acme-dns") continue;  // It has its own entry.
         if (present.at(name) == defaults.at(name)) {
             if (auto done = apply_setting(out, name, value); !done) return fail(done.error());
             continue;
@@ -50,6 +50,8 @@ Result<Settings> merge_settings(const ClusterView& cluster, const Settings& save
 }  // namespace
 
 void prepare_export(const ClusterView& cluster, BackupEntries& entries) {
+    std::erase_if(entries,
+                  [](const auto& entry) { return entry.first.starts_with(kPendingTxtPrefix); });
     replace_tag_suffix(entries, revocation_suffix(cluster), kCurrentSuffix);
 }
 

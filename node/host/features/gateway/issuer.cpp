@@ -48,6 +48,13 @@ CertificateStatus actual_status(CertificateStatus status, const Derived& derived
     return status;
 }
 
+bool lacks_replica_names(const std::string& host, const Snapshot& snapshot,
+                         const Derived& derived) {
+    const auto found = derived.certificates.find(host);
+    return snapshot.certificates.at(host).with_replicas && found != derived.certificates.end() &&
+           found->second && !found->second->covers_replicas;
+}
+
 }  // namespace
 
 void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
@@ -71,6 +78,10 @@ void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
     for (const auto& [host, pem] : snapshot.pems) {
         check_host(host, snapshot, derived);
     }
+    dns_orders_.cancel_outdated([&](const std::string& host) {
+        return snapshot.pems.contains(host) ? attempt_tag_of(host, snapshot) : "";
+    });
+    dns_orders_.remove_unused_values();
     delete_expired(snapshot);
     // This comes last, so that hosts which do not answer cannot keep orders from starting.
     for (const auto& [host, pem] : snapshot.pems) {
@@ -89,14 +100,16 @@ bool Issuer::takes_turn(const std::string& subject, std::chrono::seconds interva
            next_turns_.emplace(task + subject, member_.clock().now() + interval).second;
 }
 
-void Issuer::run(Work work, Done done) {
-    is_busy_ = true;
+void Issuer::run(Work work, Done done, const std::string& own_thread) {
+    if (own_thread.empty()) is_busy_ = true;
     member_.birth().disks->run(
-        {.place = "gateway certificates", .what = "getting a certificate"}, std::move(work),
-        [weak = weak_from_this(), done = std::move(done)](const Result<std::string>& result) {
+        {.place = "gateway certificates" + own_thread, .what = "getting a certificate"},
+        std::move(work),
+        [weak = weak_from_this(), own_thread,
+         done = std::move(done)](const Result<std::string>& result) {
             const auto self = weak.lock();
             if (!self) return;
-            self->is_busy_ = false;
+            if (own_thread.empty()) self->is_busy_ = false;
             done(result);
         });
 }
@@ -134,58 +147,113 @@ void Issuer::check_host(const std::string& host, const Snapshot& snapshot, const
         return;
     }
     if (is_custom) return;
-    const auto binding =
-        read_account_binding(member_.cluster(), settings).value_or(AccountBinding{});
+    const auto tag = read_own_secret(member_.cluster(), kCertificateSecretPrefix + host).tag;
     const shoal::gateway::RenewalFacts facts{
-        .is_outdated = read_own_secret(member_.cluster(), kCertificateSecretPrefix + host).tag !=
-                       tag_of(settings.acme_directory),
-        .attempt_tag =
-            tag_of(to_text(encode_settings(settings).view()) + binding.key_id + binding.hmac_key)};
+        .is_outdated =
+            tag != tag_of(settings.acme_directory) || lacks_replica_names(host, snapshot, derived),
+        .attempt_tag = attempt_tag_of(host, snapshot)};
     const auto now = member_.clock().now();
     if (!is_order_due(status, facts, member_.clock().wall())) {
         due_since_.erase(host);
     } else if (now - due_since_.try_emplace(host, now).first->second >= kChallengeDelay &&
+               (dns_zone_of(settings, host) == nullptr || dns_orders_.can_begin(host)) &&
                takes_turn(host, kWritePause)) {
         order(host, snapshot, facts.attempt_tag);
     }
 }
 
+// All nodes must get the same tag, or each would retry at once after a failure of another. So it
+// has the time of a provider's secret, which not all can read, and nothing that an older node
+// lacks.
+std::string Issuer::attempt_tag_of(const std::string& host, const Snapshot& snapshot) const {
+    const auto& settings = snapshot.wanted.settings;
+    const auto binding =
+        read_account_binding(member_.cluster(), settings).value_or(AccountBinding{});
+    const auto common =
+        to_text(encode_settings(settings).view()) + binding.key_id + binding.hmac_key;
+    const auto* zone = dns_zone_of(settings, host);
+    if (zone == nullptr || node_without_dns01(member_, settings)) return tag_of(common);
+    const auto* secret = member_.cluster().store().find(
+        agent::secret_key(std::string{job::kProviderSecretPrefix} + zone->provider));
+    return tag_of(fmt::format("{} {} {} {} {}", common, zone->provider, zone->alias,
+                              secret == nullptr || secret->tombstone ? 0 : secret->wall.ms,
+                              snapshot.certificates.at(host).with_replicas));
+}
+
 void Issuer::order(const std::string& host, const Snapshot& snapshot,
                    const std::string& attempt_tag) {
     const auto& settings = snapshot.wanted.settings;
-    const auto issued = std::make_shared<CertificateStatus>();
     const auto binding = read_account_binding(member_.cluster(), settings);
     if (!binding) return record_failure(host, {binding.error().detail}, attempt_tag);
-    const auto failure = std::make_shared<OrderFailure>();
-    auto work = [request = CertificateOrder{settings, snapshot.account_key, *binding, host}, issued,
-                 failure, is_wanted = is_wanted_]() -> Result<std::string> {
-        const StillWanted wanted = [&] { return is_wanted->load(); };
-        auto pem = order_certificate(request, wanted, *failure);
-        if (!pem) return pem;
-        const auto certificate = read_certificate(*pem, request.host);
-        if (!certificate) return fail(certificate.error());
-        *issued = {certificate->not_before, certificate->not_after};
-        return certificate->pem;
-    };
-    run(std::move(work), [this, host, issued, failure, attempt_tag,
-                          tag = tag_of(settings.acme_directory)](const Result<std::string>& pem) {
-        const auto wall = member_.clock().wall();
-        next_turns_[host] = member_.clock().now() + kWritePause;
-        due_since_.erase(host);
-        if (!pem) {
-            failure->error = pem.error().detail;
-            return record_failure(host, *failure, attempt_tag);
+    CertificateOrder request{settings, snapshot.account_key, *binding, host};
+    request.wanted = [is_wanted = is_wanted_] { return is_wanted->load(); };
+    if (const auto* zone = dns_zone_of(settings, host)) {
+        auto provider = providers::load_provider(member_, zone->provider);
+        if (!provider) {
+            return record_failure(host,
+                                  {.error = provider.error().detail,
+                                   .is_local = true,
+                                   .uses_dns = true,
+                                   .lacks_provider = true},
+                                  attempt_tag);
         }
-        spdlog::info("gateway: the certificate of {} is valid until {}", host,
-                     show_time(issued->not_after));
-        write_secret(kCertificateSecretPrefix + host, {*pem, tag});
-        // A wrong clock or a full store must not use up the CA's rate limit.
-        const auto pause =
-            std::min<std::int64_t>((issued->not_after.ms - issued->not_before.ms) / 2, 3'600'000);
-        issued->retry_at = {wall.ms + pause};
-        issued->attempt_tag = attempt_tag;
-        write_status(host, *issued);
+        request.with_replicas = snapshot.certificates.at(host).with_replicas;
+        request.txt_name =
+            zone->alias.empty() ? "_acme-challenge." + std::string{trim(host, "*.")} : zone->alias;
+        request.provider = std::move(*provider);
+        request.wanted = dns_orders_.begin(host, attempt_tag);
+        request.failure->uses_dns = true;
+    }
+    run_order(request, [this, request, attempt_tag,
+                        tag = tag_of(settings.acme_directory)](const Result<std::string>& pem) {
+        const auto issued = pem ? read_certificate(*pem, request.host) : fail(pem.error());
+        next_turns_[request.host] = member_.clock().now() + kWritePause;
+        due_since_.erase(request.host);
+        if (issued) {
+            store_certificate(request.host, *issued, tag, attempt_tag);
+        } else if (request.wanted()) {
+            request.failure->error = issued.error().detail;
+            record_failure(request.host, *request.failure, attempt_tag);
+        }
+        if (!request.txt_name.empty()) dns_orders_.end(request.host);
     });
+}
+
+// Between the two steps of the order, the loop records the TXT values.
+void Issuer::run_order(const CertificateOrder& request, const Done& done) {
+    const auto thread = request.txt_name.empty() ? "" : " of " + request.host;
+    const auto opened = std::make_shared<OpenOrder>();
+    auto open = [request, opened] {
+        return open_order(request).map([&](OpenOrder order) {
+            *opened = std::move(order);
+            return request.host;
+        });
+    };
+    auto finish = [weak = weak_from_this(), opened, done, thread](bool is_recorded) {
+        const auto self = weak.lock();
+        if (!self) return;
+        if (!is_recorded) return done(fail(Errc::Full, "the cluster state has refused a write"));
+        self->run(std::move(opened->finish), done, thread);
+    };
+    auto record = [this, request, opened, done, finish](const Result<std::string>& result) {
+        if (!result) return done(result);
+        dns_orders_.record(request, opened->txt_values, finish);
+    };
+    run(std::move(open), std::move(record), thread);
+}
+
+void Issuer::store_certificate(const std::string& host, const Certificate& issued,
+                               const std::string& tag, const std::string& attempt_tag) {
+    spdlog::info("gateway: the certificate of {} is valid until {}", host,
+                 show_time(issued.not_after));
+    write_secret(kCertificateSecretPrefix + host, {issued.pem, tag});
+    // A wrong clock or a full store must not use up the CA's rate limit.
+    const auto pause =
+        std::min<std::int64_t>((issued.not_after.ms - issued.not_before.ms) / 2, 3'600'000);
+    write_status(host, {.not_before = issued.not_before,
+                        .not_after = issued.not_after,
+                        .retry_at = {member_.clock().wall().ms + pause},
+                        .attempt_tag = attempt_tag});
 }
 
 void Issuer::record_failure(const std::string& host, OrderFailure failure,
@@ -193,12 +261,19 @@ void Issuer::record_failure(const std::string& host, OrderFailure failure,
     spdlog::warn("gateway: no certificate for {}: {}", host, failure.error);
     const auto& view = member_.cluster().view();
     const auto before = stored_status(view, host);
-    const auto passed = shoal::gateway::passed_on(view, host, before);
-    if (failure.is_ca_unreachable && passed) return write_status(host, *passed);
     const bool is_long = failure.error.size() > kStoredErrorMax;
     failure.error = failure.error.substr(0, kStoredErrorMax) +
                     (is_long ? "... (the rest is in the log of node " : " (on node ") +
                     view.name_of(view.self) + ")";
+    const bool has_error = !before.error.empty();
+    if (failure.lacks_provider && has_error && !before.cut_off.empty())
+        failure.error = before.error;
+    if (auto passed = shoal::gateway::passed_on(view, host, before); failure.is_local && passed) {
+        // It is normal that some nodes lack the provider, so that alone is not reported yet.
+        if (failure.uses_dns && (has_error || !failure.lacks_provider))
+            passed->error = failure.error;
+        return write_status(host, *passed);
+    }
     const auto wall = member_.clock().wall();
     const auto status = after_failure(before, failure, attempt_tag, wall);
     spdlog::info("gateway: the next attempt for {} is in {} s", host,

@@ -1,6 +1,7 @@
 #include "node/host/features/gateway/stored.h"
 
 #include "node/agent/secret_content.h"
+#include "node/base/level.h"
 #include "node/gateway/text.h"
 #include "node/host/features/gateway/keys.h"
 #include "node/job/cidr.h"
@@ -37,7 +38,10 @@ Blob encode_texts(const std::map<std::string, std::string>& texts) {
 }  // namespace
 
 Settings read_settings(const ClusterView& cluster) {
-    return decode_settings(stored_body(cluster, kSettingsKey));
+    auto out = decode_settings(stored_body(cluster, kSettingsKey));
+    const auto zones = to_text(stored_body(cluster, kDnsZonesKey).view());
+    if (!zones.empty()) (void)shoal::gateway::apply_setting(out, "acme-dns", zones);
+    return out;
 }
 
 Settings decode_settings(const Blob& stored) {
@@ -52,7 +56,17 @@ Blob encode_settings(const Settings& settings) {
     auto texts = shoal::gateway::setting_texts(settings);
     const auto defaults = shoal::gateway::setting_texts({});
     std::erase_if(texts, [&](const auto& item) { return defaults.at(item.first) == item.second; });
+    texts.erase("acme-dns");
     return encode_texts(texts);
+}
+
+std::optional<NodeId> node_without_dns01(const Member& member, const Settings& settings) {
+    if (settings.acme_dns.empty()) return std::nullopt;
+    const auto& view = member.cluster().view();
+    for (const auto& [node, level] : view.older) {
+        if (level < kProjectReleaseLevel && view.is_present(node)) return node;
+    }
+    return std::nullopt;
 }
 
 std::map<std::string, std::string> read_entries(const ClusterView& cluster,
@@ -88,6 +102,28 @@ KeySet read_key_set(const ClusterView& cluster, const std::string& url) {
 
 Blob encode_key_set(const KeySet& set) {
     return encode_texts({{"body", set.body}, {"error", set.error}});
+}
+
+std::map<std::string, PendingTxt> read_pending_txt(const ClusterView& cluster) {
+    std::map<std::string, PendingTxt> out;
+    for (const auto& [value, body] : read_entries(cluster, kPendingTxtPrefix)) {
+        auto texts = decode_texts(to_blob(body));
+        out[kPendingTxtPrefix + value] = {parse_id<NodeTag>(texts["node"]).value_or(NodeId{}),
+                                          texts["host"],
+                                          texts["provider"],
+                                          texts["name"],
+                                          value,
+                                          {parse_number<std::int64_t>(texts["added"]).value_or(0)}};
+    }
+    return out;
+}
+
+Blob encode_pending_txt(const PendingTxt& txt) {
+    return encode_texts({{"node", to_hex(txt.node)},
+                         {"host", txt.host},
+                         {"provider", txt.provider},
+                         {"name", txt.name},
+                         {"added", std::to_string(txt.added.ms)}});
 }
 
 Result<std::string> read_route_secret(const ClusterView& cluster, const std::string& job,

@@ -19,7 +19,10 @@ inline constexpr std::size_t kBlocksMax = 5000;
 inline constexpr std::string_view kStatePrefix = "gateway/";
 inline constexpr const char* kSettingsKey =
     "gateway/settings";  // JSON: those that differ from the defaults
-inline constexpr const char* kBlockPrefix = "gateway/block/";  // RANGE: its end in ms, or 0
+// The text of `acme-dns`. An older node would drop it from the other settings when it changes one.
+inline constexpr const char* kDnsZonesKey = "gateway/acme-dns";
+inline constexpr const char* kPendingTxtPrefix = "gateway/txt/";  // VALUE: a PendingTxt as JSON
+inline constexpr const char* kBlockPrefix = "gateway/block/";     // RANGE: its end in ms, or 0
 inline constexpr const char* kMaintenancePrefix = "gateway/maintenance/";  // HOST: the page
 inline constexpr const char* kKeySetPrefix = "gateway/keys/";  // hash of the URL: a KeySet as JSON
 
@@ -31,6 +34,10 @@ inline constexpr const char* kCertificateSecretPrefix = "shoal/certificate/";  /
 [[nodiscard]] Settings read_settings(const ClusterView& cluster);
 [[nodiscard]] Blob encode_settings(const Settings& settings);
 [[nodiscard]] Settings decode_settings(const Blob& stored);
+
+// Returns a present node that is too old for `acme-dns`, if that is set.
+[[nodiscard]] std::optional<NodeId> node_without_dns01(const Member& member,
+                                                       const Settings& settings);
 
 // The values of all keys below the prefix, by the rest of the key.
 [[nodiscard]] std::map<std::string, std::string> read_entries(const ClusterView& cluster,
@@ -52,6 +59,21 @@ struct KeySet {
 [[nodiscard]] std::string key_set_key(const std::string& url);
 [[nodiscard]] KeySet read_key_set(const ClusterView& cluster, const std::string& url);
 [[nodiscard]] Blob encode_key_set(const KeySet& set);
+
+// A TXT value that a node has added for the order of a host, or is about to add.
+struct PendingTxt {
+    NodeId node{};
+    std::string host{};
+    std::string provider{};
+    std::string name{};
+    std::string value{};
+    WallTime added{};
+    friend bool operator==(const PendingTxt&, const PendingTxt&) = default;
+};
+
+[[nodiscard]] std::map<std::string, PendingTxt> read_pending_txt(
+    const ClusterView& cluster);  // by key
+[[nodiscard]] Blob encode_pending_txt(const PendingTxt& txt);
 
 // Returns the value of a secret that a route of the job names.
 [[nodiscard]] Result<std::string> read_route_secret(const ClusterView& cluster,

@@ -65,6 +65,47 @@ http::Response bad_range(const std::string& text) {
                                       "' is not an address or a range, such as 203.0.113.0/24");
 }
 
+// Writes both entries of the settings, one after the other.
+void write_with_dns_zones(const Call& call, const Settings& settings) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const auto write = [&member = call.member(), acks = options->acks](
+                           const char* key, Blob body, const auto& id, WriteCallback done) {
+        member.write({.key = key,
+                      .body = std::move(body),
+                      .submission = id,
+                      .wall = member.clock().wall(),
+                      .acks = acks},
+                     completing(member.cluster(), id, "settings", std::move(done)));
+    };
+    const auto zones = to_blob(shoal::gateway::setting_texts(settings).at("acme-dns"));
+    write(kSettingsKey, encode_settings(settings), options->submission,
+          [write, zones, id = options->submission, respond = answering(call, "name", "settings")](
+              const OperationResult<WriteReceipt>& written) {
+              if (!written) return respond(written);
+              write(kDnsZonesKey, zones, id, respond);
+          });
+}
+
+// `changes` has only the settings that the request names.
+OperationResult<void> check_levels(const Call& call, const Settings& settings,
+                                   const Settings& changes) {
+    const ClusterView& cluster = call.member().cluster();
+    const auto common = placement::common_level(cluster.view(), call.clock().now());
+    if (!common.held_by) return {};
+    const auto name = display_name(cluster, *common.held_by);
+    // An older node would store the keys of the certificates without encryption.
+    if (!settings.ui.empty() && common.level < kGatewayLevel) {
+        return reject(Errc::Conflict, "node " + name + " runs an older shoal, which has no gateway",
+                      "upgrade " + name + " first");
+    }
+    const auto newer = shoal::gateway::newer_setting(changes);
+    if (newer.empty() || common.level >= kProjectReleaseLevel) return {};
+    return reject(Errc::Conflict,
+                  newer + ": node " + name + " runs an older shoal, which ignores it",
+                  "upgrade " + name + " first");
+}
+
 }  // namespace
 
 void set_maintenance(const Call& call) {
@@ -151,34 +192,28 @@ void put_settings(const Call& call) {
     if (call.body.size() != 1 || !changes.is_object()) {
         return call.respond(error(Errc::Malformed, R"(expected {"settings": {NAME: VALUE}})"));
     }
+    Settings named;
     for (const auto& [name, value] : changes.items()) {
         const auto done = value.is_string()
                               ? apply_setting(settings, name, value.get<std::string>())
                               : fail(Errc::Malformed, name.substr(0, 64) + ": expected a string");
         if (!done) return call.respond(error(done.error()));
+        (void)apply_setting(named, name, value.get<std::string>());
     }
-    if (const auto good = shoal::gateway::admit_settings({cluster.view(), settings}); !good) {
-        return call.respond(error(good.error()));
+    auto admitted = shoal::gateway::admit_settings({cluster.view(), settings});
+    if (admitted) {
+        admitted =
+            shoal::gateway::admit_dns_zones({cluster.view(), settings}, read_settings(cluster));
     }
+    if (!admitted) return call.respond(error(admitted.error()));
     if (const auto binding = read_account_binding(cluster, settings);
         !binding && changes.contains("acme-eab")) {
         return call.respond(error(Errc::Malformed, binding.error().detail));
     }
-    // An older node would store the keys of the certificates without encryption.
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (!settings.ui.empty() && common.held_by && common.level < kGatewayLevel) {
-        const auto name = display_name(cluster, *common.held_by);
-        return call.respond(error(Errc::Conflict,
-                                  "node " + name + " runs an older shoal, which has no gateway",
-                                  "upgrade " + name + " first"));
+    if (const auto good = check_levels(call, settings, named); !good) {
+        return call.respond(error(good.error()));
     }
-    const auto newer = shoal::gateway::newer_setting(settings);
-    if (changes.contains(newer) && common.held_by && common.level < kProjectReleaseLevel) {
-        const auto name = display_name(cluster, *common.held_by);
-        return call.respond(error(
-            Errc::Conflict, newer + ": node " + name + " runs an older shoal, which ignores it",
-            "upgrade " + name + " first"));
-    }
+    if (changes.contains("acme-dns")) return write_with_dns_zones(call, settings);
     write_for_call(call, kSettingsKey, encode_settings(settings), "name", "settings");
 }
 

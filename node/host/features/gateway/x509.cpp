@@ -124,7 +124,11 @@ Result<Certificate> read_certificate(const std::string& pem, const std::string& 
     if (!is_usable_for_tls(chain, key)) {
         return fail(Errc::Malformed, "the certificate cannot be used: " + crypto_error());
     }
-    return describe_chain(chain, key);
+    auto out = describe_chain(chain, key);
+    const auto replica = "any-name." + name;
+    out.covers_replicas =
+        X509_check_host(chain.front().get(), replica.data(), replica.size(), 0, nullptr) == 1;
+    return out;
 }
 
 std::string chain_of(const std::string& pem) {
@@ -174,10 +178,10 @@ Result<Certificate> issue_certificate(const std::string& ca, const std::vector<s
     return describe_chain(chain, signing.key);
 }
 
-Result<std::string> signing_request(const Key& key, const std::string& host) {
+Result<std::string> signing_request(const Key& key, const std::vector<std::string>& hosts) {
     const Owned<X509_REQ, X509_REQ_free> request{X509_REQ_new()};
     const Owned<X509_EXTENSION, X509_EXTENSION_free> names{X509V3_EXT_nconf_nid(
-        nullptr, nullptr, NID_subject_alt_name, ("critical,DNS:" + host).c_str())};
+        nullptr, nullptr, NID_subject_alt_name, ("critical," + name_list(hosts, "DNS:")).c_str())};
     STACK_OF(X509_EXTENSION)* extensions = nullptr;
     const Buffer out;
     const bool good = request && names && key &&

@@ -15,6 +15,7 @@ struct Certificate {
     std::string issuer{};
     WallTime not_before{};
     WallTime not_after{};
+    bool covers_replicas = false;  // read_certificate() has found it valid for "*.HOST" too.
 };
 
 // Checks what HAProxy would check, and that the certificate is for the host.
@@ -32,6 +33,7 @@ struct Certificate {
                                                     WallTime now);
 
 // A certificate signing request in DER.
-[[nodiscard]] Result<std::string> signing_request(const Key& key, const std::string& host);
+[[nodiscard]] Result<std::string> signing_request(const Key& key,
+                                                  const std::vector<std::string>& hosts);
 
 }  // namespace shoal::host::gateway
