@@ -8,6 +8,7 @@
 #include "cli/text/text.h"
 #include "node/api/content.h"
 #include "node/base/ascii.h"
+#include "node/job/provider_name.h"
 #include "node/job/secrets.h"
 #include "node/job/spec.h"
 
@@ -116,7 +117,8 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
 
 Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments) {
     auto request = secret_request(arguments, "store secret '" + arguments.name + "'", "PUT");
-    if (auto why = job::secret_name_error(arguments.name); !why.empty()) {
+    if (auto why = job::secret_name_error(arguments.name);
+        !why.empty() && !job::is_provider_secret(arguments.name)) {
         return failed({Exit::Usage, request.wanted, std::move(why), {}});
     }
     const auto checked = check_secret_project(arguments, request.wanted);

@@ -1,6 +1,5 @@
 #include "node/access/shared_names.h"
 
-#include "node/job/provider_name.h"
 #include "node/job/served_names.h"
 
 #include <algorithm>
@@ -223,11 +222,6 @@ Result<void> check_served_names(const Grant& grant, const placement::View& view,
 // `up` stores the credentials of a route as "route.PROJECT.NAME", before the project has a job.
 Result<void> check_new_secret_name(const Grant& grant, const placement::View& view,
                                    const std::string& name) {
-    // The project would keep the secret when an administrator stores credentials in it.
-    if (job::is_provider_secret(name) && !grant.is_admin()) {
-        return deny(grant,
-                    "create the secret '" + name + "', whose name is reserved for a provider");
-    }
     constexpr std::string_view kOfRoute = "route.";
     const auto end = name.find('.', kOfRoute.size());
     const bool is_foreign =

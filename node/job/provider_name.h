@@ -7,7 +7,8 @@
 
 namespace shoal::job {
 
-inline constexpr std::string_view kProviderSecretPrefix = "provider.";
+// No job can name a secret with a colon.
+inline constexpr std::string_view kProviderSecretPrefix = "provider:";
 
 [[nodiscard]] inline Result<void> check_provider_name(std::string_view name) {
     const auto other = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-");

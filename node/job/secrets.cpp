@@ -1,6 +1,7 @@
 #include "node/job/secrets.h"
 
 #include "node/job/mounts.h"
+#include "node/job/provider_name.h"
 
 #include <set>
 #include <utility>
@@ -10,6 +11,7 @@ namespace shoal::job {
 std::string secret_name_error(std::string_view name) {
     if (name.size() <= kSecretNameMax && is_volume_name(name)) return {};
     const auto quoted = "'" + std::string{name.substr(0, 64)} + "'";
+    if (is_provider_secret(name)) return quoted + " is reserved for a provider";
     if (name.starts_with(kReservedSecretPrefix)) {
         return quoted + " is reserved: shoal keeps its own secrets below 'shoal/'";
     }

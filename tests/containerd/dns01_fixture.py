@@ -51,7 +51,7 @@ class Dns01Test(AcmeTest):
                    f"acme-dns={ZONE}:rfc2136")
 
     def put_credentials(self, *flags, key=KEY, provider="rfc2136"):
-        self.shoal("secret", "put", f"provider.{provider}", *flags, stdin=self.knot.credentials(key).encode())
+        self.shoal("secret", "put", f"provider:{provider}", *flags, stdin=self.knot.credentials(key).encode())
 
     def use_script(self, name, body, mode=0o755):
         (self.providers / name).write_text(f"#!/bin/sh\n{body}\n")

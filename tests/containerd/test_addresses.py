@@ -110,7 +110,7 @@ class Addresses(Wired):
         name = "www.shop.example"
         knot = self.enterContext(Knot(lab.OUTSIDE, {"shop.example": "www A 192.0.2.1"}))
         self.assertIn("cannot use the provider", self.address("add", "api.shop.example", "--provider", "none", code=6).err)
-        self.first.shoal("secret", "put", "provider.rfc2136", stdin=knot.credentials().encode())
+        self.first.shoal("secret", "put", "provider:rfc2136", stdin=knot.credentials().encode())
         with self.added(name, "--provider", "rfc2136") as ran:
             self.assertRegex(ran.err, r"(?s)192\.0\.2\.1.*--unwitnessed")
             self.address("mv", name, "n2")

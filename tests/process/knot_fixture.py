@@ -2,7 +2,7 @@
 
     knot = self.enterContext(Knot("127.0.0.2", {"shop.example": "www A 192.0.2.1"}, port=free_port()))
     directory = self.enterContext(provider_directory())    # for the agents' --provider-dir
-    node.cli("secret", "put", "provider.rfc2136", stdin=knot.credentials().encode())
+    node.cli("secret", "put", "provider:rfc2136", stdin=knot.credentials().encode())
     knot.lookup("www.shop.example", "A")
 """
 import base64

@@ -5,7 +5,7 @@ from harness import AGENT, free_port, main, until
 
 ZONES = "shop.example:absent"
 WILDCARD = ("run", "-d", "--name", "web", "--route", "*.shop.example:80", "example/web")
-MOUNTS = {"image": "example/web", "secrets": [{"source": "provider.absent", "target": "/key"}]}
+MOUNTS = {"image": "example/web", "secrets": [{"source": "provider:absent", "target": "/key"}]}
 
 
 class ProviderSettings(BackupTest):
@@ -35,12 +35,12 @@ class ProviderSettings(BackupTest):
         self.ok(a, *WILDCARD)
         self.fails(a, "job web needs a wildcard", "gateway", "set", "acme-dns=")
 
-        self.ok(a, "secret", "put", "provider.absent")
+        self.ok(a, "secret", "put", "provider:absent")
         self.init(a, self.target)
         self.backup(a, "now")
         self.backup(new, "restore", "--all", "--from", self.target, "--password-file", "-")
         self.assertIn(ZONES, self.ok(new, "gateway", "show"))
-        self.assertIn("provider.absent", self.ok(new, "secret", "ls"))
+        self.assertIn("provider:absent", self.ok(new, "secret", "ls"))
         self.assertIn("*.shop.example", self.ok(new, "route", "ls"))
 
         self.apply(a, name="web", image="example/web")
@@ -55,29 +55,24 @@ class ProviderSettings(BackupTest):
         def as_team(path, body):
             return a.api("PUT", path, body, {"Authorization": "Bearer " + token})[0]
 
-        self.assertEqual(as_team("/v1/secrets/provider.absent?project=shop", {"value": "x"}), 403)
-        self.ok(a, "secret", "put", "provider.absent")
-        self.assertEqual(as_team("/v1/secrets/provider.absent?project=shop", {"value": "x"}), 409)
-        self.assertEqual(as_team("/v1/jobs/shop%2Fweb", {"name": "shop/web", **MOUNTS}), 403)
+        self.assertEqual(as_team("/v1/secrets/provider:absent?project=shop", {"value": "x"}), 403)
+        self.ok(a, "secret", "put", "provider:absent")
+        self.assertEqual(as_team("/v1/secrets/provider:absent?project=shop", {"value": "x"}), 403)
         for host, status in (("*.shop.example", 403), ("www.shop.example", 200)):
             job = {"name": "shop/web", "image": "example/web", "routes": [{"host": host, "port": 80}]}
             self.assertEqual(as_team("/v1/jobs/shop%2Fweb", job), status)
         self.assertIn("reserved for a provider", str(a.api("PUT", "/v1/jobs/web", {"name": "web", **MOUNTS})))
 
-        self.ok(a, "secret", "rm", "provider.absent")
-        self.ok(a, "secret", "put", "provider.absent", "--project", "shop")
-        self.assertEqual(as_team("/v1/jobs/shop%2Fdb", {"name": "shop/db", **MOUNTS}), 200)
-        self.shows(a, ["cert", "ls"], "belongs to a project")
+        self.ok(a, "secret", "rm", "provider:absent")
+        self.fails(a, "belongs to no project", "secret", "put", "provider:absent", "--project", "shop")
 
-        self.ok(a, "secret", "put", "provider.other")
+        self.ok(a, "secret", "put", "provider:other")
         self.ok(a, "cluster", "secure", "-y")
-        self.assertIn("provider.other", self.ok(a, "node", "revoke", "b", "-y"))
+        self.assertIn("provider:other", self.ok(a, "node", "revoke", "b", "-y"))
 
     def test_beside_an_older_node(self):
         released = releases.unpack("0.3.0", self.root)
         old, a = self.joined(self.node("old", program=released), self.node("a"))
-        self.assertEqual(old.api("PUT", "/v1/secrets/provider.absent", {"value": "x"})[0], 200)
-        self.apply(old, name="stored", **MOUNTS)
         self.fails(a, "node old runs an older shoal", "gateway", "set", "acme-dns=" + ZONES)
 
         def restart(program):
@@ -88,10 +83,7 @@ class ProviderSettings(BackupTest):
         restart(AGENT)
         until(lambda: a.cli("gateway", "set", "acme-dns=" + ZONES).code == 0, "the setting is accepted", a)
         self.set_zones(a)
-        self.apply(a, name="stored", replicas=2, **MOUNTS)
-        until(lambda: len(self.healthy_on(a, "stored")) == 2, "the stored job keeps its secret", a)
         self.ok(a, *WILDCARD)
-        self.shows(a, ["cert", "ls"], "a job uses the secret")
 
         restart(released)
         self.shows(a, ["status"], "node old runs an older shoal, which ignores acme-dns")

@@ -13,34 +13,11 @@ Result<Provider> load_provider(const Member& member, const std::string& name) {
     const auto secret = std::string{job::kProviderSecretPrefix} + name;
     const auto record = agent::find_secret(member.cluster().store(), secret);
     if (!record) return out;
-    // The team of a project must not choose the server and the account that the cluster uses.
-    if (!record->project.empty()) {
-        return fail(Errc::Refused, "the secret '" + secret +
-                                       "' belongs to a project; remove it, and store it again");
-    }
-    if (!member.cluster().view().secrets.users(secret).empty()) {
-        return fail(Errc::Refused, "a job uses the secret '" + secret + "'; see 'shoal secret ls'");
-    }
     const auto value = record->boxes.empty() ? std::optional{record->value}
                                              : decrypt_secret(member.signer(), secret, *record);
     if (!value) return fail(Errc::Refused, "the secret '" + secret + "' is limited to other nodes");
     out.credentials = to_text(value->view());
     return out;
-}
-
-Result<void> Runner::check(const std::string& name) {
-    const auto provider = load_provider(member_, name);
-    if (!provider) return fail(provider.error());
-    Lookup& lookup = lookups_[name];
-    if (!lookup.is_running && lookup.next <= member_.clock().now()) {
-        lookup.is_running = true;
-        auto work = [provider] { return find_program(*provider); };
-        run("providers", std::move(work), [this, name](const Result<std::string>& program) {
-            lookups_[name] = {program, member_.clock().now() + std::chrono::seconds{2}};
-        });
-    }
-    if (!lookup.program) return fail(lookup.program.error());
-    return {};
 }
 
 void Runner::call(const std::string& name, std::vector<std::string> arguments, Done done) {
@@ -50,10 +27,6 @@ void Runner::call(const std::string& name, std::vector<std::string> arguments, D
         if (!provider) return fail(provider.error());
         return run_program(*provider, arguments, [&] { return is_alive->load(); });
     };
-    run(place, std::move(work), std::move(done));
-}
-
-void Runner::run(const std::string& place, std::function<Result<std::string>()> work, Done done) {
     member_.birth().disks->run(
         {.place = place, .what = "calling a provider"}, std::move(work),
         [is_alive = is_alive_, done = std::move(done)](const Result<std::string>& result) {

@@ -1,8 +1,5 @@
 #include "node/host/features/addresses/driver.h"
 
-#include "node/base/utf8.h"
-#include "placement/model/node_settings.h"
-
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -133,10 +130,7 @@ void Driver::configure(const placement::AddressEffect& effect) {
 
 void Driver::call_provider(std::vector<std::string> arguments) {
     const auto& spec = member_.cluster().view().addresses.at(name_).spec.value();
-    provider_.call(spec.provider, std::move(arguments), [this](Result<std::string> result) {
-        if (result && (result->size() > placement::kNodeLabelValueMax || !is_utf8(*result))) {
-            result = fail(Errc::Malformed, "its output is too long for a target, or is not UTF-8");
-        }
+    provider_.call(spec.provider, std::move(arguments), [this](const Result<std::string>& result) {
         carry_out(machine_.answered(inputs(), result));
     });
 }

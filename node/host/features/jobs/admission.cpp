@@ -5,7 +5,6 @@
 #include "node/host/features/gateway/secret_checks.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
-#include "node/job/provider_name.h"
 #include "node/job/route_rules.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/waiting.h"
@@ -17,25 +16,6 @@
 namespace shoal::host::jobs {
 namespace {
 
-// A job keeps such a secret that it already uses, and one of a project is an ordinary secret.
-// Providers accept neither as credentials.
-OperationResult<void> admit_secret_names(const placement::View& view, const job::Spec& spec) {
-    auto names = job::route_secrets(spec);
-    for (const auto& mount : spec.container.secrets) {
-        names.insert(mount.source);
-    }
-    for (const auto& name : names) {
-        if (!job::is_provider_secret(name) || view.secrets.users(name).contains(spec.name))
-            continue;
-        const auto known = view.secrets.all().find(name);
-        if (known != view.secrets.all().end() && !known->second.project.empty()) continue;
-        return reject(Errc::Conflict,
-                      "the secret '" + name + "' is reserved for a provider, so no job can use it",
-                      "store the job's secret under another name");
-    }
-    return {};
-}
-
 OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view,
                                   const access::Grant& grant, const job::Spec& written,
                                   WriteKind kind) {
@@ -45,7 +25,6 @@ OperationResult<void> admit_write(const ClusterView& cluster, const placement::V
     if (const auto owned = access::check_job(grant, inventory_of(cluster, &view), spec); !owned) {
         return reject(owned.error());
     }
-    if (auto good = admit_secret_names(view, spec); !good && kind != WriteKind::Backup) return good;
     const auto settings = gateway::read_settings(cluster);
     const bool is_change = kind == WriteKind::Change || kind == WriteKind::Renewal;
     const auto served = shoal::gateway::admit_job({view, settings}, spec, is_change);

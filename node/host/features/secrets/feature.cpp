@@ -7,6 +7,7 @@
 #include "node/host/features/secrets/secret_requests.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/job/provider_name.h"
 #include "node/job/route_rules.h"
 
 #include <algorithm>
@@ -89,7 +90,12 @@ struct SecretWrite {
 };
 
 Result<SecretWrite> secret_write_of(const Call& call) {
-    if (const auto why = job::secret_name_error(call.name); !why.empty()) {
+    if (job::is_provider_secret(call.name)) {
+        if (!call.caller.grant.is_admin() || call.request.query.contains("project")) {
+            return fail(Errc::Denied,
+                        "a provider's secret needs the role admin, and belongs to no project");
+        }
+    } else if (const auto why = job::secret_name_error(call.name); !why.empty()) {
         return fail(Errc::Malformed, "name: " + why);
     }
     const auto options = write_options_of(call.request);
@@ -118,7 +124,7 @@ void list_secrets(const Call& call) {
     json out = json::array();
     for (const auto& [name, scope] : cluster.view().secrets.all()) {
         const bool is_asked_for = project->empty() || scope.project == *project;
-        if (!is_asked_for || !job::secret_name_error(name).empty()) continue;
+        if (!is_asked_for || name.starts_with(job::kReservedSecretPrefix)) continue;
         const auto record = agent::find_secret(cluster.store(), name);
         if (!record) continue;
         json one = secret_json(cluster, name, *record);
