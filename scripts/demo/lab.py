@@ -41,7 +41,7 @@ class Host:
         ip("link", "set", self.cable, "up")
 
     def has(self, address: str) -> bool:
-        return bool(subprocess.check_output(["ip", "-netns", self.namespace, "-brief", "address", "show", "to", address]))
+        return bool(subprocess.check_output(["ip", "-netns", self.namespace, "address", "show", "to", address]))
 
     def links(self) -> list[str]:
         """Names of the links in this host. That some came or went meanwhile, as ip complains, is expected."""

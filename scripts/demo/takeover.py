@@ -27,13 +27,12 @@ class Site:
     def __init__(self, cluster: Cluster, web: dict[str, Any], db: dict[str, Any], path: str) -> None:
         self.cluster, self.path, self.first = cluster, path, cluster.members[0]
         standby = {"on_volume_node_loss": "standby", "standby": {"after": f"{AFTER_SECONDS}s", "unwitnessed": True}}
+        route = {"host": HOST, "port": 9000, "tls": {"cert": "cert", "key": "key"}}
         services = {"db": {"restart": "always", "volumes": ["data:/data"], "x-shoal": standby, **db},
-                    "web": {"restart": "always", "deploy": {"mode": "global"},
-                            "x-shoal": {"routes": [{"host": HOST, "port": 9000, "tls": {"cert": "cert", "key": "key"}}]},
-                            **web}}
+                    "web": {"restart": "always", "deploy": {"mode": "global"}, "x-shoal": {"routes": [route]}, **web}}
         folder = tempfile.mkdtemp()
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-subj", f"/CN={HOST}",
-                        "-addext", f"subjectAltName=DNS:{HOST}", "-keyout", "key", "-out", "cert"],
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-keyout", "key",
+                        "-subj", f"/CN={HOST}", "-addext", f"subjectAltName=DNS:{HOST}", "-out", "cert"],
                        cwd=folder, check=True, capture_output=True)
         project = {"name": "shop", "services": services, "volumes": {"data": {}},
                    "secrets": {name: {"file": f"{folder}/{name}"} for name in ("cert", "key")}}

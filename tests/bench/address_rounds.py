@@ -25,9 +25,11 @@ from takeover import AFTER_SECONDS, Site, busybox
 OF_KEEPALIVED = "10.99.0.101"
 POSTGRES_IMAGE = "postgres:15"
 DB = {"image": POSTGRES_IMAGE, "command": ["bash", "-ec", f"""chown postgres /data
-[ -d /data/pg ] || {{ {AS_POSTGRES} initdb -A trust -D /data/pg; echo 'host all all all trust' >>/data/pg/pg_hba.conf; }}
+[ -d /data/pg ] || {{ {AS_POSTGRES} initdb -A trust -D /data/pg
+    echo 'host all all all trust' >>/data/pg/pg_hba.conf; }}
 exec {AS_POSTGRES} postgres -D /data/pg -h '*'"""], "stop_signal": "SIGINT"}
-WEB = {"image": POSTGRES_IMAGE, "environment": {"PGCONNECT_TIMEOUT": "2"}, "command": ["perl", "-MIO::Socket::INET", "-e", r"""
+WEB = {"image": POSTGRES_IMAGE, "environment": {"PGCONNECT_TIMEOUT": "2"},
+       "command": ["perl", "-MIO::Socket::INET", "-e", r"""
 $SIG{CHLD} = 'IGNORE'; $listener = IO::Socket::INET->new(LocalPort => 9000, Listen => 64, ReuseAddr => 1);
 while ($client = $listener->accept) {
     next if fork;
@@ -81,7 +83,8 @@ def spread(seconds):
 def trial(site, number):
     """The node with both addresses loses power. In three of four trials it has the database too."""
     cluster, first = site.cluster, site.first
-    insert = f"create table if not exists orders (id int primary key); insert into orders values ({number}) on conflict do nothing"
+    insert = ("create table if not exists orders (id int primary key); "
+              f"insert into orders values ({number}) on conflict do nothing")
     cluster.wait("PostgreSQL accepts a row", lambda: first.agent.cli(
         "exec", "-q", "shop/db", "--", "psql", "-h", "127.0.0.1", "-U", "postgres", "-c", insert).code == 0)
     cluster.wait("keepalived has one holder", lambda: sum(one.host.has(OF_KEEPALIVED) for one in cluster.members) == 1)
@@ -131,7 +134,8 @@ def main():
         site.first.shoal("up", "-y", "-", stdin=json.dumps({"name": "static", "services": {"web": static}}).encode())
         for number in range(1, trials + 1):
             results.append(trial(site, number))
-            print("trial {}: shoal {:.1f} s, keepalived {:.1f} s, with its data {:.1f} s".format(number, *results[-1]), flush=True)
+            print("trial {}: shoal {:.1f} s, keepalived {:.1f} s, rows {:.1f} s".format(number, *results[-1]),
+                  flush=True)
     own, peer, whole = zip(*results)
     report("a replicated service after a power cut", f"{spread(own)}, with keepalived {spread(peer)}, ratio "
            f"{statistics.median(own) / statistics.median(peer):.2f}", "a ratio of 1, and 3 s")

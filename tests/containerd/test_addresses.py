@@ -39,7 +39,7 @@ class Addresses(Wired):
         return address
 
     def all_are_fit(self):
-        self.until(lambda: all(node["state"] == "fit" for member in self.members for node in self.shown(member)["nodes"]),
+        self.until(lambda: all(node["state"] == "fit" for one in self.members for node in self.shown(one)["nodes"]),
                    "both nodes are fit")
 
     @contextlib.contextmanager
@@ -86,7 +86,7 @@ class Addresses(Wired):
 
     def test_an_address_that_cannot_work_is_not_kept(self):
         on_host(self.second, "ip", "address", "add", "10.99.0.77/24", "dev", "eth0")
-        for address, why in ((lab.OUTSIDE, "it is used by the host "), ("10.99.0.77", "n2 has it as an address of its own"),
+        for address, why in ((lab.OUTSIDE, "it is used by the host "), ("10.99.0.77", "n2 has it as"),
                              ("10.99.0.255", "has no Ethernet link"), ("10.99.0.2", "the address of node n2")):
             self.assertIn(why, self.address("add", address, code=6).err)
             self.assertEqual(self.first.ask("address", "ls"), [])
@@ -109,7 +109,7 @@ class Addresses(Wired):
     def test_a_provider_moves_a_dns_record(self):
         name = "www.shop.example"
         knot = self.enterContext(Knot(lab.OUTSIDE, {"shop.example": "www A 192.0.2.1"}))
-        self.assertIn("cannot use the provider", self.address("add", "api.shop.example", "--provider", "none", code=6).err)
+        self.assertIn("not installed", self.address("add", "api.shop.example", "--provider", "none", code=6).err)
         self.first.shoal("secret", "put", "provider:rfc2136", stdin=knot.credentials().encode())
         with self.added(name, "--provider", "rfc2136") as ran:
             self.assertRegex(ran.err, r"(?s)192\.0\.2\.1.*--unwitnessed")

@@ -1,4 +1,4 @@
-"""A replicated service is called at a floating address, while the node that holds the address fails or hands it over."""
+"""A replicated service is called at a floating address, while its holder fails or hands it over."""
 import contextlib
 import json
 import socket
@@ -15,11 +15,13 @@ from violations import Violation
 PORTS = (80, 8080)
 WEB = {"image": make_image.NAME, "restart": "always", "ports": ["8080:9000"], "deploy": {"replicas": 2},
        "command": ["sh", "-c", "trap exit TERM; echo web > /tmp/index.html; httpd -f -p 9000 -h /tmp & wait"],
-       "healthcheck": {"test": "wget -qO- 127.0.0.1:9000", "interval": "10s", "start_period": "60s", "start_interval": "250ms"},
+       "healthcheck": {"test": "wget -qO- 127.0.0.1:9000", "interval": "10s", "start_period": "60s",
+                       "start_interval": "250ms"},
        "x-shoal": {"routes": [{"host": "*", "port": 9000, "tls": "off"}]}}
 FIREWALL = "".join(f"table inet agents {{ chain {hook} {{ type filter hook {hook} priority 0; "
                    "th dport 7373 drop; th sport 7373 drop; }; }\n" for hook in ("input", "output"))
-LOSSES = {"power-cut": "power cut", "cut": "cut", "partition": "partition", "kill-agent": "agent kill", "freeze": "freeze"}
+LOSSES = {"power-cut": "power cut", "cut": "cut", "partition": "partition", "kill-agent": "agent kill",
+          "freeze": "freeze"}
 ACTIONS = sorted([*LOSSES, "drain", "firewall", "move", "reboot", "restart-agent"])
 
 
@@ -33,7 +35,8 @@ class Floating:
 
     def start(self):
         self.fleet.boot()
-        self.fleet.members[0].shoal("up", "-y", "-", stdin=json.dumps({"name": "shop", "services": {"web": WEB}}).encode())
+        project = {"name": "shop", "services": {"web": WEB}}
+        self.fleet.members[0].shoal("up", "-y", "-", stdin=json.dumps(project).encode())
         self.fleet.members[0].shoal("address", "add", "-y", FLOATING)
 
     def answers_from(self, nodes):
@@ -49,7 +52,7 @@ class Floating:
         for member in self.fleet.members:
             address, = get(member, "/v1/addresses")
             seen = address["state"], address["node"], {node["state"] for node in address["nodes"]}
-            assert seen == ("up", holder.name, {"fit"}), f"Address: it is on {holder.name}, and {member.name} sees {address}"
+            assert seen == ("up", holder.name, {"fit"}), f"Address: {holder.name} has it; {member.name} sees {address}"
             assert job(member, "shop/web")["release"]["steady"], f"{member.name} sees replicas change"
             assert {link["way"] for link in member.ways()} == {"tunnel"}, f"{member.name} lacks a tunnel"
         assert sum(len(member.containers()) for member in self.fleet.members) == 2, "there are not two containers"
