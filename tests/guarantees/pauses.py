@@ -2,14 +2,13 @@
 import contextlib
 import json
 import socket
-import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import make_image
 from fleet import Fleet, job
 from teams.scenario import page
 from violations import Violation
+from visitors import visitors
 
 # Each start is recorded. The port 9001 echoes, for connections that stay open.
 SERVER = """trap exit TERM; echo $$NAME >> /records/starts; mkdir /tmp/login; echo $$NAME > /tmp/login/index.html
@@ -67,24 +66,12 @@ class Pauses:
 
     @contextlib.contextmanager
     def visited(self):
-        done = threading.Event()
-
-        def visit(member):
-            requests = 0
-            while not done.wait(0.1):
-                requests += self.ask(member)
-            return requests
-
-        with ThreadPoolExecutor(len(self.fleet.members)) as pool:
-            clients = {member.name: pool.submit(visit, member) for member in self.fleet.members}
-            try:
-                yield
-            finally:
-                done.set()
+        with visitors(self.fleet.members, self.ask, 0.1) as clients:
+            yield
         for name, client in clients.items():
             if client.exception():
                 raise Violation("Stalls", f"a request to {name} was lost: {client.exception()!r}")
-            self.counts["requests"] += client.result()
+            self.counts["requests"] += sum(client.result())
 
     def choose(self, _, draw):
         return "pause", lambda: self.pause(draw.choice(self.fleet.members), draw.choice([1, 2, 3, 5, 8, 8]))

@@ -4,12 +4,11 @@ import http.client
 import json
 import socket
 import ssl
-import threading
 from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
 
 import make_image
 from fleet import get, job
+from visitors import visitors
 
 JOB, REPLICAS = "shop/web", 3
 # An unhealthy version serves its page too, so a client notices if it gets traffic.
@@ -82,22 +81,11 @@ class Website:
     @contextlib.contextmanager
     def visited(self, may_lose):
         """Clients call every member meanwhile. They may see only the good versions from before and after."""
-        done, before = threading.Event(), self.good
-
-        def visit(member):
-            pages = Counter()
-            while not done.wait(0.25):
-                pages[page(member)] += 1
-            return pages
-
-        with ThreadPoolExecutor(len(self.fleet.members)) as pool:
-            clients = {member.name: pool.submit(visit, member) for member in self.fleet.members}
-            try:
-                yield
-            finally:
-                done.set()
+        before = self.good
+        with visitors(self.fleet.members, page, 0.25) as clients:
+            yield
         for name, client in clients.items():
-            pages = client.result()
+            pages = Counter(client.result())
             lost = {text for text in pages if text.startswith("[")}
             assert set(pages) - lost <= {before, self.good}, f"{name} has served a wrong version: {pages}"
             assert may_lose or not lost, f"{name} has lost requests: {pages}"
