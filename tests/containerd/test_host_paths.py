@@ -124,14 +124,19 @@ class HostPaths(ProcessTest):
         flags = [word for path in ("/usr", "/lib", "/lib64") for word in ("-v", f"{path}:{path}:ro")]
         self.assertEqual(self.output(flags, "/usr/bin/python3", "-c", script).split(), ["38", "40", "38", "40"])
 
-    def test_a_missing_timezone_file_is_made_from_the_link(self):
+    def timezone_after(self, command):
         self.agent.terminate()
         # Only the agent sees this /etc, which has no `timezone`.
-        self.agent.inside = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs none /etc && "
-                             'ln -s ../usr/share/zoneinfo/Asia/Tokyo /etc/localtime && exec "$@"', "sh"]
+        self.agent.inside = ["unshare", "--mount", "sh", "-c",
+                             f'mount -t tmpfs none /etc && {command} /etc/localtime && exec "$@"', "sh"]
         self.agent.start()
-        flags = ["-u", "1234", "-v", "/etc/timezone:/etc/timezone:ro"]
-        self.assertEqual(self.output(flags, "cat", "/etc/timezone"), "Asia/Tokyo\n")
+        return self.output(["-u", "1234", "-v", "/etc/timezone:/etc/timezone:ro"], "cat", "/etc/timezone")
+
+    def test_a_missing_timezone_file_is_made_from_the_link(self):
+        self.assertEqual(self.timezone_after("ln -s ../usr/share/zoneinfo/Asia/Tokyo"), "Asia/Tokyo\n")
+
+    def test_a_missing_timezone_file_is_empty_without_a_link(self):
+        self.assertEqual(self.timezone_after("echo TZif >"), "")
 
     def test_every_user_of_a_pod_can_write_to_a_claim(self):
         def writer(user):

@@ -77,6 +77,10 @@ class Ageing(PullTest):
         pull("app", 5)
         until(lambda: before - self.names(a) == {f"{registry.host}/app:1"}, "one tag is removed", a)
 
+    def test_the_disk_of_images_is_measured_before_the_first_image(self):
+        a, = self.nodes_with("a")
+        self.shows(a, ["node", "inspect", "a"], "images disk")
+
     def test_an_image_of_a_prefix_token_runs_only_in_its_projects(self):
         a, = self.nodes_with("a")
         token = self.succeeds(a, "access", "add", "ci", "--role", "deploy", "--project", "pr-*").out.strip()

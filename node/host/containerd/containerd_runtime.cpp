@@ -9,6 +9,7 @@
 #include "node/host/containerd/exec/check.h"
 #include "node/host/containerd/exec/exec_start.h"
 #include "node/host/containerd/freezer.h"
+#include "node/host/containerd/images/blob_files.h"
 #include "node/host/containerd/lane.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/containerd/mounts/socket_mounts.h"
@@ -291,7 +292,9 @@ private:
             if (!site_->connected) co_return;
             stock = co_await look_around();
         }
-        if (!site_->closed) compare(*stock);
+        if (site_->closed) co_return;
+        compare(*stock);
+        co_await learn_storage(*site_);
     }
 
     // They go before anything is told, and so before anything starts that may want their volumes.

@@ -144,10 +144,9 @@ bool write_zone_name(const std::string& pin) {
     auto link = fs::read_symlink("/etc/localtime", error).string();
     if (error == std::errc::no_such_file_or_directory) link = "zoneinfo/Etc/UTC";
     const auto at = link.rfind(kZones);
-    if (at == std::string::npos) return false;
     fs::create_directories(fs::path{pin}.parent_path(), error);
     std::ofstream file{pin};
-    file << link.substr(at + kZones.size()) << '\n';
+    if (at != std::string::npos) file << link.substr(at + kZones.size()) << '\n';
     file.close();
     return file && ::chmod(pin.c_str(), 0644) == 0;
 }

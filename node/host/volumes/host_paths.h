@@ -32,7 +32,7 @@ namespace shoal::host::volumes {
                                        bool create, const std::string& pin);
 
 // Writes to `pin` what /etc/timezone would contain, which Debian 13 no longer has. Returns false if
-// that fails, or if /etc/localtime does not name a zone.
+// that fails. If /etc/localtime is no link to a zone, the file is empty, so programs ignore it.
 [[nodiscard]] bool write_zone_name(const std::string& pin);
 
 // Unmounts and removes all pins in `folder`, and the folder. Never deletes what they lead to.
