@@ -173,14 +173,16 @@ class LookUps(RegistryTest):
         registry = self.registry()
         old = registry.manifest["digest"]
         names = [f"{registry.host}/{name}" for name in ("x:1", "y:1", "z")]
-        self.apply(self.agent, name="web", image=names[0], replicas=0,
+        self.apply(self.agent, name="web", image=names[0], replicas=0, ttl_ms=3_600_000,
                    containers=[{"name": "tagged", "image": names[1]}, {"name": "fixed", "image": f"{names[2]}@{old}"}])
         new = registry.add(MANIFEST, **json.loads(registry.content[old]), annotations={"version": "2"})
         registry.tag("1", new)
+        expires = self.job(self.agent, "web")["expires"]
 
         def digests_after(code, *words):
             self.ends(code, *words, "-d", "web")
             job = self.job(self.agent, "web")
+            self.assertEqual(job["expires"], expires, words)
             return [one["image"].partition("@")[2] for one in (job, *job["containers"])]
         self.assertEqual(digests_after(0, "restart"), [old] * 3)
         self.assertEqual(digests_after(0, "restart", "--pull"), [new["digest"], new["digest"], old])

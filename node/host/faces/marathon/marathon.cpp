@@ -121,6 +121,7 @@ WriteCallback answering_deployment(const FaceCall& call, const std::string& name
 // Reads the definition on top of `base` and submits the job. `base` has no image if it is new.
 void submit_app(const FaceCall& call, const json& definition, job::Spec base) {
     const WriteOptions options{.if_absent = base.container.image.empty()};
+    base.expires = {};  // An update restarts the time to live.
     auto app = api::marathon::read_app(definition, std::move(base));
     if (!app.refusals.empty()) return call.respond(refusal(422, join(app.refusals, ". ")));
     const auto done = [respond = call.respond, cluster = call.cluster(), name = app.spec.name,

@@ -123,7 +123,8 @@ OperationResult<std::vector<std::string>> apply_images(const Member& member,
         return reject(no_ttl_error(spec.name));
     }
     if (auto refused = store_platforms(member.sight(), spec)) return reject(std::move(*refused));
-    job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
+    // Only a stored job that is restarted with new images comes with its expiry.
+    if (spec.expires == WallTime{}) job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     spec.route_state = {};
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
