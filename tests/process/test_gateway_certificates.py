@@ -132,6 +132,19 @@ class Certificates(AcmeTest):
         self.shoal("gateway", "set", f"acme-ca={self.root}/keys.crt")
         self.everywhere(200, "api.test", headers=token)
 
+        def use_key_sets(*queries):
+            url = f"https://127.0.0.1:{server.server_port}/keys.json"
+            self.route(*({"host": f"k{query[1:]}.test", "auth": {"jwt": {"keys": url + query}}} for query in queries))
+            for query in filter(None, queries):
+                self.everywhere(200, f"k{query[1:]}.test", headers=token)
+
+        # Of nine unused key sets, the oldest is deleted.
+        use_key_sets(*(f"?{number}" for number in range(8)))
+        use_key_sets("?8")
+        os.remove(os.path.join(self.root, "keys.json"))
+        use_key_sets("", "?0")
+        self.everywhere(503, "k.test", headers=token)
+
 
 if __name__ == "__main__":
     main()

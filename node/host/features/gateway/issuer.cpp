@@ -48,6 +48,24 @@ CertificateStatus actual_status(CertificateStatus status, const Derived& derived
     return status;
 }
 
+// The newest ones stay, so that a rollback works while their server is down.
+void delete_unused_key_sets(Member& member, const Snapshot& snapshot) {
+    constexpr std::size_t kUnusedKept = 8;
+    const auto& cluster = member.cluster();
+    if (!cluster.view().reaches_half()) return;
+    std::vector<std::string> unused;
+    for (const auto& [hash, body] : read_entries(cluster, kKeySetPrefix)) {
+        unused.push_back(kKeySetPrefix + hash);
+    }
+    for (const auto& [key, entry] : snapshot.wanted.table.entries) {
+        std::erase(unused, key_set_key(entry.route.auth.jwt_keys));
+    }
+    std::ranges::sort(unused, {}, [&](const auto& key) { return cluster.store().find(key)->wall; });
+    for (std::size_t i = 0; i + kUnusedKept < unused.size(); ++i) {
+        write_entry(member, unused[i], std::nullopt);
+    }
+}
+
 }  // namespace
 
 void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
@@ -224,7 +242,12 @@ void Issuer::watch_host(const std::string& host, const Snapshot& snapshot) {
 }
 
 void Issuer::check_key_set(const std::string& url, const Snapshot& snapshot) {
-    if (!takes_turn(url, kKeySetInterval)) return;
+    const auto* stored = member_.cluster().store().find(key_set_key(url));
+    const bool is_missing = stored == nullptr || stored->tombstone;
+    if (!takes_turn(url, kKeySetInterval) &&
+        !(is_missing && takes_turn(url, kWritePause, "missing ")))
+        return;
+    if (is_missing) delete_unused_key_sets(member_, snapshot);
     auto work = [url, ca = snapshot.ca, other = snapshot.wanted.settings.acme_ca,
                  is_wanted = is_wanted_] {
         return fetch_key_set(url, chain_of(ca) + other, [&] { return is_wanted->load(); });
