@@ -121,6 +121,7 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreOrder, "IgnoreOrder", {"S20"}},
         {Mutant::ForgetSlotOwner, "ForgetSlotOwner", {"L3"}},
         {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}, 5},
+        in_scenario("late-return", Mutant::AdmitOutdatedNode, "AdmitOutdatedNode", {"H1"}),
         {Mutant::KeepOldBodies, "KeepOldBodies", {"S33"}},
         {Mutant::KeepDeletedBodies, "KeepDeletedBodies", {"S33"}},
         {Mutant::DeleteNeededFiles, "DeleteNeededFiles", {"S50"}},

@@ -27,6 +27,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"expiry", run_expiry, 6},
         {"shares", run_shares, 30},
         {"stalls", run_stalls, 7},
+        {"late-return", run_late_return, 6},
         {"platforms", run_platforms, 30},
         {"history", run_history, 4},
         {"hooks", run_hooks, 6},

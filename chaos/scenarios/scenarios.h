@@ -73,6 +73,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_secrets(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_shares(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_stalls(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_late_return(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_platforms(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_tree(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_trust_absence(const ScenarioOptions& options);

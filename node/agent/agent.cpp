@@ -5,6 +5,7 @@
 #include "node/agent/facts.h"
 #include "node/agent/job_writes.h"
 #include "node/agent/node_settings.h"
+#include "node/agent/outdated.h"
 #include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
 #include "node/agent/trust_routing.h"
@@ -94,7 +95,8 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const trust::Request& request) { errands_.push_back(trust::Input{request}); },
         [&](const auto& event) { on(now, event, out); },
     };
-    if (!refuse_untrusted(input, out)) std::visit(route, input);
+    if (!refuse_untrusted(input, out) && !refuse_outdated(now, input, *this, upkeep_.outdated, out))
+        std::visit(route, input);
     run_errands(now, out);
     if (maintenance_.advance(now, placement_.view())) {
         if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {
@@ -394,8 +396,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
         bury_the_long_dead(now);
         forget_the_gone();
         if (placement_.settled() && advances_horizon(now, placement_.view())) {
-            auto write =
-                store::advance_horizon(store_.map(), upkeep_.deletions_kept, wall_.time, {});
+            auto write = store::advance_horizon(store_.map(), upkeep_.deletions_kept, wall_.time,
+                                                forgotten_nodes(store_, placement_.view()));
             if (write) errands_.push_back(store::Input{std::move(*write)});
         }
         // The node that wrote a job may have stopped before it deleted them, or be an older one.

@@ -6,6 +6,7 @@
 #include "node/agent/image_weight.h"
 #include "node/agent/job_writes.h"
 #include "node/agent/node_settings.h"
+#include "node/agent/outdated.h"
 #include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
 #include "node/agent/tokens.h"
@@ -411,6 +412,7 @@ void Agent::weigh_image(ByteView record) {
 }
 
 void Agent::tell_placement(const store::EntryChanged& changed) {
+    if (changed.key == store::kHorizonKey) upkeep_.outdated = read_outdated(store_);
     if (auto ticket = ticket_change_of(changed)) errands_.push_back(trust::Input{*ticket});
     if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
     queue_secret(errands_, changed.key, store_);

@@ -4,6 +4,7 @@ import pathlib
 import time
 
 from harness import ProcessTest, main, until
+from state_size import measured_node, stored_bytes
 
 FILE = b"""
 services:
@@ -61,6 +62,45 @@ class Absence(ProcessTest):
         self.assertIn("left", a.standings().values())
         self.days.write_text("." * 23)
         self.assertEqual((a.standings(), self.get("status")["nodes"]["left"]), ({"a": "alive"}, 0))
+
+
+class LateReturn(ProcessTest):
+    def test_a_node_that_has_missed_forgotten_deletions_is_refused_until_it_is_reset(self):
+        days = pathlib.Path(self.root, "days")
+        inside = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={days}", "DAY_LATER_BOTH=1",
+                  "SHOAL_TEST_LIMIT_DIVISOR=200"]  # The newest 50 deletions are kept.
+        a, b = self.joined(*(measured_node(self, name, inside) for name in "ab"))
+
+        def succeeds(node, line, **more):
+            ran = node.cli(*line.split(), **more)
+            self.assertEqual(ran.code, 0, ran)
+
+        succeeds(b, "run --name db --constraint node.name==b -v data:/data example/db")
+        succeeds(b, "access add ci --role admin")
+        volume, = pathlib.Path(b.data).glob("volumes/*/data/0")
+        (volume / "rows").write_text("kept")
+        until(lambda: self.job(a, "db") and a.api("GET", "/v1/access")[1], "a knows both", a)
+        b.kill()
+        self.all_see([a], b, "agent-down")
+        for line in ("node forget b -y", "rm db -y", "access rm ci"):
+            succeeds(a, line)
+        for number in range(60):
+            self.assertEqual(a.api("PUT", f"/v1/kv/{number}", {"value": "x"})[0], 200)
+            self.assertEqual(a.api("DELETE", f"/v1/kv/{number}")[0], 200)
+        stored = stored_bytes(a)
+        days.write_text("." * 175)
+        until(lambda: stored_bytes(a) != stored, "the horizon is written", a)
+
+        b.start()
+        self.shows(b, ["status"], "this node is refused", "shoal stop", "shoal reset")
+        self.shows(a, ["status"], "is refused: it was forgotten")
+        self.assertNotEqual(b.cli("--node", "a", "ls").code, 0)
+        succeeds(b, "stop db")
+        until(lambda: b.cli("reset", "-y").code == 0, "b is reset", b)
+        succeeds(b, f"join {a.address} --token-file -", stdin=self.token_of(a).encode())
+        self.shows(a, ["volume", "ls"], "data")
+        self.assertEqual((self.job(a, "db"), a.api("GET", "/v1/access")[1]), (None, []))
+        self.assertEqual((volume / "rows").read_text(), "kept")
 
 
 if __name__ == "__main__":

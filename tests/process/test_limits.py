@@ -3,6 +3,7 @@ import os
 import pathlib
 
 from harness import ProcessTest, main, until
+from state_size import measured_node, stored_bytes
 from webhook_receiver import Receiver
 
 
@@ -12,7 +13,7 @@ class Limits(ProcessTest):
         self.day = pathlib.Path(self.root, "day")
         inside = ["env", f"SHOAL_TEST_LIMIT_DIVISOR={divisor}", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"],
                   f"DAY_LATER_FILE={self.day}", "DAY_LATER_WALL=1"]
-        return self.joined(*(self.node(name, inside=inside) for name in names))
+        return self.joined(*(measured_node(self, name, inside) for name in names))
 
     def warnings(self, node):
         details = node.api("GET", "/v1/status")[1].get("warning_details", [])
@@ -73,6 +74,26 @@ class Limits(ProcessTest):
         self.assertEqual(self.warnings(a), "")
         self.assertEqual(a.cli("access", "add", "new", "--role", "read").code, 0)
         self.assertEqual([one["name"] for one in a.api("GET", "/v1/access")[1]], ["new", "recent"])
+
+    def test_join_tokens_warn_and_those_that_a_revocation_has_ended_are_removed(self):
+        a, _ = self.lowered(100, "a", "b")
+        self.assertEqual(a.cli("cluster", "secure", "-y").code, 0)
+        kinds = (("/v1/tokens", {}), ("/v1/access/{}", {"role": "read"}))
+        self.assertEqual(self.fill(a, "POST", *kinds[0]), 10)
+        for number in range(10):
+            self.assertEqual(a.api("POST", f"/v1/access/t{number}", {"role": "read"})[0], 200)
+        self.assertEqual(a.cli("node", "revoke", "b", "-y").code, 0)
+        self.assertEqual(self.warnings(a), "")
+
+        def shrinks(name, path, body):
+            before = stored_bytes(a)
+            self.assertEqual(a.api("POST", path.format(name), body)[0], 200)
+            return stored_bytes(a) < before
+
+        self.assertEqual([shrinks("today", *kind) for kind in kinds], [False, False])
+        self.day.touch()
+        self.assertEqual([shrinks("tomorrow", *kind) for kind in kinds], [True, True])
+        self.assertEqual([one["name"] for one in a.api("GET", "/v1/access")[1]], ["today", "tomorrow"])
 
     def test_blocks_and_registered_services(self):
         a, = self.lowered(100, "a")

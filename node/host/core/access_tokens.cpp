@@ -1,5 +1,6 @@
 #include "node/host/core/access_tokens.h"
 
+#include "node/agent/outdated.h"
 #include "node/api/access_token.h"
 #include "node/api/content.h"
 #include "node/base/ascii.h"
@@ -18,6 +19,9 @@
 
 namespace shoal::host {
 namespace {
+
+// For this long, an ended service token can still renew its registrations.
+constexpr std::int64_t kEndedTokenKeptMs = 86'400'000;
 
 Digest hash_of_token(const Member& member, std::string_view text) {
     return member.sight().signer.digest(
@@ -52,14 +56,22 @@ std::optional<access::Grant> grant_from_relay(const std::string& text) {
     return std::move(*grant);
 }
 
+// Such a node still accepts tokens that were removed.
+bool is_from_outdated_node(const Node& node, const http::Request& request) {
+    const auto* relay = std::get_if<http::RelayPeer>(&request.peer);
+    return relay != nullptr && node.member() != nullptr &&
+           agent::read_outdated(node.member()->cluster().store()).contains(relay->node);
+}
+
 // A node below this level refuses the token.
 std::uint32_t level_of_grant(const access::Grant& grant) {
     return access::has_project_pattern(grant) ? kProjectReleaseLevel : kAccessLevel;
 }
 
-std::vector<std::string> stored_token_names(const Member& member) {
+}  // namespace
+
+std::vector<std::string> stored_token_names(const Member& member, const std::string& prefix) {
     std::vector<std::string> out;
-    const auto prefix = access_token_key("");
     const auto& entries = member.cluster().store().map().all();
     for (auto at = entries.lower_bound(prefix);
          at != entries.end() && at->first.starts_with(prefix); ++at) {
@@ -68,8 +80,6 @@ std::vector<std::string> stored_token_names(const Member& member) {
     }
     return out;
 }
-
-}  // namespace
 
 std::string access_token_key(std::string_view name) {
     return std::string{"access/"}.append(name);
@@ -87,7 +97,7 @@ std::optional<access::TokenRecord> find_access_token(const Member& member, std::
 
 std::vector<access::TokenRecord> all_access_tokens(const Member& member) {
     std::vector<access::TokenRecord> out;
-    for (const auto& name : stored_token_names(member)) {
+    for (const auto& name : stored_token_names(member, access_token_key(""))) {
         auto record = find_access_token(member, name);
         if (record) out.push_back(std::move(*record));
     }
@@ -112,15 +122,31 @@ std::size_t access_token_limit() {
 
 std::size_t count_access_tokens(const Member& member) {
     // Reading a token verifies its signature, which is too slow for every status request.
-    const auto stored = stored_token_names(member).size();
+    const auto stored = stored_token_names(member, access_token_key("")).size();
     if (stored < access_token_limit() / 2) return stored;
     auto tokens = all_access_tokens(member);
     std::erase_if(tokens, [&](const auto& one) { return one.has_expired(member.clock().wall()); });
     return tokens.size();
 }
 
+void remove_ended_tokens(Member& member, const std::string& prefix) {
+    const WallTime now = member.clock().wall();
+    for (const auto& name : stored_token_names(member, prefix)) {
+        const auto key = prefix + name;
+        const auto& version = *member.cluster().store().find(key);
+        const auto entry = trust::open_ended_entry(member.cluster().trust().list(), key,
+                                                   version.body.view(), member.sight().signer);
+        // A new token also looks ended until the member list that it refers to has arrived.
+        if (!entry || std::max(entry->ended, version.wall).ms > now.ms - kEndedTokenKeptMs)
+            continue;
+        member.write({.key = key, .submission = WriteOptions{}.submission, .wall = now},
+                     [](const store::WriteDone& /*written*/) {});
+    }
+}
+
 void remove_expired_access_tokens(Member& member) {
-    const WallTime yesterday{member.clock().wall().ms - 86'400'000};
+    remove_ended_tokens(member, access_token_key(""));
+    const WallTime yesterday{member.clock().wall().ms - kEndedTokenKeptMs};
     for (const auto& token : all_access_tokens(member)) {
         if (!token.has_expired(yesterday)) continue;
         write_access_token(member, token.grant.name, std::nullopt, {},
@@ -169,7 +195,6 @@ std::optional<access::Grant> verify_access_token(const Node& node, std::string_v
 }
 
 std::optional<access::Grant> verify_ended_service_token(const Node& node, std::string_view text) {
-    constexpr std::int64_t kGraceMs = 86'400'000;
     const Member* member = node.member();
     const auto name = api::access_token_name(text);
     if (member == nullptr || name.empty()) return std::nullopt;
@@ -178,7 +203,8 @@ std::optional<access::Grant> verify_ended_service_token(const Node& node, std::s
     if (version == nullptr || version->tombstone) return std::nullopt;
     const auto entry = trust::open_ended_entry(member->cluster().trust().list(), key,
                                                version->body.view(), member->sight().signer);
-    if (!entry || node.clock().wall().ms - entry->ended.ms >= kGraceMs) return std::nullopt;
+    if (!entry || node.clock().wall().ms - entry->ended.ms >= kEndedTokenKeptMs)
+        return std::nullopt;
     auto record = token_record_in(entry->payload, name);
     if (!record || record->grant.role != access::Role::Service) return std::nullopt;
     if (!is_token_of(*member, *record, text)) return std::nullopt;
@@ -192,7 +218,7 @@ std::optional<Caller> authenticate(const Node& node, const http::Request& reques
     if (is_stranger && http::is_login_request(request)) {
         caller.has_token = true;
         grant = access::Grant{"ui-login", access::Role::Read, {"ui-login"}};
-    } else if (is_stranger && !caller.has_token) {
+    } else if ((is_stranger && !caller.has_token) || is_from_outdated_node(node, request)) {
         grant.reset();
     } else if (caller.is_node()) {
         if (!request.caller.empty()) grant = grant_from_relay(request.caller);

@@ -40,7 +40,13 @@ struct IssuedToken {
 [[nodiscard]] std::size_t count_access_tokens(const Member& member);
 [[nodiscard]] std::size_t access_token_limit();
 
-// Removes the tokens that expired more than a day ago.
+// These two serve access tokens and join tokens, by the prefix of their keys. The second removes
+// those that a revocation ended over a day ago. The revocation stays in the member list.
+[[nodiscard]] std::vector<std::string> stored_token_names(const Member& member,
+                                                          const std::string& prefix);
+void remove_ended_tokens(Member& member, const std::string& prefix);
+
+// Removes the tokens that expired or were ended more than a day ago.
 void remove_expired_access_tokens(Member& member);
 
 // Without an entry, the token is removed.

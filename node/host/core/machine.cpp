@@ -15,6 +15,7 @@ agent::Config agent_config() {
     agent::Config out;
     out.store.keys_max = lowered_in_tests(out.store.keys_max);
     out.store.own.live_keys = lowered_in_tests(out.store.own.live_keys);
+    out.deletions_kept.count = lowered_in_tests(out.deletions_kept.count);
     return out;
 }
 

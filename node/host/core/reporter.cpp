@@ -48,6 +48,19 @@ std::string changed_job_event(const ClusterView& cluster, const agent::EntryChan
     return out;
 }
 
+constexpr Duration kOutdatedWarned = std::chrono::minutes{5};
+
+std::string outdated_warning(const store::Notice& notice) {
+    const bool is_self = notice.kind == store::NoticeKind::SelfOutdated;
+    return (is_self ? "this node is refused by the member at " + notice.detail
+                    : "the node at " + notice.detail + " is refused") +
+           ": it was forgotten, and its state is so old that it could bring back deleted jobs, "
+           "tokens and secrets; on " +
+           (is_self ? "this" : "that") +
+           " node, run 'shoal stop' for its jobs ('shoal rm' for global ones), then 'shoal reset', "
+           "which keeps its volumes, and 'shoal join'";
+}
+
 }  // namespace
 
 Reporter::Reporter(const Clock& clock, EventLog& log, Endpoint advertised)
@@ -251,6 +264,9 @@ void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
             break;
         case store::NoticeKind::PeerOutdated:
         case store::NoticeKind::SelfOutdated:
+            warnings_.set("outdated", {"outdated-node", outdated_warning(effect)},
+                          clock_.now() + kOutdatedWarned);
+            warn_limited("outdated", outdated_warning(effect));
             break;
     }
 }

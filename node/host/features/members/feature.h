@@ -19,6 +19,7 @@ public:
     [[nodiscard]] Joiner& joiner() { return joiner_; }
 
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
+    [[nodiscard]] LimitUses limits(const Member& member) const override;
 
 private:
     Joiner joiner_;

@@ -1,10 +1,13 @@
 // The routes for join tokens. Without a member list, the only token is the cluster key.
 #include "node/api/values.h"
+#include "node/host/core/access_tokens.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/members/feature.h"
 #include "node/host/features/members/routes.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/lowered_limit.h"
 #include "trust/join_token.h"
 
 #include <algorithm>
@@ -67,8 +70,9 @@ void write_ticket(Member& member, trust::TokenId token, std::optional<Blob> entr
                  completing(member.cluster(), options.submission, "join token", std::move(done)));
 }
 
-// Removes the expired tokens, and returns whether another token is within the limit.
+// Removes the expired and ended tokens, and returns whether another token is within the limit.
 bool make_room_for_ticket(Member& member) {
+    remove_ended_tokens(member, std::string{trust::kTicketPrefix});
     std::size_t kept = 0;
     for (const auto& issued : all_tickets(member)) {
         if (issued.ticket.is_expired(member.clock().wall())) {
@@ -78,7 +82,7 @@ bool make_room_for_ticket(Member& member) {
             ++kept;
         }
     }
-    return kept < kJoinTokensMax;
+    return kept < lowered_in_tests(kJoinTokensMax);
 }
 
 void issue_ticket(const Call& call, trust::Ticket ticket) {
@@ -151,6 +155,17 @@ Result<trust::Ticket> requested_ticket(const Call& call) {
 }
 
 }  // namespace
+
+LimitUses MembersFeature::limits(const Member& member) const {
+    const auto limit = lowered_in_tests(kJoinTokensMax);
+    // Reading a token verifies its signature, which is too slow for every status request.
+    if (stored_token_names(member, std::string{trust::kTicketPrefix}).size() < limit / 2) return {};
+    auto tokens = all_tickets(member);
+    std::erase_if(tokens,
+                  [&](const auto& one) { return one.ticket.is_expired(member.clock().wall()); });
+    return {{"the cluster has many join tokens", tokens.size(), limit, "tokens",
+             "remove unused ones with 'shoal token rm'"}};
+}
 
 // Released clients send a GET, so this route also creates the default token.
 void show_join_token(const Call& call) {
