@@ -24,8 +24,8 @@ std::vector<NodeId> outdated_nodes(const Version& horizon) {
     return wire::decode<std::vector<NodeId>>(encoded.view()).value_or(std::vector<NodeId>{});
 }
 
-std::optional<Write> advance_horizon(const SharedMap& map, const DeletionsKept& kept,
-                                     WallTime wall, const std::map<NodeId, WallTime>& forgotten) {
+std::optional<Write> advance_horizon(const SharedMap& map, const DeletionsKept& kept, WallTime wall,
+                                     const std::map<NodeId, WallTime>& forgotten) {
     const WallTime limit{wall.ms - kept.time / std::chrono::milliseconds{1}};
     const std::size_t step = map.deleted() / kHorizonSteps + 1;
     if (map.deleted() < kept.count + step || !map.has_deleted(step, limit)) return std::nullopt;

@@ -180,9 +180,10 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
     if (flags->timeout) settings.timeout = *flags->timeout;
     settings.notice = [this](const std::string& line) { world_.err << printable(line) << '\n'; };
     const auto& traits = command.traits;
-    if (!traits.local || (traits.needs_node && traits.needs_node())) {
+    const bool asks_cluster = traits.needs_node && traits.needs_node();
+    if (!traits.local || asks_cluster) {
         const auto selected =
-            select_target(world_, {words_.context, traits.this_machine}, settings);
+            select_target(world_, {words_.context, traits.this_machine && !asks_cluster}, settings);
         if (!selected) return failed(selected.error());
     }
     Context context{world_, *flags, Client{std::move(settings)}, tail_};

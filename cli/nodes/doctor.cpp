@@ -3,6 +3,7 @@
 #include "cli/nodes/checks.h"
 #include "cli/nodes/docker_settings.h"
 #include "cli/nodes/docker_writers.h"
+#include "cli/nodes/failover.h"
 #include "cli/nodes/network_words.h"
 #include "cli/nodes/programs.h"
 #include "cli/text/human.h"
@@ -27,6 +28,8 @@ constexpr std::uint16_t kPort = 7373;
 
 struct DoctorArguments {
     std::string data_dir{};
+    bool failover = false;
+    std::string node{};
 };
 
 // The socket of the agent; empty if SHOAL_ADDR names only agents of other machines.
@@ -106,6 +109,11 @@ Outcome<Answer> local_status(Context& context) {
 }
 
 Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
+    if (arguments.failover) return forecast_failover(context, arguments.node);
+    if (!arguments.node.empty()) {
+        return failed({Exit::Usage, "examine " + arguments.node, "only --failover takes a node",
+                       "shoal doctor --failover " + arguments.node});
+    }
     if (!context.flags.node.empty()) {
         return failed({Exit::Usage, "examine " + context.flags.node,
                        "doctor checks only the machine that it runs on",
@@ -144,11 +152,16 @@ void add_doctor_command(Program& program) {
     auto command = program.command(
         program.root(), "doctor", "check that this machine can run shoal, and suggest fixes",
         [arguments](Context& context) { return doctor(context, *arguments); },
-        {.this_machine = true});
+        {.needs_node = [arguments] { return arguments->failover; }, .this_machine = true});
+    const auto failover = command.add_flag(
+        "--failover", arguments->failover,
+        "show what would happen if a node of the cluster failed, instead of checking this machine");
+    command.add_option("NODE", arguments->node, "node that fails, with --failover (default: each)");
     command
         .add_option("--data-dir", arguments->data_dir,
                     "data directory of the agent (default: the directory that the agent reports)")
-        .type_name("DIR");
+        .type_name("DIR")
+        .not_with(failover);
 }
 
 }  // namespace shoal::cli

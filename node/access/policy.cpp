@@ -75,6 +75,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/nodes/{name}", Permission::ViewState},
     {"DELETE", "/v1/nodes/{name}", Permission::Administer},
     {"GET", "/v1/links", Permission::ViewState},
+    {"GET", "/v1/failover", Permission::ViewState},
     {"GET", "/v1/rebalance", Permission::Administer},
     {"POST", "/v1/rebalance/moves", Permission::Administer},
     {"GET", "/v1/offers", Permission::ViewState},

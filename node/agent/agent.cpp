@@ -394,7 +394,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
         bury_the_long_dead(now);
         forget_the_gone();
         if (placement_.settled() && advances_horizon(now, placement_.view())) {
-            auto write = store::advance_horizon(store_.map(), upkeep_.deletions_kept, wall_.time, {});
+            auto write =
+                store::advance_horizon(store_.map(), upkeep_.deletions_kept, wall_.time, {});
             if (write) errands_.push_back(store::Input{std::move(*write)});
         }
         // The node that wrote a job may have stopped before it deleted them, or be an older one.

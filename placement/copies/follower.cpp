@@ -13,7 +13,6 @@ namespace shoal::placement {
 namespace {
 
 constexpr Duration kCopyTaskRetry = std::chrono::seconds{5};
-constexpr Duration kCopyCheckLasts = std::chrono::seconds{5};
 constexpr std::size_t kCopyErrorMax = 1024;
 
 // The group of that history, if its holder is present and sends rounds to this node.
@@ -155,15 +154,14 @@ void CopyFollower::advance_standby(CopyStep& step, CopyRecord copy, Progress& pr
 
 // Returns true while a takeover is under way.
 bool CopyFollower::take_over(CopyStep& step, CopyRecord& copy, Progress& progress) {
-    auto verdict = judge_takeover(step, copy, progress.fresh_at);
+    auto verdict =
+        judge_takeover({step.view, step.view.self, step.now, step.wall}, copy, progress.fresh_at);
     if (verdict.allowed && verdict.needs_gateway && step.now >= progress.gateway_until) {
         if (start(step, copy, progress, CopyTaskKind::CheckGateway)) return true;
         verdict = {.obstacle = "the standby's default gateway does not answer"};
     }
     copy.takeover_obstacle = verdict.obstacle;
-    // A link that has only just returned must not count: the holder may be about to answer.
-    const Duration delay = takeover_delay(step.view, copy) + verdict.patience +
-                           (verdict.needs_gateway ? kCopyCheckLasts : Duration{});
+    const Duration delay = takeover_delay(step.view, copy, verdict);
     if (progress.takeover.has_held(verdict.allowed, step.now, delay))
         promote(step, copy, progress, nullptr);
     return verdict.allowed;

@@ -56,7 +56,7 @@ std::string doubt_about_loss(const View& view, Instant now, const PeerView& hold
 }
 
 // Why the copy cannot replace the volumes; empty if it can.
-std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>& group,
+std::string doubt_about_copy(const TakeoverStep& step, const Published<GroupRecord>& group,
                              const CopyRecord& copy, std::optional<Instant> fresh_at,
                              Instant lost_at) {
     const View& view = step.view;
@@ -76,8 +76,8 @@ std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>&
         if (loss > std::chrono::milliseconds{group->options.max_loss_ms})
             return "the copy is older than max_loss";
     }
-    const auto obstacle = obstacle_for_group(view, view.self, volumes);
-    return obstacle.empty() ? "" : view.name_of(view.self) + " " + obstacle;
+    const auto obstacle = obstacle_for_group(view, step.standby, volumes);
+    return obstacle.empty() ? "" : view.name_of(step.standby) + " " + obstacle;
 }
 
 // True if the holder reports the loss of a volume that the standbys have, and runs no replica that
@@ -101,7 +101,7 @@ bool has_lost_its_data(const View& view, const Published<GroupRecord>& group) {
 }
 
 // The verdict while the holder is present. Its own report of the loss needs no witness.
-TakeoverVerdict judge_lost_directory(const CopyStep& step, const Published<GroupRecord>& group,
+TakeoverVerdict judge_lost_directory(const TakeoverStep& step, const Published<GroupRecord>& group,
                                      const CopyRecord& copy, std::optional<Instant> fresh_at) {
     const View& view = step.view;
     if (!is_in_sync_with(view, group.node) || !has_lost_its_data(view, group)) return {};
@@ -128,7 +128,7 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
     return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
 }
 
-TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
+TakeoverVerdict judge_takeover(const TakeoverStep& step, const CopyRecord& copy,
                                std::optional<Instant> fresh_at) {
     const View& view = step.view;
     const auto copies = copy_index(view).copies_of(copy.volumes.front().id);
@@ -153,13 +153,14 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
     out.needs_gateway = group->record->options.unwitnessed && view.members() == 2 &&
                         holder.standing == Standing::Unreachable && !holder.left_out;
     if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, step.now, holder);
+    out.lacks_witnesses = !out.obstacle.empty();
     if (out.obstacle.empty())
         out.obstacle = doubt_about_copy(step, *group, copy, fresh_at, time_of_loss(holder));
     out.allowed = out.obstacle.empty() && step.now - holder.since >= *patience;
     return out;
 }
 
-Duration takeover_delay(const View& view, const CopyRecord& copy) {
+Duration takeover_delay(const View& view, const CopyRecord& copy, const TakeoverVerdict& verdict) {
     const auto copies = copy_index(view).copies_of(copy.volumes.front().id);
     const auto ahead = std::count_if(copies.begin(), copies.end(), [&](const auto& other) {
         if (other->state != CopyState::Standby || other->round == 0) return false;
@@ -167,7 +168,9 @@ Duration takeover_delay(const View& view, const CopyRecord& copy) {
         if (other->history != copy.history) return other->as_of.ms > copy.as_of.ms;
         return std::tie(other->round, other->id) > std::tie(copy.round, copy.id);
     });
-    return kTakeoverSettles + kTakeoverStagger * ahead;
+    // A link that has only just returned must not count: the holder may be about to answer.
+    return kTakeoverSettles + kTakeoverStagger * ahead + verdict.patience +
+           (verdict.needs_gateway ? kCopyCheckLasts : Duration{});
 }
 
 bool may_have_missed_takeover(const View& view, const GroupRecord& group, Instant now) {

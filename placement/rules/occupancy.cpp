@@ -69,26 +69,32 @@ bool Occupancy::is_port_taken(const Usage& usage, const job::Spec& spec,
 }
 
 std::string Occupancy::obstacle(const NodeId& node, const job::Spec& spec) const {
+    return objection(node, spec).value_or(Reason{}).detail;
+}
+
+std::optional<Reason> Occupancy::objection(const NodeId& node, const job::Spec& spec) const {
     const NodeFacts& facts = view_.facts.at(node);
-    if (!facts.availability.is_open()) return closed_reason(facts);
+    if (!facts.availability.is_open()) return Reason{Filter::Draining, 0, 0, closed_reason(facts)};
     if (const auto reasons = unfit_by_facts(view_, node, spec); !reasons.empty()) {
-        return reasons.front().detail;
+        return reasons.front();
     }
     if (spec.per_node_max != 0 && replicas(node, spec.name) >= spec.per_node_max) {
-        return "has the maximum number of replicas";
+        return Reason{Filter::PerNodeMax, 0, 0, "has the maximum number of replicas"};
     }
     const Usage& usage = usage_of(node);
     const Resources need = reserved(spec);
-    if (usage.cpu_milli + need.cpu_milli > facts.capacity.cpu_milli) return "has too few free CPUs";
+    if (usage.cpu_milli + need.cpu_milli > facts.capacity.cpu_milli)
+        return Reason{Filter::Cpu, 0, 0, "has too few free CPUs"};
     if (usage.memory_bytes + need.memory_bytes > facts.capacity.memory_bytes) {
-        return "has too little free memory";
+        return Reason{Filter::Memory, 0, 0, "has too little free memory"};
     }
     for (const PortWish& wish : spec.container.ports) {
         if (is_port_taken(usage, spec, wish)) {
-            return "already uses port " + std::to_string(wish.host_port);
+            return Reason{Filter::Port, 0, 0,
+                          "already uses port " + std::to_string(wish.host_port)};
         }
     }
-    return {};
+    return std::nullopt;
 }
 
 }  // namespace shoal::placement

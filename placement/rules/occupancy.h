@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 namespace shoal::placement {
@@ -28,6 +29,8 @@ public:
     // Why the node would decline one more replica of the job, as in "is cordoned". Empty if
     // it would accept it. The node must have facts.
     [[nodiscard]] std::string obstacle(const NodeId& node, const job::Spec& spec) const;
+    // The same, with the kind of the obstacle.
+    [[nodiscard]] std::optional<Reason> objection(const NodeId& node, const job::Spec& spec) const;
 
 private:
     struct Usage {

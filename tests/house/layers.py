@@ -71,7 +71,7 @@ HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "providers router", "features/*", "faces", "faces/*", "daemon"),
-    "placement/": ("model", "rules", "coordinator executor", "controllers copies", ""),
+    "placement/": ("model", "rules", "coordinator executor", "controllers copies", "failover", ""),
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),

@@ -464,6 +464,7 @@ class Routes(DataRouteExamples, RouteTest):
 
     def nodes_that_go(self, a, b, c):
         self.ask(a, "GET /v1/nodes")
+        self.ask(a, "GET /v1/failover", query="?of=a")
         self.settles(a, "GET /v1/links", lambda here: [one["calls_from"] for one in here["links"]] == ["127.0.0.1"] * 2)
         self.apply(a, name="bound", image="x", constraints=["node.name == c"])
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="bound")

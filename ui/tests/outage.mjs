@@ -89,6 +89,16 @@ describe("the web page in an outage", () => {
     await page.getByRole("row", { name: /n3 current 3\.0 MiB/ }).waitFor();
   });
 
+  it("forecasts the failure of a node on the map", async () => {
+    await show(page, "");
+    const row = page.locator("[data-node=n3]");
+    await row.getByText("1 service would be down").click();
+    await row.getByText("x-shoal: {on_volume_node_loss: standby}").waitFor();
+    await page.getByText("shoal address add IP").waitFor();
+    await inspect(page, "forecast");
+    await show(page, "volumes");
+  });
+
   it("backs up, and reports the outcome after a reload", async () => {
     await write("saved");
     await button(await openDialog(page, "Back up"), "Back up").click();

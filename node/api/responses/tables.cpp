@@ -1,4 +1,5 @@
 // The table of fields of each response. A table must follow those of the types that it uses.
+#include "node/api/responses/failover.h"
 #include "node/api/responses/hosts.h"
 #include "node/api/responses/images.h"
 #include "node/api/responses/jobs.h"
@@ -370,6 +371,28 @@ static Table table_of(Volume& v) {
                  ROW(backup));
 }
 
+static Table table_of(Weakness& v) {
+    return table("Weakness", ROW(code), ROW(job).as("job").if_set(), ROW(detail), ROW(fix));
+}
+
+static Table table_of(JobFailover& v) {
+    return table("JobFailover", ROW(job).as("job"), ROW(outcome), ROW(detail), ROW(lost),
+                 ROW(remaining), ROW(replaced), ROW(after_ms).if_set(), ROW(data_loss_ms).if_set(),
+                 ROW(to).if_set());
+}
+
+static Table table_of(AddressFailover& v) {
+    return table("AddressFailover", ROW(address), ROW(node), ROW(survives));
+}
+
+static Table table_of(NodeFailover& v) {
+    return table("NodeFailover", ROW(node), ROW(standing), ROW(jobs), ROW(weaknesses));
+}
+
+static Table table_of(Failover& v) {
+    return table("Failover", ROW(nodes), ROW(omitted), ROW(absent), ROW(addresses), ROW(advice));
+}
+
 static Table table_of(PrunedImages& v) {
     return table("PrunedImages", ROW(removed), ROW(bytes), ROW(names));
 }
@@ -387,7 +410,7 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage, PrunedImages>();
+                  HostUsage, Failover, PrunedImages>();
     return kShapes;
 }
 
@@ -395,6 +418,7 @@ const Shapes& response_shapes() {
 template const Codec& codec_of<Drain>();
 template const Codec& codec_of<EndingSlot>();
 template const Codec& codec_of<Explanation>();
+template const Codec& codec_of<Failover>();
 template const Codec& codec_of<HostStats>();
 template const Codec& codec_of<HostUsage>();
 template const Codec& codec_of<JobDetails>();

@@ -4,9 +4,11 @@ import os
 import threading
 import time
 
+import make_image
 from copy_fixtures import copiers
 from data.actions import action, nodes, standby, storage
 from data.project import Settings, now
+from forecast import Forecast
 
 LONG_ABSENCE = 330  # seconds
 
@@ -142,6 +144,29 @@ def take_over(run, project, draw):
     with run.restarting(project), run.suffering("power cut", project.holder):
         run.follow_advice(project, project.standby, draw)
         run.fleet.eventually(project.check_writes, now())
+
+
+@action(nodes(2, 3), weight=1.5)
+def forecast_power_cut(run, project, draw):
+    """The node stays away until the forecast has come true, for its volumes and for a service that has none."""
+    def check_web():
+        assert [one["state"] for one in run.through.ask("ps", "web")] == ["healthy"] * replicas, "Recovery: web"
+
+    node, replicas = draw.choice([project.holder, project.holder, *run.fleet.members]), draw.choice([1, 3])
+    run.shoal("run", "-d", "--name", "web", "--init", "--replicas", str(replicas),
+              "--on-partition", draw.choice(["keep", "replace"]), make_image.NAME, "sleep", "1000000")
+    run.fleet.eventually(check_web)
+    for one in run.held_by(node):
+        if one.standby:
+            synchronize(run, one)  # The forecast does not know whether the standby has restarted since its last round.
+    run.let_pass(draw.choice([0, 12]))
+    asked, forecast = now(), Forecast(run.fleet, node, run.through)
+    for one in run.held_by(node):
+        if loss := forecast.jobs[one.job].get("data_loss_ms"):
+            one.copied |= one.checker().records_before(asked - loss / 1000)
+    with run.suffering("power cut", node):
+        forecast.compare(run.counts)
+    run.shoal("rm", "-y", "web")
 
 
 @action(nodes(3), standby("automatic"), weight=0.4)

@@ -3,10 +3,12 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { byName, counted, groupBy, replicaName } from "../core/format";
 import { slotState, toneOf } from "../core/health";
 import { href } from "../core/location";
+import type { Failover } from "../core/responses.gen";
 import type { ClusterNode, Slot } from "../core/types";
 import { type UsageSample, useUsage } from "../core/usage";
 import { Name, Panel, State } from "../parts/basics";
 import { DiskMeter, fullest, Meter } from "../parts/meters";
+import { Fixes, NodeForecast, useForecast } from "./failover";
 
 const ROWS_MAX = 50;
 const NAMED_REPLICAS_MAX = 500;
@@ -69,15 +71,18 @@ function NodeRow({
   slots,
   usage,
   hasNames,
+  forecast,
 }: {
   node: ClusterNode;
   slots: Slot[];
   usage: UsageSample;
   hasNames: boolean;
+  forecast?: Failover;
 }) {
   const disk = fullest(usage.hosts?.get(node.name));
   // A node that reports a disk and no container is idle.
   const used = usage.byNode.get(node.name) ?? (disk && { cpus: 0, memory: 0 });
+  const held = forecast?.addresses.filter((one) => one.node === node.name).map((one) => one.address) ?? [];
   return (
     <li class={`node ${toneOf(node.standing)}`} data-node={node.name}>
       <Name screen="nodes" name={node.name} />
@@ -86,6 +91,12 @@ function NodeRow({
       <Meter node={node} kind="memory" used={used} />
       <DiskMeter disk={disk} />
       <Squares hasNames={hasNames} slots={slots} isSilent={node.standing !== "alive"} />
+      {forecast && node.standing === "alive" && (
+        <div class="outlook">
+          <NodeForecast node={node.name} all={forecast} />
+          {held.length > 0 && <span class="held mono">holds {held.join(", ")}</span>}
+        </div>
+      )}
     </li>
   );
 }
@@ -124,6 +135,7 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
   const slotsOn = groupBy(running, placeOf);
   const unplaced = slotsOn.get("") ?? [];
   const usage = useUsage();
+  const forecast = useForecast(members.length > 1 ? "/v1/failover" : undefined);
   useSlides(running);
   const hasTiles = members.length > ROWS_MAX;
   const hasNames = !hasTiles && running.length <= NAMED_REPLICAS_MAX;
@@ -150,6 +162,7 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
                 slots={slotsOn.get(node.name) ?? []}
                 usage={usage}
                 hasNames={hasNames}
+                forecast={forecast}
               />
             ))}
           </ul>
@@ -159,6 +172,11 @@ export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot
         <div class="node unplaced">
           <span class="faint">Not placed</span>
           <Squares slots={unplaced} isSilent={false} hasNames={hasNames} />
+        </div>
+      )}
+      {forecast && forecast.advice.length > 0 && (
+        <div class="advice faint">
+          <Fixes weaknesses={forecast.advice} />
         </div>
       )}
     </Panel>

@@ -4,6 +4,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/nodes/address_watch.h"
 #include "node/host/features/nodes/cluster_routes.h"
+#include "node/host/features/nodes/failover_route.h"
 #include "node/host/features/nodes/forget_route.h"
 #include "node/host/features/nodes/maintenance_routes.h"
 #include "node/host/features/nodes/maintenance_views.h"
@@ -42,6 +43,7 @@ constexpr auto kNodeRoutes = std::to_array<Route>({
     {"GET", "/v1/nodes/{name}", Who::Member, "", "", "NodeDetails", "returns a node and its replicas", show_node},
     {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "forgets a node that will not come back", forget_node},
     {"GET", "/v1/links", Who::Member, "", "", "NodeLinks", "lists this node's connections to the other nodes", list_links},
+    {"GET", "/v1/failover", Who::Member, "of:text", "", "Failover", "forecasts what the failure of each node would do", show_failover},
     {"GET", "/v1/rebalance", Who::Member, "jobs:text", "", "moves:[Move] truncated:flag skipped:[text]", "returns the moves that would load the nodes evenly", show_rebalance_plan},
     {"POST", "/v1/rebalance/moves", Who::Member, kOfWrite, "job:text index:number epoch:number to:text from?:text", "Written name:text", "moves one replica to another node", move_replica},
 });

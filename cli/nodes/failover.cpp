@@ -1,0 +1,93 @@
+#include "cli/nodes/failover.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/text/text.h"
+#include "node/api/responses/failover.h"
+#include "node/base/ascii.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+Outcome<api::Failover> fetch_forecast(Client& client, const std::string& node) {
+    Request request{.wanted = "forecast a failover", .path = "/v1/failover"};
+    if (!node.empty()) request.query.emplace_back("of", node);
+    const auto answer = client.call(request);
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    return api::read_response<api::Failover>(answer->body);
+}
+
+Cell failover_cell(const std::string& outcome) {
+    if (outcome == "waits" || outcome == "blocked") return {outcome, Tone::Bad};
+    return {outcome, outcome == "starts-empty" ? Tone::Warning : Tone::Good};
+}
+
+std::string forecast_table(const Context& context, const api::Failover& forecast) {
+    Table table{{"IF THIS FAILS", "THEN", "OUTCOME", "DETAIL"}};
+    table.wrap_last_column(context.width());
+    for (const auto& node : forecast.nodes) {
+        for (const auto& [address, holder, survives] : forecast.addresses) {
+            if (holder != node.node) continue;
+            table.row(
+                {{holder},
+                 {address},
+                 failover_cell(survives ? "moves" : "waits"),
+                 {survives ? "another node takes the address" : "no other node can take it"}});
+        }
+        for (const auto& job : node.jobs) {
+            table.row({{node.node}, {job.job}, failover_cell(job.outcome), {job.detail}});
+        }
+        if (node.jobs.empty()) table.row({{node.node}, {}, {}, {"no service is affected"}});
+    }
+    return context.printed(table);
+}
+
+// Jobs with the same weakness share one entry.
+std::string weakness_list(const char* kind, const std::vector<api::Weakness>& weaknesses) {
+    std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::string>> grouped;
+    for (const auto& [code, job, detail, fix] : weaknesses) {
+        auto& jobs = grouped[{code, detail, fix}];
+        if (!job.empty() && std::ranges::count(jobs, job) == 0) jobs.push_back(job);
+    }
+    std::string out;
+    for (const auto& [weakness, jobs] : grouped) {
+        const auto& [code, detail, fix] = weakness;
+        out += fmt::format("\n{} {}{}{}: {}\n  fix: {}\n", kind, code, jobs.empty() ? "" : " of ",
+                           shoal::join(jobs, ", "), printable(detail), printable(fix));
+    }
+    return out;
+}
+
+}  // namespace
+
+Outcome<Exit> forecast_failover(Context& context, const std::string& node) {
+    auto forecast = fetch_forecast(context.client, node);
+    if (!forecast) return failed(forecast.error());
+    for (const auto& name : std::exchange(forecast->omitted, {})) {
+        const auto more = fetch_forecast(context.client, name);
+        if (!more) return failed(more.error());
+        std::ranges::copy(more->nodes, std::back_inserter(forecast->nodes));
+    }
+    View view{Json(api::write_response(*forecast)), {}, forecast_table(context, *forecast)};
+    std::vector<api::Weakness> weaknesses;
+    for (const auto& one : forecast->nodes) {
+        std::ranges::copy(one.weaknesses, std::back_inserter(weaknesses));
+        const bool stops_a_job = std::ranges::any_of(
+            one.jobs, [](const auto& job) { return failover_cell(job.outcome).tone == Tone::Bad; });
+        if (stops_a_job || !one.weaknesses.empty()) view.names.push_back(one.node);
+    }
+    if (!forecast->absent.empty())
+        view.text += fmt::format("\nalready down: {}\n", shoal::join(forecast->absent, ", "));
+    view.text +=
+        view.names.empty() ? "\nno weakness found\n" : weakness_list("weakness", weaknesses);
+    view.text += weakness_list("advice", forecast->advice);
+    print(view, context.flags.shape, context.world.out);
+    return view.names.empty() ? Exit::Ok : Exit::Unhealthy;
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,314 @@
+#include "placement/failover/forecast.h"
+
+#include "node/job/pod.h"
+#include "placement/coordinator/brake.h"
+#include "placement/copies/takeover.h"
+#include "placement/model/ledger.h"
+#include "placement/rules/copy_groups.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/occupancy.h"
+#include "placement/rules/pins.h"
+#include "placement/rules/release_rules.h"
+#include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
+#include "placement/rules/waiting.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::placement {
+namespace {
+
+constexpr const char* kAutomaticTakeover = "x-shoal: {on_volume_node_loss: standby}";
+
+// The view of a remaining member once it has reached its verdict.
+View view_after(View view, const NodeLoss& loss) {
+    view.unsynced = {};
+    if (loss.node == view.self) {
+        const auto next = std::ranges::find_if(
+            view.peers, [](const auto& peer) { return present(peer.second.standing); });
+        if (next == view.peers.end()) return view;
+        view.self = next->first;
+        view.peers.erase(next);
+        view.peers.try_emplace(loss.node);
+    }
+    view.see(loss.now, PeerChanged{loss.node, loss.verdict});
+    return view;
+}
+
+// When the brake will have given every replica of the silent nodes its turn.
+Instant end_of_braking(const View& view, Instant now) {
+    std::multimap<Instant, NodeId> silent;
+    for (const auto& [node, peer] : view.peers) {
+        if (peer.standing == Standing::Dead || peer.standing == Standing::Unreachable)
+            silent.emplace(peer.since, node);
+    }
+    Brake brake;
+    for (const auto& [since, node] : silent) {
+        brake.lost(since, node, view.members());
+    }
+    std::size_t slots = 0;
+    for (const auto& [slot, claims] : view.claims) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_live(claim.state) && brake.is_lost(owner.first)) ++slots;
+        }
+    }
+    for (std::size_t done = 0; done < slots && brake.holds(now); done += Brake::each_turn(slots)) {
+        now = brake.next_turn(now);
+    }
+    return now;
+}
+
+const job::Spec& replacement_of(const View& view, const SlotId& slot) {
+    const job::Spec& spec = *view.spec(slot.job);
+    const bool is_held = rollout_rules(view, spec).held || waits_with_fallback(view, spec) ||
+                         (needs_upkeep(view, spec) && is_kept_up(view, spec, slot.index));
+    return is_held ? held_template(view, spec, slot.index) : spec;
+}
+
+void add_weakness(JobForecast& job, Weakness weakness) {
+    if (std::ranges::count(job.weaknesses, weakness.fix, &Weakness::fix) == 0)
+        job.weaknesses.push_back(std::move(weakness));
+}
+
+class Forecaster {
+public:
+    Forecaster(const View& view, const NodeLoss& loss)
+        : before_(view),
+          loss_(loss),
+          after_(view_after(view, loss)),
+          occupancy_(view),
+          braked_until_(end_of_braking(after_, loss.now)) {
+        for (const auto& [node, facts] : view.facts) {
+            const bool stays = !facts.draining && facts.availability.departure == Departure::None;
+            if (node != loss.node && view.is_present(node) && facts.runtime && stays)
+                survivors_.push_back(node);
+        }
+    }
+
+    [[nodiscard]] std::map<std::string, JobForecast> forecast() {
+        for (const auto& [has_volumes, slot] : count_replicas()) {
+            JobForecast& job = jobs_[slot.job];
+            ++job.lost;
+            if (!replace(replacement_of(before_, slot), slot.index, job)) job.fate = Fate::Waits;
+        }
+        for (auto& [name, job] : jobs_) {
+            if (job.is_down()) {
+                mark_dependents(name);
+            } else if (job.fate != Fate::StartsEmpty) {
+                job.weaknesses.clear();
+            }
+        }
+        std::erase_if(jobs_, [](const auto& job) {
+            return job.second.lost == 0 && job.second.waits_for.empty();
+        });
+        return std::move(jobs_);
+    }
+
+private:
+    struct Takeover {
+        Instant at = kNever;
+        NodeId standby{};
+        Duration data_loss{};
+        bool needs_gateway = false;
+    };
+
+    // Returns the lost slots. Those with volumes are last, because they get the room that is left.
+    std::set<std::pair<bool, SlotId>> count_replicas() {
+        std::set<std::pair<bool, SlotId>> lost;
+        for (const auto& [slot, claims] : before_.claims) {
+            const job::Spec* spec = before_.spec(slot.job);
+            if (spec == nullptr || job::is_batch(*spec) || job::has_trigger(*spec)) continue;
+            for (const auto& [owner, claim] : claims) {
+                if (!is_live(claim.state) || claim.canary) continue;
+                if (owner.first == loss_.node) {
+                    lost.emplace(!volumes_of(spec->container.mounts, slot.index).empty(), slot);
+                } else if (claim.state == ClaimState::Healthy && before_.is_present(owner.first)) {
+                    ++jobs_[slot.job].remaining;
+                }
+            }
+        }
+        return lost;
+    }
+
+    // Returns false if the replica waits. All that holds it back is reported, not only the first.
+    bool replace(const job::Spec& spec, std::uint32_t index, JobForecast& job) {
+        if (survivors_.empty()) {
+            add_weakness(job,
+                         too_few_nodes("no-other-node", "no other node runs containers", before_));
+            return false;
+        }
+        Instant at = std::max(braked_until_, lost_at(after_, config_.delays, loss_.node, spec));
+        if (at == kNever && !spec.global) {
+            add_weakness(job, {"on-partition-keep",
+                               "it must not run twice, and no other node could confirm the failure",
+                               "x-shoal: {on_partition: replace}"});
+        }
+        if (auto reason = waits_for(before_, spec)) {
+            add_weakness(job, {"dependency", std::move(*reason), "shoal rollback " + spec.name});
+            at = kNever;
+        }
+        std::optional<NodeId> only;
+        at = spec.global ? kNever : std::max(at, await_volumes(spec, index, only, job));
+        const auto candidates = only ? std::vector{*only} : survivors_;
+        const auto node = choose_node(spec, candidates, job);
+        if (at == kNever || !node) return false;
+        occupancy_.add(*node, spec.name, reserved(spec));
+        const bool is_certain = candidates.size() == 1 && (job.replaced == 0 || job.to == node);
+        job.to = is_certain ? node : std::nullopt;
+        job.after = std::max(job.after, at - loss_.now);
+        ++job.replaced;
+        return true;
+    }
+
+    // Returns when the slot's volumes let it start, and sets `only` if they decide on its node.
+    Instant await_volumes(const job::Spec& spec, std::uint32_t index, std::optional<NodeId>& only,
+                          JobForecast& job) const {
+        const auto volumes = volumes_of(spec.container.mounts, index);
+        if (volumes.empty()) return loss_.now;
+        if (const GroupRecord* group = copy_index(after_).group_at(loss_.node, volumes.front())) {
+            if (const auto takeover = first_takeover(*group, job); takeover.at != kNever) {
+                only = takeover.standby;
+                job.fate = std::max(job.fate, Fate::TakesOver);
+                job.data_loss = std::max(job.data_loss, takeover.data_loss);
+                job.needs_gateway = takeover.needs_gateway;
+                return takeover.at;
+            }
+        }
+        const Pins pins{after_, config_};
+        Instant at = lost_at(after_, config_.delays, loss_.node, spec);
+        while (at != kNever && !pins.of(at, spec, index).waits.empty()) {
+            at = pins.until(at, spec, index);
+        }
+        if (at != kNever) job.fate = std::max(job.fate, Fate::StartsEmpty);
+        if (at == kNever || !may_recreate(after_, spec, volumes.front()))
+            explain_volumes(volumes, job);
+        return at;
+    }
+
+    Takeover first_takeover(const GroupRecord& group, JobForecast& job) const {
+        using std::chrono::milliseconds;
+        Takeover first;
+        const Instant due = loss_.now + holder_patience(after_, group).value_or(Duration{});
+        for (const NodeId& node : survivors_) {
+            const CopyRecord* copy = copy_index(after_).standby_at(node, group);
+            if (copy == nullptr) continue;
+            const Duration age = time_until(loss_.wall, copy->as_of, UINT32_MAX);
+            const auto verdict =
+                judge_takeover({after_, node, due, loss_.wall}, *copy, loss_.now - age);
+            if (!verdict.obstacle.empty()) explain_refusal(node, group, verdict, job);
+            const Instant at = due + takeover_delay(after_, *copy, verdict);
+            if (!verdict.allowed || at >= first.at) continue;
+            const auto round =
+                round_interval(group.options, copy->pause_ms) + milliseconds{copy->took_ms};
+            first = {at, node, std::max(age, round), verdict.needs_gateway};
+        }
+        return first;
+    }
+
+    void explain_refusal(const NodeId& standby, const GroupRecord& group,
+                         const TakeoverVerdict& verdict, JobForecast& job) const {
+        if (verdict.lacks_witnesses) return add_weakness(job, without_witness(before_));
+        const auto volumes = ids_of(group.volumes);
+        if (obstacle_for_group(after_, standby, volumes).empty()) {
+            return add_weakness(job, {"standby-not-ready", verdict.obstacle,
+                                      "shoal volume sync " + to_string(volumes.front())});
+        }
+        Occupancy occupancy = occupancy_;
+        for (const auto& [spec, index] : replicas_mounting(before_, volumes)) {
+            if (const auto reason = occupancy.objection(standby, *spec))
+                return add_weakness(job, declined_by(before_, standby, *spec, *reason));
+            occupancy.add(standby, spec->name, reserved(*spec));
+        }
+        add_weakness(job, {"mount", verdict.obstacle, "mount directories that do not overlap"});
+    }
+
+    // Names the settings and the copy that an automatic takeover still lacks.
+    void explain_volumes(const std::vector<VolumeId>& volumes, JobForecast& job) const {
+        const auto group = group_around(before_, loss_.node, volumes.front());
+        const auto options = standby_options(before_, group);
+        const auto name = to_string(volumes.front());
+        const bool is_copied =
+            std::ranges::any_of(usable_copies(after_, volumes.front()), [&](const auto& copy) {
+                return copy->state == CopyState::Standby && after_.is_present(copy.node);
+            });
+        if (options.copies == 0) {
+            add_weakness(job, {"no-standby", "its volumes have no standby", kAutomaticTakeover});
+        } else if (!wants_takeover(before_, group)) {
+            add_weakness(job, {"manual-takeover", "its standby waits for 'shoal volume use'",
+                               kAutomaticTakeover});
+        } else if (!is_copied) {
+            auto missing =
+                too_few_nodes("standby-not-ready",
+                              "no other running node has a complete copy of " + name, before_);
+            if (!has_copy(after_, volumes.front())) missing.fix = "shoal volume sync " + name;
+            add_weakness(job, std::move(missing));
+        }
+        if (loss_.verdict != Standing::Dead && !(options.unwitnessed && after_.members() == 2))
+            add_weakness(job, without_witness(before_));
+    }
+
+    [[nodiscard]] std::optional<Reason> objection(const NodeId& node, const job::Spec& spec) const {
+        if (auto reason = occupancy_.objection(node, spec)) return reason;
+        for (const auto& image : job::pod_images(spec.container)) {
+            if (loss_.can_fetch(image, node)) continue;
+            return Reason{
+                Filter::Image, 0, 0,
+                "lacks the image " + image.substr(0, image.find('@')) + ", and cannot pull it"};
+        }
+        return std::nullopt;
+    }
+
+    // As with bids, a job's replicas spread out, and otherwise the fullest node wins. If all
+    // decline, the advice is about the node that needs the fewest changes.
+    std::optional<NodeId> choose_node(const job::Spec& spec, std::vector<NodeId> nodes,
+                                      JobForecast& job) const {
+        std::ranges::sort(nodes, {}, [&](const NodeId& node) {
+            return std::tuple{occupancy_.replicas(node, spec.name), ~occupancy_.load(node), node};
+        });
+        for (const NodeId& node : nodes) {
+            if (!objection(node, spec)) return node;
+        }
+        const NodeId nearest = std::ranges::min(nodes, {}, [&](const NodeId& node) {
+            return unfit_by_facts(before_, node, spec).size();
+        });
+        add_weakness(
+            job, declined_by(before_, nearest, spec, objection(nearest, spec).value_or(Reason{})));
+        return std::nullopt;
+    }
+
+    // Placement replaces such jobs as usual, but they cannot work without the job that is down.
+    void mark_dependents(const std::string& down) {
+        const auto dependents = before_.dependents.find(down);
+        if (dependents == before_.dependents.end()) return;
+        const auto needs_it = [&](const After& after) {
+            return after.job == down && after.required &&
+                   after.condition != After::Condition::Complete;
+        };
+        for (const auto& name : dependents->second) {
+            const auto job = jobs_.find(name);
+            if (job == jobs_.end() || !job->second.waits_for.empty()) continue;
+            if (std::ranges::none_of(before_.spec(name)->after, needs_it)) continue;
+            job->second.waits_for = down;
+            mark_dependents(name);
+        }
+    }
+
+    const View& before_;
+    const NodeLoss& loss_;
+    CoordinatorConfig config_{};
+    View after_;
+    Occupancy occupancy_;  // It includes the replacements so far.
+    Instant braked_until_;
+    std::vector<NodeId> survivors_;
+    std::map<std::string, JobForecast> jobs_;
+};
+
+}  // namespace
+
+std::map<std::string, JobForecast> forecast_loss(const View& view, const NodeLoss& loss) {
+    return Forecaster{view, loss}.forecast();
+}
+
+}  // namespace shoal::placement

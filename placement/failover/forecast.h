@@ -1,0 +1,51 @@
+// What would become of each service if a node lost its power now. The forecast marks the node as
+// lost in a copy of the view, and then asks the rules that coordinators and standbys follow.
+#pragma once
+
+#include "placement/failover/weakness.h"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+struct NodeLoss {
+    NodeId node{};
+    Standing verdict = Standing::Dead;  // of the remaining members
+    Instant now{};
+    WallTime wall{};
+    // Whether the given node could still get the image.
+    std::function<bool(const std::string& image, const NodeId& node)> can_fetch{};
+};
+
+// From the best to the worst. A job has the worst fate of its replicas.
+enum class Fate : std::uint8_t {
+    Moves,
+    TakesOver,    // with the data of a standby
+    StartsEmpty,  // without the data of a volume
+    Waits,        // until the node returns, or a person acts
+};
+
+struct JobForecast {
+    Fate fate = Fate::Moves;
+    std::uint32_t lost = 0;       // replicas on the node; 0 if only a dependency is affected
+    std::uint32_t remaining = 0;  // healthy replicas on other nodes
+    std::uint32_t replaced = 0;
+    Duration after{};            // from the verdict until the last replacement is placed
+    Duration data_loss{};        // of a takeover, at most
+    std::optional<NodeId> to{};  // if all replacements can go only there
+    bool needs_gateway = false;  // see TakeoverVerdict
+    std::string waits_for{};     // a dependency that is down
+    std::vector<Weakness> weaknesses{};
+
+    [[nodiscard]] bool is_down() const { return lost != 0 && remaining + replaced == 0; }
+};
+
+// The affected jobs by name, except batches. The node must be present.
+[[nodiscard]] std::map<std::string, JobForecast> forecast_loss(const View& view,
+                                                               const NodeLoss& loss);
+
+}  // namespace shoal::placement

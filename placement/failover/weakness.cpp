@@ -1,0 +1,116 @@
+#include "placement/failover/weakness.h"
+
+#include "node/job/shares.h"
+#include "node/job/text.h"
+#include "placement/model/share_permits.h"
+#include "placement/rules/older_nodes.h"
+#include "placement/rules/platforms.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+using CodeAndFix = std::pair<const char*, std::string>;
+
+std::string agent_setting(const std::string& node, const std::string& line) {
+    return "add '" + line + "' to /etc/shoal/agent.yaml on " + node + ", and restart its agent";
+}
+
+std::string way_to_meet(const Constraint& constraint, const std::string& node) {
+    constexpr std::string_view kLabels = "node.labels.";
+    if (!constraint.attribute.starts_with(kLabels))
+        return "remove '" + to_string(constraint) + "' from deploy.placement.constraints";
+    auto label = constraint.attribute.substr(kLabels.size());
+    if (constraint.op == Constraint::Op::NotEquals) {
+        label += '-';
+    } else {
+        label.append("=").append(constraint.op == Constraint::Op::Exists ? "true"
+                                                                         : constraint.value);
+    }
+    // An administrator copies this command, and any team can write the constraint.
+    const bool is_plain = job::is_volume_name(constraint.attribute + constraint.value);
+    return is_plain ? "shoal node label " + node + " " + label : "label " + node + " accordingly";
+}
+
+// Filter::Constraint stands for several rules. They are in the order of unfit_by_facts().
+CodeAndFix fix_mismatch(const View& view, const NodeId& node, const job::Spec& spec) {
+    const NodeFacts& facts = view.facts.at(node);
+    if (is_too_old(view, node, spec.name)) return {"older-node", "upgrade shoal on " + facts.name};
+    if (!has_variant(spec, facts)) {
+        return {"platform", std::string{"use an image with a variant for linux/"}.append(
+                                job::architecture_name(facts.architecture))};
+    }
+    for (const Constraint& constraint : spec.constraints) {
+        if (!holds(constraint, facts)) return {"constraint", way_to_meet(constraint, facts.name)};
+    }
+    for (const auto& secret : job::secret_names(spec.container.secrets)) {
+        if (!view.secrets.obstacles(spec.name, {secret}, node).empty())
+            return {"secret", "shoal secret put --all-nodes " + secret + " FILE"};
+    }
+    return {"host-port", agent_setting(facts.name, "network: bridge")};
+}
+
+std::string setting_for_mount(const job::Spec& spec, const NodeFacts& facts) {
+    const auto& mounts = spec.container.mounts;
+    const std::string bind{forbidden_bind(mounts, facts.binds)};
+    const auto share = std::ranges::find_if(
+        mounts, [&](const Mount& mount) { return is_restricted_share(mount, facts); });
+    if (!bind.empty() || share == mounts.end()) return "allow-bind: [" + bind + "]";
+    return "allow-mount: [" + job::share_server(*share) + "]";
+}
+
+CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
+                   const Reason& reason) {
+    const NodeFacts& facts = view.facts.at(node);
+    switch (reason.filter) {
+        case Filter::Constraint:
+            return fix_mismatch(view, node, spec);
+        case Filter::Draining:
+            return {"cordon", "shoal node uncordon " + facts.name};
+        case Filter::Privilege:
+            if (lacks_strict_permit(view, spec, node))
+                return {"permit", "run 'sudo shoal up' on " + facts.name};
+            return {"permit", agent_setting(facts.name, "allow-privileged: true")};
+        case Filter::Bind:
+            return {"mount", agent_setting(facts.name, setting_for_mount(spec, facts))};
+        case Filter::Port:
+            return {"host-port", "publish another port in 'ports'"};
+        case Filter::Image:
+            return {"image", "shoal image load --node " + facts.name + " ARCHIVE"};
+        case Filter::PerNodeMax:
+            return {"no-room", "remove deploy.placement.max_replicas_per_node"};
+        default:
+            return {"no-room",
+                    "lower deploy.resources.reservations; 'shoal offers' shows what is free"};
+    }
+}
+
+}  // namespace
+
+Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec,
+                     const Reason& reason) {
+    auto [code, fix] = fix_for(view, node, spec, reason);
+    return {code, view.name_of(node) + " " + reason.detail, std::move(fix)};
+}
+
+Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
+    const auto absent = std::ranges::find_if(view.peers, [&](const auto& peer) {
+        return !view.is_present(peer.first) && !view.has_left(peer.first);
+    });
+    return {std::move(code), std::move(detail),
+            absent == view.peers.end() ? "add a node; 'shoal token' prints the command"
+                                       : "bring " + view.name_of(absent->first) + " back"};
+}
+
+Weakness without_witness(const View& view) {
+    if (view.members() != 2)
+        return too_few_nodes("no-witness", "too few nodes remain to confirm the failure", view);
+    return {"no-witness",
+            "a takeover needs a third node, or your consent that both may write if a cable breaks",
+            "x-shoal: {standby: {unwitnessed: true}}"};
+}
+
+}  // namespace shoal::placement

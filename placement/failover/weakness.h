@@ -1,0 +1,27 @@
+// What would keep a service down after the loss of a node, and how to remove it.
+#pragma once
+
+#include "placement/model/view.h"
+
+#include <string>
+
+namespace shoal::placement {
+
+struct Weakness {
+    std::string code{};  // docs/reference/commands.md lists the codes
+    std::string detail{};
+    std::string
+        fix{};  // a command, a line of the service in its Compose file, or an agent's setting
+};
+
+// The node would decline a replica of the job for that reason.
+[[nodiscard]] Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec,
+                                   const Reason& reason);
+
+// Too few nodes would remain, and the first two arguments say for what.
+[[nodiscard]] Weakness too_few_nodes(std::string code, std::string detail, const View& view);
+
+// No node could confirm the loss of a volume's holder.
+[[nodiscard]] Weakness without_witness(const View& view);
+
+}  // namespace shoal::placement

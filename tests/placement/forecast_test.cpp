@@ -1,0 +1,141 @@
+// The forecast of a failover, compared with what whole placements then do.
+#include "placement/failover/forecast.h"
+
+#include "tests/placement/world.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::placement {
+namespace {
+
+using Codes = std::vector<std::string>;
+
+Codes codes_of(const JobForecast& forecast) {
+    Codes out;
+    for (const Weakness& weakness : forecast.weaknesses) {
+        out.push_back(weakness.code);
+    }
+    return out;
+}
+
+NodeLoss loss_of(const NodeId& node, Standing verdict = Standing::Dead) {
+    return {node, verdict, kMorning + minutes{1}, {}, [](const auto&...) { return true; }};
+}
+
+job::Spec with_data(OnVolumeLoss policy, job::StandbyOptions standby = {}, bool implied = false) {
+    auto spec = job();
+    spec.container.mounts = {{.source = "data", .target = "/data", .implied = implied}};
+    spec.template_hash = job::template_hash(spec.container);
+    spec.on_volume_loss = policy;
+    spec.standby = std::move(standby);
+    return spec;
+}
+
+// Returns the node of the first replica, or the number of nodes if none runs.
+std::size_t node_of_web(const World& world) {
+    const auto counts = world.running("web");
+    return static_cast<std::size_t>(std::ranges::find(counts, 1U) - counts.begin());
+}
+
+void expect_forecast_comes_true(std::size_t nodes, const job::Spec& spec, Fate fate,
+                                const Codes& codes = {}) {
+    SCOPED_TRACE(testing::PrintToString(std::tuple{nodes, static_cast<int>(fate), codes}));
+    World world{nodes};
+    world.submits(spec);
+    world.runs(minutes{1});
+    const auto lost = node_of_web(world);
+    ASSERT_LT(lost, nodes);
+    const auto loss = loss_of(world.id(lost), nodes > 2 ? Standing::Dead : Standing::Unreachable);
+    JobForecast forecast;
+    for (std::size_t asked = 0; asked < nodes; ++asked) {
+        forecast = forecast_loss(world[asked].view(), loss).at("web");
+        EXPECT_EQ(std::pair(forecast.fate, codes_of(forecast)), std::pair(fate, codes));
+    }
+    world.dies(lost, loss.verdict);
+    world.runs(fate == Fate::Waits ? minutes{10} : forecast.after - milliseconds{1});
+    EXPECT_EQ(node_of_web(world), nodes);
+    world.runs(seconds{3});
+    EXPECT_EQ(node_of_web(world) == nodes, fate == Fate::Waits);
+}
+
+TEST(Forecast, ComesTrueWithoutVolumes) {
+    auto spec = job();
+    expect_forecast_comes_true(1, spec, Fate::Waits, {"no-other-node"});
+    expect_forecast_comes_true(2, spec, Fate::Moves);
+    spec.on_partition = OnPartition::Keep;
+    expect_forecast_comes_true(2, spec, Fate::Waits, {"on-partition-keep"});
+    expect_forecast_comes_true(3, spec, Fate::Moves);
+    spec.constraints = {{.attribute = "node.name", .value = "n1"}};
+    expect_forecast_comes_true(3, spec, Fate::Waits, {"constraint"});
+}
+
+TEST(Forecast, ComesTrueWithVolumes) {
+    expect_forecast_comes_true(3, with_data(OnVolumeLoss::Wait), Fate::Waits, {"no-standby"});
+    expect_forecast_comes_true(2, with_data(OnVolumeLoss::Recreate), Fate::StartsEmpty);
+    expect_forecast_comes_true(3, with_data(OnVolumeLoss::Wait, {}, true), Fate::StartsEmpty,
+                               {"no-standby"});
+}
+
+TEST(Forecast, ComesTrueWithStandbys) {
+    auto spec = with_data(OnVolumeLoss::Wait, {.copies = 1});
+    expect_forecast_comes_true(3, spec, Fate::Waits, {"manual-takeover"});
+    spec.on_volume_loss = OnVolumeLoss::Standby;
+    expect_forecast_comes_true(3, spec, Fate::TakesOver);
+    expect_forecast_comes_true(2, spec, Fate::Waits, {"no-witness"});
+    spec.standby.unwitnessed = true;
+    expect_forecast_comes_true(2, spec, Fate::TakesOver);
+}
+
+TEST(Forecast, ACopyThatIsTooOldDoesNotTakeOver) {
+    World world{3};
+    world.submits(with_data(OnVolumeLoss::Standby, {.copies = 1}));
+    world.runs(minutes{1});
+    auto loss = loss_of(world.id(node_of_web(world)));
+    loss.wall.ms = 86'400'000;
+    EXPECT_EQ(codes_of(forecast_loss(world[0].view(), loss).at("web")), Codes{"standby-not-ready"});
+}
+
+TEST(Forecast, ReplacementsCompeteForTheRoom) {
+    World world{2};
+    world.submits(job(6));
+    world.runs(minutes{1});
+    const auto forecast = forecast_loss(world[0].view(), loss_of(world.id(0))).at("web");
+    EXPECT_EQ(std::tuple(forecast.lost, forecast.remaining, forecast.replaced),
+              std::tuple(3U, 3U, 1U));
+    EXPECT_EQ(codes_of(forecast), Codes{});
+}
+
+TEST(Forecast, TheOtherNodeNeedsTheImageAndTheVersion) {
+    World world{2};
+    world.submits(job());
+    world.runs(minutes{1});
+    const auto lost = node_of_web(world);
+    View view = world[lost].view();
+    auto loss = loss_of(view.self);
+    loss.can_fetch = [](const auto&...) { return false; };
+    EXPECT_EQ(codes_of(forecast_loss(view, loss).at("web")), Codes{"image"});
+    auto newer = job();
+    newer.ordered_start = true;
+    view.see(JobChanged{"web", 2, newer});
+    auto facts = facts_of("old");
+    view.facts.at(view.self).level = kLevel;
+    facts.level = kFirstLevel;
+    view.see(FactsSeen{world.id(1 - lost), facts});
+    EXPECT_EQ(codes_of(forecast_loss(view, loss).at("web")), Codes{"older-node"});
+}
+
+TEST(Forecast, TheThirdLossOfTenWithinAMinuteIsBraked) {
+    World world{10};
+    world.submits(job(10));
+    world.runs(minutes{1});
+    const auto delay = [&] {
+        return forecast_loss(world[0].view(), loss_of(world.id(0))).at("web").after;
+    };
+    world.dies(1, Standing::Dead);
+    EXPECT_EQ(delay(), seconds{1});
+    world.dies(2, Standing::Dead);
+    EXPECT_EQ(delay(), seconds{125});
+}
+
+}  // namespace
+}  // namespace shoal::placement

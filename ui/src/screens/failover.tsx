@@ -1,0 +1,77 @@
+// What would happen if a node failed, as a part of its row on the map.
+import { useEffect, useState } from "preact/hooks";
+import { path, request } from "../core/api";
+import { counted } from "../core/format";
+import type { Tone } from "../core/health";
+import { pause, whileHidden } from "../core/live";
+import type { Failover, NodeFailover, Weakness } from "../core/responses.gen";
+import { Name, State } from "../parts/basics";
+
+// A forecast costs the agent more than a list, so it does not follow every change.
+const FORECAST_INTERVAL_MS = 5000;
+const TONES: Record<string, Tone> = { waits: "bad", blocked: "bad", "starts-empty": "wait" };
+
+/** Has no value while the path is undefined, or while the request fails. */
+export function useForecast(where: string | undefined): Failover | undefined {
+  const [forecast, setForecast] = useState<Failover>();
+  useEffect(() => {
+    const stop = new AbortController();
+    void (async () => {
+      while (where && !stop.signal.aborted) {
+        await whileHidden();
+        setForecast(await request<Failover>({ path: where, signal: stop.signal }).catch(() => undefined));
+        await pause(FORECAST_INTERVAL_MS);
+      }
+    })();
+    return () => stop.abort();
+  }, [where]);
+  return where ? forecast : undefined;
+}
+
+export function Fixes({ weaknesses }: { weaknesses: Weakness[] }) {
+  return (
+    <>
+      {weaknesses.map(({ job, detail, fix }) => (
+        <p key={`${job} ${detail}`} class="fix">
+          {job ?? "Address"}: {detail}. Fix: <code>{fix}</code>
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Summary({ forecast: { jobs, weaknesses } }: { forecast: NodeFailover }) {
+  const down = jobs.filter((job) => TONES[job.outcome] === "bad").length;
+  if (down > 0) return <State tone="wait" is={`${counted(down, "service")} would be down`} />;
+  if (weaknesses.length > 0) return <State tone="wait" is="data or an address would be lost" />;
+  const gap = Math.max(0, ...jobs.filter((job) => job.outcome !== "continues").map((job) => job.after_ms ?? 0));
+  return <>{gap > 0 ? `all services restart within about ${gap / 1000}s` : "no service stops"}</>;
+}
+
+export function NodeForecast({ node, all }: { node: string; all: Failover }) {
+  const [isOpen, setOpen] = useState(false);
+  const isOmitted = all.omitted.includes(node);
+  const own = useForecast(isOpen && isOmitted ? path`/v1/failover?of=${node}` : undefined);
+  const forecast = (own ?? all).nodes.find((one) => one.node === node);
+  if (!forecast && !isOmitted) return null;
+  return (
+    <details class="forecast" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>
+        If it fails{forecast && ": "}
+        {forecast && <Summary forecast={forecast} />}
+      </summary>
+      {isOpen && forecast && (
+        <>
+          {forecast.jobs.map(({ job, outcome, detail }) => (
+            <p key={job} class="fate">
+              <Name screen="services" name={job} />
+              <State is={outcome} tone={TONES[outcome] ?? "good"} />
+              <span>{detail}</span>
+            </p>
+          ))}
+          <Fixes weaknesses={forecast.weaknesses} />
+        </>
+      )}
+    </details>
+  );
+}
