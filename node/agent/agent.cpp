@@ -445,7 +445,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         return !key.starts_with(kImagePrefix) && !key.starts_with(kLoginPrefix) &&
                !key.starts_with(kPermitPrefix) && !key.starts_with(kServicePrefix) &&
                !key.starts_with(kNetworkPrefix) && !key.starts_with(placement::kBackupPrefix) &&
-               !key.starts_with(kTrashPrefix);
+               !key.starts_with(kTrashPrefix) && !key.starts_with(placement::kAddressPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (told.limits) errands_.push_back(placement::Input{*told.limits});

@@ -179,6 +179,8 @@ class Routes(DataRouteExamples, RouteTest):
         unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
+        # See test_failover.py.
+        unseen = {one for one in unseen if one[0] not in ("JobFailover", "AddressFailover", "Weakness")}
         self.assertEqual(unseen, set(), "no answer has had these members")
 
     def jobs(self, a):
