@@ -3,6 +3,7 @@
 #include "node/job/shares.h"
 #include "node/job/text.h"
 #include "placement/model/share_permits.h"
+#include "placement/rules/address_status.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
 #include "placement/rules/slots.h"
@@ -111,6 +112,24 @@ Weakness without_witness(const View& view) {
     return {"no-witness",
             "a takeover needs a third node, or your consent that both may write if a cable breaks",
             "x-shoal: {standby: {unwitnessed: true}}"};
+}
+
+std::vector<Weakness> lost_addresses(const View& view, const NodeId& node) {
+    std::vector<Weakness> out;
+    for (const auto& [name, address] : view.addresses) {
+        if (!address.spec || survives_loss_of(view, address, node)) continue;
+        auto weakness = too_few_nodes("address-lost", "no other node can take " + name, view);
+        auto status = address_status(view, address);
+        std::erase(status.fit, node);
+        if (!status.fit.empty() && status.foreign.empty()) {
+            weakness.detail += " without a majority";
+            weakness.fix += "; or add the address again with --unwitnessed";
+        } else if (!view.is_alone()) {
+            weakness.fix = "'shoal address ls' shows what the other nodes lack";
+        }
+        out.push_back(std::move(weakness));
+    }
+    return out;
 }
 
 }  // namespace shoal::placement

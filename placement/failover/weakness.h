@@ -4,6 +4,7 @@
 #include "placement/model/view.h"
 
 #include <string>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -23,5 +24,8 @@ struct Weakness {
 
 // No node could confirm the loss of a volume's holder.
 [[nodiscard]] Weakness without_witness(const View& view);
+
+// One for each floating address that no node would serve without that one.
+[[nodiscard]] std::vector<Weakness> lost_addresses(const View& view, const NodeId& node);
 
 }  // namespace shoal::placement

@@ -31,6 +31,18 @@ job::Spec with_data(OnVolumeLoss policy, job::StandbyOptions standby = {}, bool 
     return spec;
 }
 
+void deploy_with_copies(World& world, std::size_t nodes, const job::Spec& spec) {
+    for (std::size_t i = 0; i < nodes; ++i) {
+        auto facts = world[i].view().facts.at(world.id(i));
+        facts.level = kLevel;
+        for (std::size_t other = 0; other < nodes; ++other) {
+            world.sees(other, FactsSeen{world.id(i), facts});
+            if (other != i) world.sees(other, SyncedWith{world.id(i)});
+        }
+    }
+    world.submits(spec);
+}
+
 // Returns the node of the first replica, or the number of nodes if none runs.
 std::size_t node_of_web(const World& world) {
     const auto counts = world.running("web");
@@ -41,7 +53,7 @@ void expect_forecast_comes_true(std::size_t nodes, const job::Spec& spec, Fate f
                                 const Codes& codes = {}) {
     SCOPED_TRACE(testing::PrintToString(std::tuple{nodes, static_cast<int>(fate), codes}));
     World world{nodes};
-    world.submits(spec);
+    deploy_with_copies(world, nodes, spec);
     world.runs(minutes{1});
     const auto lost = node_of_web(world);
     ASSERT_LT(lost, nodes);
@@ -88,7 +100,7 @@ TEST(Forecast, ComesTrueWithStandbys) {
 
 TEST(Forecast, ACopyThatIsTooOldDoesNotTakeOver) {
     World world{3};
-    world.submits(with_data(OnVolumeLoss::Standby, {.copies = 1}));
+    deploy_with_copies(world, 3, with_data(OnVolumeLoss::Standby, {.copies = 1}));
     world.runs(minutes{1});
     auto loss = loss_of(world.id(node_of_web(world)));
     loss.wall.ms = 86'400'000;
@@ -122,6 +134,19 @@ TEST(Forecast, TheOtherNodeNeedsTheImageAndTheVersion) {
     facts.level = kFirstLevel;
     view.see(FactsSeen{world.id(1 - lost), facts});
     EXPECT_EQ(codes_of(forecast_loss(view, loss).at("web")), Codes{"older-node"});
+}
+
+TEST(Forecast, AnAddressNeedsAnotherFitNode) {
+    View view{.self = kSelf};
+    view.see(kMorning, PeerChanged{kAnn});
+    auto& address = view.addresses["192.0.2.1"];
+    address = {AddressSpec{}, {{kSelf, {.fit = true, .holds = true}}}};
+    EXPECT_EQ(lost_addresses(view, kSelf).size(), 1U);
+    EXPECT_EQ(lost_addresses(view, kAnn).size(), 0U);
+    address.nodes[kAnn].fit = true;
+    EXPECT_EQ(lost_addresses(view, kSelf).size(), 0U);
+    address.spec = AddressSpec{.provider = "cloud"};
+    EXPECT_TRUE(lost_addresses(view, kSelf).at(0).fix.ends_with("--unwitnessed"));
 }
 
 TEST(Forecast, TheThirdLossOfTenWithinAMinuteIsBraked) {

@@ -1,7 +1,6 @@
 #include "node/host/features/nodes/failover_route.h"
 
 #include "membership/expected_verdict.h"
-#include "node/agent/addresses.h"
 #include "node/api/image_name.h"
 #include "node/api/responses/failover.h"
 #include "node/host/core/node_names.h"
@@ -9,6 +8,7 @@
 #include "node/host/router/answers.h"
 #include "node/job/pod.h"
 #include "placement/failover/forecast.h"
+#include "placement/rules/address_status.h"
 
 #include <fmt/format.h>
 
@@ -110,11 +110,20 @@ api::NodeFailover forecast_node(const Call& call, const membership::Claim& lost)
             out.weaknesses.push_back({code, name, detail, fix});
         }
     }
+    for (const auto& [code, detail, fix] : placement::lost_addresses(cluster.view(), lost.about)) {
+        out.weaknesses.push_back({code, {}, detail, fix});
+    }
     return out;
 }
 
 void forecast_addresses(const ClusterView& cluster, api::Failover& out) {
-    // ADDR
+    for (const auto& [name, address] : cluster.view().addresses) {
+        if (!address.spec) continue;
+        const auto holder = placement::address_status(cluster.view(), address).holder;
+        out.addresses.push_back(
+            {name, holder ? display_name(cluster, *holder) : "",
+             holder && placement::survives_loss_of(cluster.view(), address, *holder)});
+    }
     const bool has_clients = std::ranges::any_of(cluster.view().jobs, [](const auto& job) {
         const auto& spec = job.second.spec;
         return spec && (!spec->routes.empty() ||
