@@ -23,8 +23,12 @@ class Failover(ProcessTest):
         def look():
             found, = self.nodes[0].api("GET", f"/v1/failover?of={node}")[1]["nodes"]
             seen = {one["job"]: one["outcome"] for one in found["jobs"]}, [one["code"] for one in found["weaknesses"]]
-            return seen == (outcomes, list(codes)) and found
-        return [one["fix"] for one in until(look, f"the forecast is {outcomes} {codes}", *self.nodes)["weaknesses"]]
+            fixes[:] = [one["fix"] for one in found["weaknesses"]]
+            return seen == (outcomes, list(codes))
+
+        fixes = []
+        until(look, f"the forecast is {outcomes} {codes}", *self.nodes)
+        return fixes
 
     def up(self, *fixes):
         path = Path(self.nodes[0].dir, "compose.yaml")
@@ -34,7 +38,8 @@ class Failover(ProcessTest):
     def test_a_database_on_two_nodes(self):
         a, b = self.cluster("a", "b")
         self.up()
-        holder, = until(lambda: self.healthy_on(a, "shop/db"), "the database runs", a, b)
+        until(lambda: self.healthy_on(a, "shop/db"), "the database runs", a, b)
+        holder, = self.healthy_on(a, "shop/db")
         fixes = self.forecast(holder, {"shop/db": "waits", "shop/web": "blocked"}, "no-standby", "no-witness")
         text = self.shoal("doctor", "--failover", code=4).out
         for fix in (*fixes, "shoal address add IP"):

@@ -6,6 +6,12 @@ export interface Absent {
   standing_s: number;
 }
 
+export interface AddressFailover {
+  address: string;
+  node: string;
+  survives: boolean;
+}
+
 export interface Attachment {
   run: string;
   state: string;
@@ -79,6 +85,14 @@ export interface Explanation {
   release?: ReleaseLine;
 }
 
+export interface Failover {
+  nodes: NodeFailover[];
+  omitted: string[];
+  absent: string[];
+  addresses: AddressFailover[];
+  advice: Weakness[];
+}
+
 export interface FieldChange {
   field: string;
   replaces_containers: boolean;
@@ -100,6 +114,18 @@ export interface JobChange {
   name: string;
   action: string;
   changes: FieldChange[];
+}
+
+export interface JobFailover {
+  job: string;
+  outcome: string;
+  detail: string;
+  lost: number;
+  remaining: number;
+  replaced: number;
+  after_ms?: number;
+  data_loss_ms?: number;
+  to?: string;
 }
 
 export interface JobLine extends JobSummary {
@@ -266,6 +292,13 @@ export interface Node extends Link, Maintenance {
 
 export interface NodeDetails extends Node {
   slots: NodeSlot[];
+}
+
+export interface NodeFailover {
+  node: string;
+  standing: string;
+  jobs: JobFailover[];
+  weaknesses: Weakness[];
 }
 
 export interface NodeLinks {
@@ -585,4 +618,11 @@ export interface Warning {
   text: string;
   job?: string;
   volume?: string;
+}
+
+export interface Weakness {
+  code: string;
+  job?: string;
+  detail: string;
+  fix: string;
 }
