@@ -27,17 +27,19 @@ Cell failover_cell(const std::string& outcome) {
     return {outcome, outcome == "starts-empty" ? Tone::Warning : Tone::Good};
 }
 
+std::vector<Cell> address_forecast(const api::AddressFailover& one) {
+    return {{one.node},
+            {one.address},
+            failover_cell(one.survives ? "moves" : "waits"),
+            {one.survives ? "another node takes the address" : "no other node can take it"}};
+}
+
 std::string forecast_table(const Context& context, const api::Failover& forecast) {
     Table table{{"IF THIS FAILS", "THEN", "OUTCOME", "DETAIL"}};
     table.wrap_last_column(context.width());
     for (const auto& node : forecast.nodes) {
-        for (const auto& [address, holder, survives] : forecast.addresses) {
-            if (holder != node.node) continue;
-            table.row(
-                {{holder},
-                 {address},
-                 failover_cell(survives ? "moves" : "waits"),
-                 {survives ? "another node takes the address" : "no other node can take it"}});
+        for (const auto& address : forecast.addresses) {
+            if (address.node == node.node) table.row(address_forecast(address));
         }
         for (const auto& job : node.jobs) {
             table.row({{node.node}, {job.job}, failover_cell(job.outcome), {job.detail}});

@@ -183,7 +183,7 @@ private:
         }
         if (at != kNever) job.fate = std::max(job.fate, Fate::StartsEmpty);
         if (at == kNever || !may_recreate(after_, spec, volumes.front()))
-            explain_volumes(volumes, job);
+            explain_volumes(spec, volumes, job);
         return at;
     }
 
@@ -225,7 +225,13 @@ private:
     }
 
     // Names the settings and the copy that an automatic takeover still lacks.
-    void explain_volumes(const std::vector<VolumeId>& volumes, JobForecast& job) const {
+    void explain_volumes(const job::Spec& spec, const std::vector<VolumeId>& volumes,
+                         JobForecast& job) const {
+        const auto is_excluded = [&](const VolumeId& id) {
+            return std::ranges::count(spec.standby.exclude, id.name) != 0;
+        };
+        if (std::ranges::all_of(volumes, is_excluded))
+            return add_weakness(job, never_copied(before_, volumes.front()));
         const auto group = group_around(before_, loss_.node, volumes.front());
         const auto options = standby_options(before_, group);
         const auto name = to_string(volumes.front());
@@ -255,7 +261,7 @@ private:
             if (loss_.can_fetch(image, node)) continue;
             return Reason{
                 Filter::Image, 0, 0,
-                "lacks the image " + image.substr(0, image.find('@')) + ", and cannot pull it"};
+                "can neither fetch nor pull the image " + image.substr(0, image.find('@'))};
         }
         return std::nullopt;
     }

@@ -49,7 +49,7 @@ CodeAndFix fix_mismatch(const View& view, const NodeId& node, const job::Spec& s
     }
     for (const auto& secret : job::secret_names(spec.container.secrets)) {
         if (!view.secrets.obstacles(spec.name, {secret}, node).empty())
-            return {"secret", "shoal secret put --all-nodes " + secret + " FILE"};
+            return {"secret", ("shoal secret put --all-nodes " + secret).append(" FILE")};
     }
     return {"host-port", agent_setting(facts.name, "network: bridge")};
 }
@@ -72,8 +72,8 @@ CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
         case Filter::Draining:
             return {"cordon", "shoal node uncordon " + facts.name};
         case Filter::Privilege:
-            if (lacks_strict_permit(view, spec, node))
-                return {"permit", "run 'sudo shoal up' on " + facts.name};
+            if (facts.privileged || !needs_privilege(spec.container))
+                return {"permit", "run 'shoal stop' and 'sudo shoal up' on " + facts.name};
             return {"permit", agent_setting(facts.name, "allow-privileged: true")};
         case Filter::Bind:
             return {"mount", agent_setting(facts.name, setting_for_mount(spec, facts))};
@@ -104,6 +104,15 @@ Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
     return {std::move(code), std::move(detail),
             absent == view.peers.end() ? "add a node; 'shoal token' prints the command"
                                        : "bring " + view.name_of(absent->first) + " back"};
+}
+
+Weakness never_copied(const View& view, const VolumeId& volume) {
+    const auto holder = view.holder(volume);
+    const auto path = holder ? view.volumes.at(volume).at(*holder).path : "";
+    return {"no-standby", "standbys leave out " + (path.empty() ? volume.name : path),
+            path.empty()
+                ? "x-shoal: {on_volume_node_loss: recreate}"
+                : agent_setting("each node", "allow-bind: [" + path + "]") + "; then 'shoal up'"};
 }
 
 Weakness without_witness(const View& view) {

@@ -22,6 +22,9 @@ struct Weakness {
 // Too few nodes would remain, and the first two arguments say for what.
 [[nodiscard]] Weakness too_few_nodes(std::string code, std::string detail, const View& view);
 
+// The volume is a cache or a directory of the system, which standbys exclude.
+[[nodiscard]] Weakness never_copied(const View& view, const VolumeId& volume);
+
 // No node could confirm the loss of a volume's holder.
 [[nodiscard]] Weakness without_witness(const View& view);
 

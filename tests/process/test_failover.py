@@ -10,6 +10,12 @@ services:
   db: {image: example/db, restart: always, volumes: ["data:/data"], x-shoal: {%s}}
 volumes: {data: {}}
 """
+UNCOPIED = """name: p
+services:
+  cache: {image: example/web, restart: always, volumes: ["cache:/cache"], %s}
+  probe: {image: example/web, restart: always, volumes: ["/sys/class:/class:ro"], x-shoal: {standby: true}}
+volumes: {cache: {x-shoal: {standby: false}}}
+"""
 
 
 class Failover(ProcessTest):
@@ -55,6 +61,26 @@ class Failover(ProcessTest):
         database = self.shoal("doctor", "--failover", holder, "--json").json()["nodes"][0]["jobs"][0]
         self.assertEqual((database["after_ms"], {holder, database["to"]}), (40_000, {"a", "b"}))
         self.assertGreaterEqual(database["data_loss_ms"], 60_000)
+
+    def test_what_standbys_leave_out_needs_other_fixes(self):
+        a, b = self.cluster("a", "b")
+        path, config = Path(a.dir, "compose.yaml"), Path(a.dir, "agent.yaml")
+        path.write_text(UNCOPIED % "")
+        self.shoal("node", "cordon", "b")
+        self.shoal("up", "-y", "-d", str(path))
+        until(lambda: self.healthy_on(a, "p/cache") and self.healthy_on(a, "p/probe"), "both run", a, b)
+        self.shoal("node", "uncordon", "b")
+        line, setting = self.forecast("a", {"p/cache": "waits", "p/probe": "waits"}, "no-standby", "no-standby")
+        config.write_text(setting.split("'")[1])
+        for node in (a, b):
+            node.terminate()
+            node.start("--config", str(config))
+        self.all_see([a], b, "alive")
+        self.shoal("node", "cordon", "b")
+        path.write_text(UNCOPIED % line)
+        self.shoal("up", "-y", str(path))
+        self.shoal("node", "uncordon", "b")
+        self.forecast("a", {"p/cache": "starts-empty", "p/probe": "moves"})
 
     def test_the_obstacles_of_the_other_node(self):
         directory = self.node("a", flags=["--allow-privileged"]).dir

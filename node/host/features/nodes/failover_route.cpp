@@ -158,9 +158,10 @@ void show_failover(const Call& call) {
     const auto records = view.jobs.size() + view.claims.size() + members.size();
     api::Failover out;
     for (const auto& [name, claim] : members) {
+        const bool has_time = out.nodes.size() * records < kForecastRecordsMax;
         if (!view.is_present(claim.about)) {
             out.absent.push_back(name);
-        } else if (only ? only == claim.about : out.nodes.size() * records < kForecastRecordsMax) {
+        } else if (only.value_or(claim.about) == claim.about && has_time) {
             out.nodes.push_back(forecast_node(call, claim));
         } else if (!only) {
             out.omitted.push_back(name);
