@@ -231,7 +231,7 @@ private:
             return std::ranges::count(spec.standby.exclude, id.name) != 0;
         };
         if (std::ranges::all_of(volumes, is_excluded))
-            return add_weakness(job, never_copied(before_, volumes.front()));
+            return add_weakness(job, never_copied(before_, spec.name, volumes.front()));
         const auto group = group_around(before_, loss_.node, volumes.front());
         const auto options = standby_options(before_, group);
         const auto name = to_string(volumes.front());

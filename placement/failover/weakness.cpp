@@ -106,13 +106,14 @@ Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
                                        : "bring " + view.name_of(absent->first) + " back"};
 }
 
-Weakness never_copied(const View& view, const VolumeId& volume) {
+Weakness never_copied(const View& view, const std::string& job, const VolumeId& volume) {
     const auto holder = view.holder(volume);
     const auto path = holder ? view.volumes.at(volume).at(*holder).path : "";
     return {"no-standby", "standbys leave out " + (path.empty() ? volume.name : path),
             path.empty()
                 ? "x-shoal: {on_volume_node_loss: recreate}"
-                : agent_setting("each node", "allow-bind: [" + path + "]") + "; then 'shoal up'"};
+                : agent_setting("each node", "allow-bind: [" + path + "]") + "; then 'shoal rm " +
+                      job + "', 'shoal volume rm " + to_string(volume) + "' and 'shoal up'"};
 }
 
 Weakness without_witness(const View& view) {

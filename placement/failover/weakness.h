@@ -23,7 +23,8 @@ struct Weakness {
 [[nodiscard]] Weakness too_few_nodes(std::string code, std::string detail, const View& view);
 
 // The volume is a cache or a directory of the system, which standbys exclude.
-[[nodiscard]] Weakness never_copied(const View& view, const VolumeId& volume);
+[[nodiscard]] Weakness never_copied(const View& view, const std::string& job,
+                                    const VolumeId& volume);
 
 // No node could confirm the loss of a volume's holder.
 [[nodiscard]] Weakness without_witness(const View& view);

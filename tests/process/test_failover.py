@@ -77,6 +77,8 @@ class Failover(ProcessTest):
             node.start("--config", str(config))
         self.all_see([a], b, "alive")
         self.shoal("node", "cordon", "b")
+        for command in setting.split("'")[3:6:2]:
+            until(lambda: a.cli(*command.split()[1:], "-y").code == 0, f"{command} succeeds", a, b)
         path.write_text(UNCOPIED % line)
         self.shoal("up", "-y", str(path))
         self.shoal("node", "uncordon", "b")

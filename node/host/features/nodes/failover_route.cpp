@@ -145,9 +145,10 @@ void show_failover(const Call& call) {
     if (const auto named = call.request.query.find("of"); named != call.request.query.end()) {
         const auto node = find_node(cluster, named->second);
         if (!node) return call.respond(error(node.error()));
-        if (!view.is_present(*node))
+        if (!view.is_present(*node)) {
             return call.respond(
                 error(Errc::Conflict, "node " + named->second + " is already down"));
+        }
         only = *node;
     }
     std::map<std::string, membership::Claim> members;
