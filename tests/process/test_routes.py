@@ -180,6 +180,8 @@ class Routes(DataRouteExamples, RouteTest):
         unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
+        # See test_failover.py.
+        unseen = {one for one in unseen if one[0] not in ("JobFailover", "AddressFailover", "Weakness")}
         self.assertEqual(unseen, set(), "no answer has had these members")
 
     def jobs(self, a):
@@ -470,6 +472,7 @@ class Routes(DataRouteExamples, RouteTest):
 
     def nodes_that_go(self, a, b, c):
         self.ask(a, "GET /v1/nodes")
+        self.ask(a, "GET /v1/failover", query="?of=a")
         self.settles(a, "GET /v1/links", lambda here: [one["calls_from"] for one in here["links"]] == ["127.0.0.1"] * 2)
         self.apply(a, name="bound", image="x", constraints=["node.name == c"])
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="bound")
