@@ -7,7 +7,11 @@ machine_packages=systemd-sysv,dbus,udev,kmod,iproute2,openssh-server,linux-image
 demo_packages='python3 busybox-static wireguard-go'
 # The machine for shares has a root of its own, so that these hide no missing dependency of the package.
 share_packages=nfs-kernel-server,samba,containerd,nftables,apparmor
+# So has the machine for the host steps. scripts/machine/host.py defines them.
+host_packages=docker.io,ufw,needrestart,nftables,wireguard-tools,ca-certificates,apparmor,busybox-static
+host_steps=(upgrade neighbours oom freeze needrestart reboot)
 machine_suffix=
+disabled_units=()
 
 machine_folder() { echo "$kept/machine-$1$machine_suffix"; }
 
@@ -48,10 +52,11 @@ new_machine_root() {
     new_debian_root "$1" "$2/root" "$machine_packages"
     # This system boots, and then the package must start its service.
     as_root 'filling the new root' rm "$2/root/usr/sbin/policy-rc.d"
+    [ ${#disabled_units[@]} = 0 ] || as_root 'filling the new root' chroot "$2/root" systemctl -q disable "${disabled_units[@]}"
     echo "$machine_packages" >"$2/packages"
 }
 
-# vm [--arch ARCH] [RELEASE] [tunnel|shares]
+# vm [--arch ARCH] [RELEASE] [tunnel | shares | HOST_STEP.. [--from DEB]]
 vm() {
     local release=12
     if [ "${1:-}" = --arch ]; then
@@ -63,7 +68,8 @@ vm() {
         shift
     fi
     suite_of "$release" >/dev/null
-    [[ $* =~ ^(tunnel|shares)?$ ]] || usage "vm takes an optional Debian release, then 'tunnel', 'shares' or nothing"
+    local host_arguments=()
+    [[ $* =~ ^(tunnel|shares)?$ ]] || read_host_steps "$@"
     have_root || die 'the machine and its disk need root: sudo ./dev vm'
     [ "$(native_arch)" = amd64 ] || die 'the virtual machines need an amd64 host; here, run: ./dev test deep package'
     if [ -n "$cross_arch" ]; then
@@ -73,12 +79,50 @@ vm() {
     fi
     need vm
     package
+    if [ ${#host_arguments[@]} != 0 ]; then
+        use_host_machine "$release"
+        run_machine "$release" host "${host_arguments[@]}"
+        return
+    fi
     if [ "$*" != shares ]; then run_machine "$release" "$@"; fi
     if [ "$*" != tunnel ]; then
         machine_suffix=-shares
         machine_packages+=,$share_packages
         run_machine "$release" shares
     fi
+}
+
+# read_host_steps WORD..: checks them before anything is built, and sets host_arguments.
+read_host_steps() {
+    local earlier=
+    while [ $# != 0 ]; do
+        if [ "$1" = --from ]; then
+            earlier=${2:-}
+            [ "$(dpkg-deb -f "$earlier" Package 2>/dev/null)" = shoal ] || usage "--from: '$earlier' is not a package of shoal"
+            shift
+        elif [ "$1" = host ]; then
+            host_arguments+=("${host_steps[@]}")
+        elif printf '%s\n' "${host_steps[@]}" | grep -qxF -- "$1"; then
+            host_arguments+=("$1")
+        else
+            usage "vm cannot run '$1' here; it takes 'tunnel' alone, 'shares' alone, or any of: host ${host_steps[*]}"
+        fi
+        shift
+    done
+    if [[ " ${host_arguments[*]} " = *' upgrade '* ]]; then
+        [ -n "$earlier" ] || usage "the step 'upgrade' needs the package of an earlier release: add --from DEB"
+        host_arguments+=(--from "$(realpath "$earlier")")
+    elif [ -n "$earlier" ]; then
+        usage "--from applies only to the step 'upgrade'"
+    fi
+}
+
+# use_host_machine RELEASE: Docker is installed, but runs only once a step has enabled it.
+use_host_machine() {
+    machine_suffix=-host
+    machine_packages+=,$host_packages
+    [ "$1" = 12 ] || machine_packages+=,docker-cli
+    disabled_units=(docker.service docker.socket)
 }
 
 # vm_arm64 RELEASE: every instruction is emulated, so this only installs the package and runs one container.

@@ -31,7 +31,7 @@ def _place(guest: Guest) -> list[tuple[str, int]]:
     return [(replica["node"], replica["epoch"]) for replica in replicas if replica["state"] == "healthy"]
 
 
-def _install_second(guest: Guest) -> None:
+def install_second(guest: Guest) -> None:
     """Replaces the transient unit of the second agent by one that starts at boot."""
     guest.run("cat > /root/cable", stdin=f"test -e /run/netns/second && exit\n{tunnel.CABLE}\n".encode())
     guest.run("systemctl stop second")
@@ -44,7 +44,7 @@ def _install_second(guest: Guest) -> None:
 def reboot(guest: Guest) -> str:
     """Returns what the drain said. A restart of the agent before it must not move the replica."""
     guest.run("shoal down -y -p pair")
-    _install_second(guest)
+    install_second(guest)
     guest.run(f"shoal node cordon second && shoal run --timeout {2 * PATIENCE}m --name front {make_image.NAME} "
               "sh -c 'trap exit INT TERM; sleep 1d & wait' && shoal node uncordon second")
     before = _place(guest)

@@ -67,7 +67,12 @@ class Guest:
         return ["ssh", "-F", "/dev/null", "-i", self.key, "-p", str(SSH), "-o", "BatchMode=yes",
                 "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR",
                 "-o", f"ConnectTimeout={5 * PATIENCE}", "-o", "ServerAliveInterval=15", "-o", "ServerAliveCountMax=20",
+                "-o", "ControlMaster=auto", "-o", f"ControlPath={self.folder}/ssh", "-o", "ControlPersist=yes",
                 "root@127.0.0.1", *words]
+
+    def disconnect(self) -> None:
+        """Closes the connection that all commands share, because an emulated login takes seconds."""
+        subprocess.run(self._ssh("-O", "exit"), capture_output=True, check=False)
 
     def run(self, command: str, check: bool = True, stdin: bytes | None = None, timeout: float = 120) -> str:
         """What it printed. `command` is for the guest's shell."""
@@ -108,10 +113,11 @@ class Guest:
         if state != "running":
             raise Failed(f"the system is {state}: {self.run('systemctl --failed', check=False)}")
 
-    def told(self) -> str:
-        """The end of what it said on its console."""
+    def logs(self) -> str:
+        """The ends of the daemons' journal and of the console."""
+        journal = self.run("journalctl -b -n 60 --no-pager -u shoal -u second -u containerd", check=False)
         with open(self.console, encoding="utf-8", errors="replace") as file:
-            return file.read()[-3000:]
+            return f"{journal}\n{file.read()[-3000:]}"
 
     def end(self) -> None:
         self.process.kill()

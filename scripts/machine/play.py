@@ -82,8 +82,8 @@ class Play:
         if not said.endswith("cgroup2fs"):
             raise Failed("cgroups of version 1 are mounted")
 
-    def install(self) -> None:
-        self.guest.put(self.package, "/root/shoal.deb")
+    def install(self, package: str | None = None) -> None:
+        self.guest.put(package or self.package, "/root/shoal.deb")
         self.guest.run(INSTALL.format("apparmor"), timeout=300)  # The package recommends it.
         state = self.ask("status")["state"]
         if state != "idle":
@@ -289,8 +289,7 @@ def main() -> None:
         before = "" if sys.argv[3:] else one_node(play) + "; "
         print(f"vm: {before}{play.two_nodes()}")
     except (Failed, subprocess.TimeoutExpired) as wrong:
-        print(guest.run("journalctl -b -n 60 --no-pager -u shoal -u second -u containerd", check=False),
-              guest.told(), sep="\n")
+        print(guest.logs())
         sys.exit(f"vm: {wrong}")
     finally:
         guest.end()

@@ -31,6 +31,7 @@ def shut_down(guest: Guest) -> Shutdown:
 
     began = time.monotonic()
     guest.run("systemctl reboot", check=False)
+    guest.disconnect()
     wait("the machine is down", lambda: DOWN in words(), seconds=300)
     return Shutdown(time.monotonic() - began, words().partition(DOWN)[0])
 

@@ -38,12 +38,12 @@ def prepare(guest: Guest) -> None:
     wait("the second agent answers", lambda: bool(_ask(guest, f"{SECOND} status").get("state") == "idle"))
 
 
-def join(guest: Guest) -> None:
+def join(guest: Guest, project: object = PROJECT) -> None:
     # On an emulated machine it may take longer than the client waits, and happens all the same.
     guest.run(f"shoal token -q | {SECOND} join {HERE} --token-file -", check=PATIENCE == 1)
     wait("both have the kernel's tunnel", lambda: all(
         _ask(guest, f"{shoal} status").get("network", {}).get("tunnel") == "kernel" for shoal in ("shoal", SECOND)))
-    guest.run(f"shoal up -y --timeout {2 * PATIENCE}m -", stdin=json.dumps(PROJECT).encode(), timeout=180)
+    guest.run(f"shoal up -y --timeout {2 * PATIENCE}m -", stdin=json.dumps(project).encode(), timeout=180)
 
 
 def _received(guest: Guest) -> int:
