@@ -23,6 +23,8 @@ def upgrade(work: Workload) -> str:
     guest, play = work.guest, work.play
     version = "dpkg-query -W -f '${Version}' shoal"
     earlier, state = guest.run(version), work.state()
+    containerd = "systemctl show -P InvocationID containerd"
+    invocation = guest.run(containerd)
     freeze.sync(work)
     with work.undisturbed():
         guest.put(play.package, "/root/shoal.deb")
@@ -31,6 +33,7 @@ def upgrade(work: Workload) -> str:
         current = guest.run(version)
         guest.run(f"dpkg --compare-versions {earlier} lt {current}")
         expect("the agent's program", guest.run(f"readlink /proc/{play.agent()}/exe"), "/usr/bin/shoal")
+        expect("the invocation of containerd", guest.run(containerd), invocation)
         work.check()  # The second agent still runs the earlier release.
         guest.run("systemctl restart second")
         expect("the cluster state", work.state(), state)

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 CMAKE = pathlib.Path(__file__).resolve().parents[2] / "cmake"
-# It evaluates the file after a site's own settings, and applies both lists as needrestart 3.6 does.
+# It evaluates the file after a site's own settings, and applies the lists to units and programs as needrestart does.
 NEEDRESTART = r"""
 use strict;
 use warnings FATAL => 'all';
@@ -13,7 +13,7 @@ my $file = shift;
 eval do { local (@ARGV, $/) = $file; <> };
 die $@ if $@;
 for my $unit (@ARGV) {
-    my $is_listed = !grep { $unit =~ /$_/ } @{$nrconf{blacklist_rc}};
+    my $is_listed = !grep { $unit =~ /$_/ } @{$nrconf{$unit =~ m(^/) ? "blacklist" : "blacklist_rc"}};
     my ($override) = grep { $unit =~ /$_/ } keys %{$nrconf{override_rc}};
     my $is_selected = defined $override ? $nrconf{override_rc}{$override} : 1;
     print join(" ", $unit, $is_listed ? "listed" : (), $is_selected ? "selected" : ()), "\n";
@@ -33,6 +33,11 @@ class Package(unittest.TestCase):
         units = [line.split()[0] for line in expected]
         printed = subprocess.check_output(["perl", "-e", NEEDRESTART, CMAKE / "package/needrestart.conf", *units])
         self.assertEqual(printed.decode().splitlines(), expected)
+
+    def test_needrestart_ignores_the_log_writers_of_an_earlier_release(self):
+        for program, is_listed in (("/var/lib/shoal/shoal-log", False), ("/usr/bin/shoal", True)):
+            printed = subprocess.check_output(["perl", "-e", NEEDRESTART, CMAKE / "package/needrestart.conf", program])
+            self.assertEqual(b"listed" in printed, is_listed, program)
 
     def test_the_agent_requires_the_disk_of_the_volumes_and_the_containers_only_stop_before_it(self):
         self.assertEqual(unit_values("shoal.service", "RequiresMountsFor"), ["/var/lib/shoal/volumes"])
