@@ -8,7 +8,8 @@ demo_packages='python3 busybox-static wireguard-go'
 # The machine for shares has a root of its own, so that these hide no missing dependency of the package.
 share_packages=nfs-kernel-server,samba,containerd,nftables,apparmor
 # So has the machine for the host steps. scripts/machine/host.py defines them.
-host_packages=docker.io,ufw,needrestart,nftables,wireguard-tools,ca-certificates,apparmor,busybox-static
+host_packages=ufw,needrestart,nftables,wireguard-tools,ca-certificates,apparmor,busybox-static
+host_packages+=',?name(^docker)?depends(?name(^containerd$))' # Docker's daemon
 host_steps=(upgrade neighbours oom freeze needrestart reboot)
 machine_suffix=
 disabled_units=()
