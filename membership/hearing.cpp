@@ -56,12 +56,13 @@ void Membership::hear(Instant now, const Receive& from, const Welcome& welcome, 
     if (table_wanted_) ask_for_table(now, from.from, false, out);
 }
 
-void Membership::hear(Instant /*now*/, const Receive& from, const Restart& restart,
-                      Effects& /*out*/) {
+void Membership::hear(Instant /*now*/, const Receive& from, const Restart& restart, Effects& out) {
     Entry* entry = roster_.find(from.from);
-    if (entry != nullptr && entry->claim->incarnation == restart.incarnation) {
-        entry->announced = true;
-    }
+    if (entry == nullptr || entry->claim->incarnation != restart.incarnation) return;
+    // The news that the agent has stopped can overtake its announcement.
+    const bool is_late = !entry->announced && standing_of(*entry) == Standing::AgentDown;
+    entry->announced = true;
+    if (is_late) report_change(*entry, Standing::AgentDown, out);
 }
 
 void Membership::proof_of_life(Instant now, const Receive& from, Effects& out) {

@@ -332,6 +332,18 @@ TEST(Restarting, IsRememberedUntilTheNodeIsBack) {
     EXPECT_FALSE(change_of(back, kAnn)->announced);
 }
 
+TEST(Restarting, CountsIfItArrivesAfterTheAgentHasStopped) {
+    Lone lone;
+    (void)lone.starts();
+    (void)lone.meets(kAnn);
+    const auto broken = all<ProbeStream>(lone.step(StreamBroken{kAnn})).at(0);
+    (void)lone.step(StreamProbed{kAnn, broken.question, Reach::Refused, false});
+    (void)lone.waits(milliseconds{200});
+    const auto late = lone.hears(kAnn, Restart{1});
+    ASSERT_TRUE(change_of(late, kAnn));
+    EXPECT_TRUE(change_of(late, kAnn)->announced);
+}
+
 TEST(Restarting, OfAnEarlierLifeAnnouncesNothing) {
     Lone lone;
     (void)lone.starts();
