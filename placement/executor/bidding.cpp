@@ -25,6 +25,8 @@ namespace {
 // Prices of a bid. A fuller node starts cheaper, so that different jobs share nodes. Each further
 // replica of the same bid costs more. Spreading the replicas of one job is up to the coordinator.
 constexpr std::uint32_t kFullPrice = 1000;
+constexpr std::uint32_t kFillingDiskPrice =
+    1500;  // more than fullness and a missing image together
 constexpr std::uint32_t kStep = 10;
 constexpr std::uint32_t kSlotsPerBidMax = 64;
 
@@ -185,7 +187,8 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
     Bid bid{.request = request.request,
             .ticket = random_.next(),
             .lacks_image = images_.lacks(request.image)};
-    const std::uint32_t base = kFullPrice - used_permille(ledger_) + images_.price(request.image);
+    const std::uint32_t base = kFullPrice - used_permille(ledger_) + images_.price(request.image) +
+                               (facts_.disk_warning.empty() ? 0 : kFillingDiskPrice);
     while (bid.prices.size() < most) {
         const auto count = static_cast<std::uint32_t>(bid.prices.size()) + 1;
         if (!ledger_.lacking(request.need, request.ports, count, instead).empty()) break;

@@ -47,6 +47,17 @@ TEST_F(Bids, AreCheaperOnAFullerNode) {
     EXPECT_LT(prices(lone.asked(request_for(job()))).at(0), before.at(0));
 }
 
+TEST_F(Bids, AreDearerOnANodeWhoseDiskIsFilling) {
+    auto facts = facts_of("self");
+    facts.disk_warning = "running out of disk space for volumes";
+    (void)lone.starts(facts);
+    (void)lone.runs(job(1, 1, "other"));
+    LoneExecutor empty;
+    (void)empty.starts();
+    EXPECT_GT(prices(lone.asked(request_for(job()))).at(0),
+              prices(empty.asked(request_for(job()))).at(0));
+}
+
 TEST_F(Bids, AreDearerWhereTheImageHasToBeFetched) {
     (void)lone.starts();
     auto pinned = job();
