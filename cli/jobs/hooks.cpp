@@ -72,6 +72,10 @@ std::string service_of_hook(const api::JobSummary& job) {
     return job.name.substr(0, job.name.rfind('/'));
 }
 
+bool has_release_hooks(const Job& job) {
+    return hook_revision(job.json) != 0;
+}
+
 Json with_stored_revision(Json wanted, const std::vector<Job>& existing) {
     if (hook_revision(wanted) == 0) return wanted;
     for (const Job& job : existing) {

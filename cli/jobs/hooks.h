@@ -13,6 +13,8 @@ namespace shoal::cli {
 // Returns "shop/web" for the hook job "shop/web/pre-1", and an empty string for any other job.
 [[nodiscard]] std::string service_of_hook(const api::JobSummary& job);
 
+[[nodiscard]] bool has_release_hooks(const Job& job);
+
 // Gives a job the revision that it has in the cluster, so that an unchanged job compares as equal.
 [[nodiscard]] Json with_stored_revision(Json wanted, const std::vector<Job>& existing);
 

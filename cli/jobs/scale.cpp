@@ -222,10 +222,24 @@ Request refresh_request(const std::string& name, const std::string& release) {
             .body = Json::object()};
 }
 
+// The agent refuses such a job too, but the other jobs would then run without its migration.
+Outcome<void> refuse_jobs_with_hooks(Context& context, const std::vector<std::string>& names) {
+    for (const auto& name : names) {
+        const auto job = fetch_job(context.client, name);
+        if (!job || !has_release_hooks(*job)) continue;
+        return failed({Exit::Conflict, "restart job '" + name + "'",
+                       "a new image would bypass the hooks of its release; no job was restarted",
+                       "shoal up --pull"});
+    }
+    return {};
+}
+
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
     const auto jobs = jobs_to_change(context, arguments.words, verb.word);
     if (!jobs) return failed(jobs.error());
+    const auto allowed = arguments.pull ? refuse_jobs_with_hooks(context, *jobs) : Outcome<void>{};
+    if (!allowed) return failed(allowed.error());
     const auto release = arguments.pull ? context.world.draw_id() : "";
     Written done;
     for (const auto& job : *jobs) {

@@ -37,6 +37,10 @@ class Hooks(ProcessTest):
         self.assertEqual(a.cli("restart", "-d", "shop").out.count("restarting"), 1)
         status, refusal = a.api("POST", "/v1/jobs/shop/web/refresh", {})
         self.assertEqual((status, refusal["error"]["hint"]), (409, "shoal up --pull"))
+        self.apply(a, name="other", image="example/other")
+        self.assertEqual(a.cli("restart", "-d", "--pull", "other", "shop").code, 6)
+        self.assertEqual(a.api("GET", "/v1/jobs/other")[1]["generation"], 1)
+        self.assertEqual(a.api("DELETE", "/v1/jobs/other")[0], 200)
         self.assertEqual(self.epoch(a, "shop/web/pre-1"), first)
 
         ran = self.up(a, shop(2, pre_start=[PASSES]))
