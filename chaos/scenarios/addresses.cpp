@@ -30,6 +30,7 @@ public:
     std::optional<Violation> on_lan() {
         check_link();
         restart_and_boot();
+        split_link();
         if (nodes_ > 1) hand_over();
         if (nodes_ > 2) block_agent_of_holder();
         for (int round = 0; round < 3 && !oracles().violation(); ++round) {
@@ -63,7 +64,7 @@ public:
         cluster().kill_host(lost);
         expect(
             "A6", "the address stays with a lost node", [&] { return holder() != lost; },
-            seconds{900});
+            seconds{20});
         check_provider();
         world_.provider().target = cluster().machine(lost).endpoint.ip;
         expect(
@@ -199,10 +200,23 @@ private:
         is_handing_over_ = false;
     }
 
+    void split_link() {
+        const Host first = holder();
+        for (const std::uint32_t part : {1U, 0U}) {
+            world_.port(first).part = part;
+            cluster().run_for(seconds{10});
+            check_link();
+        }
+    }
+
     void block_agent_of_holder() {
         const Host blocked = holder();
         const Host witness = other_than(blocked);
-        cluster().network().partition({{blocked, 1}});
+        // A holder that still hears the others does not know that they take it for dead.
+        for (Host host = 0; host < nodes_; ++host) {
+            cluster().network().block(blocked, host);
+        }
+        if (random().below(2) == 0) cluster().network().partition({{blocked, 1}});
         expect("L2", "no death is certified", [&] {
             return view_of(witness).peers.at(cluster().machine(blocked).id).standing ==
                    Standing::Dead;
@@ -212,6 +226,7 @@ private:
             oracles().fail("A4", "the majority is not alone in holding the address");
         }
         stays_at_ = holder();
+        cluster().run_for(seconds{10});
         repair();
         cluster().run_for(seconds{20});
         stays_at_.reset();

@@ -28,10 +28,11 @@ Cell failover_cell(const std::string& outcome) {
 }
 
 std::vector<Cell> address_forecast(const api::AddressFailover& one) {
-    return {{one.node},
-            {one.address},
-            failover_cell(one.survives ? "moves" : "waits"),
-            {one.survives ? "another node takes the address" : "no other node can take it"}};
+    return {
+        {one.node},
+        {one.address},
+        failover_cell(one.survives ? "moves" : "waits"),
+        {one.survives ? "another node takes the address" : "no other node is ready to take it"}};
 }
 
 std::string forecast_table(const Context& context, const api::Failover& forecast) {

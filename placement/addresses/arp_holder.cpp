@@ -151,10 +151,12 @@ bool ArpHolder::loses_to(const AddressStep& step, MacAddress rival) {
     if (member && step.view.is_present(*member) && step.address.nodes.at(*member).requested) {
         return true;
     }
-    if (!step.own.macs.empty() && step.own.macs.front() < rival) return false;
+    if (member && should_replace(step, *member)) return false;
     if (step.now >= rival_until_) rival_since_ = step.now;
     rival_until_ = step.now + kArpAnswerKept;
-    return step.now >= rival_since_ + kArpRivalWait;
+    // A rival that stays despite its higher MAC address knows more, or does not hear this node.
+    const bool is_lower = !step.own.macs.empty() && step.own.macs.front() < rival;
+    return step.now >= rival_since_ + (is_lower ? 3 : 1) * kArpRivalWait;
 }
 
 Result<void> ArpHolder::take_on_request(const AddressStep& step) {

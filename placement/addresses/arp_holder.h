@@ -36,7 +36,7 @@ private:
     Instant next_conflict_probe_{};
     Instant requested_until_{};
     Instant answered_until_{};
-    Instant rival_since_{};  // A holder with a lower MAC address has been announcing since then.
+    Instant rival_since_{};  // Another holder has been announcing since then.
     Instant rival_until_{};
     MacAddress stranger_ = 0;
     Instant stranger_until_{};

@@ -63,6 +63,11 @@ void ProviderHolder::advance(const AddressStep& step) {
     for (const auto& [node, state] : step.address.nodes) {
         targets_.insert(state.target);
     }
+    // Without an absent candidate, there is no partition in which the address could go back and
+    // forth.
+    const auto is_present = [&](const auto& other) { return step.view.is_present(other.first); };
+    if (std::ranges::all_of(step.address.nodes, is_present))
+        next_takeover_ = std::min(next_takeover_, step.now);
     own.holds = !own.target.empty() && own.points_to == own.target;
     const bool reports = is_foreign(own.points_to) && own.fit && watches_provider(step);
     own.foreign = reports ? "'" + own.points_to + "', which is not the target of any node" : "";
@@ -108,39 +113,48 @@ bool ProviderHolder::should_set(const AddressStep& step) const {
     if (holder && step.view.is_present(*holder)) {
         return step.address.nodes.at(*holder).yields && !own.yields;
     }
-    return step.now >= next_takeover_ && (!holder || is_target_lost(step, *holder));
+    return (is_witnessed || step.now >= next_takeover_) &&
+           (!holder || is_target_lost(step, *holder));
 }
 
 void ProviderHolder::begin(const AddressStep& step, Call call) {
     call_ = call;
-    step.out.push_back({call == Call::Get ? AddressEffect::Kind::Get : AddressEffect::Kind::Set});
+    step.out.push_back({call == Call::Set ? AddressEffect::Kind::Set : AddressEffect::Kind::Get});
+}
+
+void ProviderHolder::back_off(const AddressStep& step, const std::string& error) {
+    is_working_ = false;
+    problem_ = "cannot use the provider: " + error;
+    retry_pause_ = std::clamp(2 * retry_pause_, kProviderRetryFirst, kProviderGetEvery);
+    retry_at_ = step.now + retry_pause_;
+}
+
+// Only an absent member may take the address back, from the other side of a partition.
+void ProviderHolder::count_takeover(const AddressStep& step) {
+    const auto former = node_with_target(step);
+    if (!former || step.view.is_present(*former)) return;
+    if (step.now > next_takeover_ + kAddressTakeoverPauseMax) takeover_pause_ = {};
+    takeover_pause_ =
+        std::clamp(2 * takeover_pause_, kAddressTakeoverPauseFirst, kAddressTakeoverPauseMax);
+    next_takeover_ = step.now + takeover_pause_;
 }
 
 void ProviderHolder::answered(const AddressStep& step, const Result<std::string>& result) {
     const Call call = std::exchange(call_, Call::None);
     if (call == Call::None) return;
     called_at_ = step.now;
-    if (!result) {
-        is_working_ = false;
-        problem_ = "cannot use the provider: " + result.error().detail;
-        retry_pause_ = std::clamp(2 * retry_pause_, kProviderRetryFirst, kProviderGetEvery);
-        retry_at_ = step.now + retry_pause_;
-        return;
+    if (!result) return back_off(step, result.error().detail);
+    if (call == Call::Set) {
+        count_takeover(step);
+        return begin(step, Call::ReadBack);
     }
-    if (call == Call::Get) {
-        step.own.points_to = *result;
-        // Only a fresh reading leads to a Set. The problem of an earlier Set stays until it ends.
-        if (should_set(step)) return begin(step, Call::Set);
-    } else {
-        const auto former = node_with_target(step);
-        if (!former || !step.view.is_present(*former)) {
-            if (step.now > next_takeover_ + kAddressTakeoverPauseMax) takeover_pause_ = {};
-            takeover_pause_ = std::clamp(2 * takeover_pause_, kAddressTakeoverPauseFirst,
-                                         kAddressTakeoverPauseMax);
-            next_takeover_ = step.now + takeover_pause_;
-        }
-        step.own.points_to = step.own.target;
+    step.own.points_to = *result;
+    if (call == Call::ReadBack && *result != step.own.target) {
+        return back_off(
+            step, "after 'set', it reports '" + *result + "' instead of '" + step.own.target + "'");
     }
+    // Only a fresh reading leads to a Set. The problem of an earlier Set stays until it ends.
+    if (should_set(step)) return begin(step, Call::Set);
     is_working_ = true;
     problem_.clear();
     retry_pause_ = {};

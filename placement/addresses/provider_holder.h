@@ -25,13 +25,15 @@ public:
     [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
-    enum class Call : std::uint8_t { None, Get, Set };
+    enum class Call : std::uint8_t { None, Get, Set, ReadBack };
     // What this node knew of each candidate at its last Get: presence, fitness and last reading.
     using Candidates = std::vector<std::tuple<NodeId, bool, bool, std::string>>;
 
     [[nodiscard]] bool should_get(const AddressStep& step);
     [[nodiscard]] bool should_set(const AddressStep& step) const;
     [[nodiscard]] bool is_foreign(const std::string& target) const;
+    void count_takeover(const AddressStep& step);
+    void back_off(const AddressStep& step, const std::string& error);
     void begin(const AddressStep& step, Call call);
 
     Call call_ = Call::None;  // in progress

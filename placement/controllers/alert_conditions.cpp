@@ -197,9 +197,14 @@ OutageReading OutageMonitor::check_disks(const View& view, const NodeFacts& fact
 
 OutageReading OutageMonitor::check_address(const View& view, const std::string& name,
                                            AlertKind kind, Instant now) {
-    const auto status = address_status(view, view.addresses.at(name));
+    const FloatingAddress& address = view.addresses.at(name);
+    const auto status = address_status(view, address);
     if (kind == AlertKind::AddressDown) {
-        auto out = read(view, !status.holder, kNodeDownAfter, now);
+        // A node that has lost its own link knows nothing about the address.
+        const bool is_cut_off = !status.holder && status.fit.empty() && !view.reaches_majority();
+        const Duration patience = address.spec.value().uses_arp() ? kNodeDownAfter : kJobDownAfter;
+        auto out = read(view, !status.holder && !is_cut_off, patience, now);
+        if (is_cut_off) return {};
         out.message = "address " + name +
                       (status.holder ? " is up on " + view.name_of(*status.holder)
                                      : " is down: no node holds it");

@@ -128,7 +128,8 @@ std::vector<Weakness> lost_addresses(const View& view, const NodeId& node) {
     std::vector<Weakness> out;
     for (const auto& [name, address] : view.addresses) {
         if (!address.spec || survives_loss_of(view, address, node)) continue;
-        auto weakness = too_few_nodes("address-lost", "no other node can take " + name, view);
+        auto weakness =
+            too_few_nodes("address-lost", "no other node is ready to take " + name, view);
         auto status = address_status(view, address);
         std::erase(status.fit, node);
         if (!status.fit.empty() && status.foreign.empty()) {

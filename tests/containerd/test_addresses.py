@@ -124,9 +124,11 @@ class Addresses(Wired):
 
     def test_every_candidate_answers_at_the_floating_ip_of_a_provider(self):
         public, pointer, program = "203.0.113.7", self.providers / "pointer", self.providers / "cloud"
+        program.write_text("#!/bin/sh\n")
+        program.chmod(0o755)
+        self.assertIn("after 'set'", self.address("add", public, "--provider", "cloud", code=6).err)
         program.write_text(f'#!/bin/sh\nif [ $1 = set ]; then echo $3 >>{pointer}; else tail -n 1 {pointer}; fi\n')
         pointer.touch()
-        program.chmod(0o755)
         pointer.chmod(0o666)
         self.first.shoal("node", "label", "n2", "address.target=4711")
         self.addCleanup(self.first.shoal, "node", "label", "n2", "address.target-")

@@ -177,15 +177,34 @@ OperationResult<void> check_in_cluster(const Call& call, const AddressSpec& spec
                   "repeat that value, or first run: shoal address rm " + call.name);
 }
 
+// An address that was just removed is added again only after the nodes have withdrawn their facts,
+// which would otherwise be taken for new results.
+void write_when_withdrawn(Node& node, const agent::ClientWrite& write, Instant deadline,
+                          const WriteCallback& done) {
+    if (node.member() == nullptr) return done(reject(Errc::Conflict, "this node is in no cluster"));
+    const auto& cluster = node.member()->cluster();
+    const auto name = write.key.substr(placement::kAddressPrefix.size());
+    const auto found = cluster.view().addresses.find(name);
+    const auto is_present = [&](const auto& one) { return cluster.view().is_present(one.first); };
+    if (found != cluster.view().addresses.end() && !found->second.spec &&
+        node.clock().now() < deadline && std::ranges::any_of(found->second.nodes, is_present)) {
+        return node.changes().await(
+            {write.key}, node.changes().now(), std::chrono::seconds{1},
+            [&node, write, deadline, done] { write_when_withdrawn(node, write, deadline, done); });
+    }
+    node.member()->write(write, completing(cluster, write.submission, "address " + name, done));
+}
+
 void write_spec(const Call& call, std::optional<Blob> body, const WriteOptions& options) {
-    call.member().write({.key = std::string{placement::kAddressPrefix} + call.name,
-                         .body = std::move(body),
-                         .submission = options.submission,
-                         .wall = call.clock().wall(),
-                         .acks = options.acks,
-                         .only_if_absent = options.if_absent},
-                        completing(call.member().cluster(), options.submission,
-                                   "address " + call.name, answering(call, "address", call.name)));
+    write_when_withdrawn(call.node,
+                         {.key = std::string{placement::kAddressPrefix} + call.name,
+                          .body = std::move(body),
+                          .submission = options.submission,
+                          .wall = call.clock().wall(),
+                          .acks = options.acks,
+                          .only_if_absent = options.if_absent},
+                         call.clock().now() + std::chrono::seconds{10},
+                         answering(call, "address", call.name));
 }
 
 }  // namespace
