@@ -12,6 +12,13 @@ export interface AddressFailover {
   survives: boolean;
 }
 
+export interface AddressNode {
+  node: string;
+  state: string;
+  problem: string;
+  target: string;
+}
+
 export interface Attachment {
   run: string;
   state: string;
@@ -97,6 +104,19 @@ export interface FieldChange {
   field: string;
   replaces_containers: boolean;
   text: string;
+}
+
+export interface FloatingAddress {
+  address: string;
+  constraints: string[];
+  provider: string;
+  unwitnessed: boolean;
+  external: boolean;
+  state: string;
+  node: string;
+  since: string;
+  note: string;
+  nodes: AddressNode[];
 }
 
 export interface HostUsage {
