@@ -62,6 +62,7 @@ public:
         for (;;) {
             const Exit if_late = exit_if_late();  // A rollback hides what the release waited for.
             const auto polled = poll();
+            if (auto expired = early_expiry()) return failed(std::move(*expired));
             if (auto ended = follow_rollout(if_late)) return failed(std::move(*ended));
             if (!polled) return failed(polled.error());
             const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) +
@@ -105,6 +106,21 @@ private:
     [[nodiscard]] bool is_monitored() const {
         return awaits_outcome_ || std::ranges::any_of(ahead_, awaits_verdict) ||
                std::ranges::any_of(ahead_, is_on_probation);
+    }
+
+    // An expired job has no replicas, so it would count as settled.
+    std::optional<Failure> early_expiry() {
+        for (std::size_t i = 0; i < jobs_.size() && !was_healthy_; ++i) {
+            const bool is_written =
+                !awaited_[i].any_version && jobs_[i].generation >= awaited_[i].generation;
+            if (!is_written || !jobs_[i].expired) continue;
+            return Failure{Exit::Unhealthy, messages().wanted(),
+                           "the time to live of " + awaited_[i].name +
+                               " ended before all replicas were healthy",
+                           "a longer --ttl"};
+        }
+        was_healthy_ |= settling_.stage() == Stage::Steady || settling_.stage() == Stage::Settled;
+        return std::nullopt;
     }
 
     // Returns the failure if the cluster has ended the release.
@@ -263,6 +279,7 @@ private:
     std::optional<RolloutId> rollout_;
     bool awaits_outcome_ = false;
     bool rolls_back_ = false;
+    bool was_healthy_ = false;
     milliseconds patience_{};
 };
 

@@ -27,6 +27,14 @@ class Environments(ProcessTest):
             {"field": "environment.V", "change": "changed", "replaces_containers": True, "before": "1", "after": "2"}])
         self.assertEqual(self.job(a, "shop%2Fweb")["environment"], {"V": "1"})
 
+    def test_up_fails_if_the_project_expires_before_it_is_healthy(self):
+        a, b = self.cluster("a", "b")
+        b.kill()  # The expired job is not deleted while a node is absent.
+        until(lambda: a.standings()["b"] == "agent-down", "b is absent", a)
+        file = FILE.replace(b"restart: always", b"restart: always, healthcheck: {test: 'false', start_period: 1h}")
+        ran = a.cli("up", "-y", "-p", "pr-1", "--ttl", "2s", "-", stdin=file)
+        self.assertEqual((ran.code, "time to live of pr-1/web ended" in ran.err), (4, True), ran)
+
     def test_a_project_expires_with_its_volumes_and_leaves_the_others(self):
         nodes = a, b = self.cluster("a", "b")
         self.up(a, "shop")
