@@ -81,6 +81,7 @@ std::string lower_first(std::string text) {
 
 Silence refused_by_socket(const UnixAddress& address, int error) {
     Silence out{Silence::Kind::NotConnected, lower_first(std::strerror(error)), {}};
+    if (error == 0) out.reason = "the agent does not accept connections; it may be overloaded";
     if (error == EACCES || error == EPERM) {
         out.hint =
             "run it as root, or join the group shoal: sudo usermod -aG shoal $USER, then "

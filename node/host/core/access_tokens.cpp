@@ -134,11 +134,11 @@ void remove_ended_tokens(Member& member, const std::string& prefix) {
     for (const auto& name : stored_token_names(member, prefix)) {
         const auto key = prefix + name;
         const auto& version = *member.cluster().store().find(key);
+        // A new token also looks ended until the member list that it refers to has arrived.
+        if (version.wall.ms > now.ms - kEndedTokenKeptMs) continue;
         const auto entry = trust::open_ended_entry(member.cluster().trust().list(), key,
                                                    version.body.view(), member.sight().signer);
-        // A new token also looks ended until the member list that it refers to has arrived.
-        if (!entry || std::max(entry->ended, version.wall).ms > now.ms - kEndedTokenKeptMs)
-            continue;
+        if (!entry || entry->ended.ms > now.ms - kEndedTokenKeptMs) continue;
         member.write({.key = key, .submission = WriteOptions{}.submission, .wall = now},
                      [](const store::WriteDone& /*written*/) {});
     }
@@ -147,10 +147,12 @@ void remove_ended_tokens(Member& member, const std::string& prefix) {
 void remove_expired_access_tokens(Member& member) {
     remove_ended_tokens(member, access_token_key(""));
     const WallTime yesterday{member.clock().wall().ms - kEndedTokenKeptMs};
-    for (const auto& token : all_access_tokens(member)) {
-        if (!token.has_expired(yesterday)) continue;
-        write_access_token(member, token.grant.name, std::nullopt, {},
-                           [](const auto& /*written*/) {});
+    for (const auto& name : stored_token_names(member, access_token_key(""))) {
+        // This saves verifying the signatures of recent tokens.
+        if (member.cluster().store().find(access_token_key(name))->wall > yesterday) continue;
+        const auto token = find_access_token(member, name);
+        if (!token || !token->has_expired(yesterday)) continue;
+        write_access_token(member, name, std::nullopt, {}, [](const auto& /*written*/) {});
     }
 }
 
