@@ -87,7 +87,7 @@ void AddressWorld::carry_out(Host host, const placement::AddressEffects& effects
     for (const auto& [kind, lifetime, state] : effects) {
         switch (kind) {
             case Kind::Announce:
-                broadcast(host, true);
+                announce(host);
                 [[fallthrough]];
             case Kind::Configure:
                 port(host).expires = lifetime == Duration{} ? kNever : cluster_.now() + lifetime;
@@ -97,7 +97,7 @@ void AddressWorld::carry_out(Host host, const placement::AddressEffects& effects
                 check_();
                 break;
             case Kind::Probe:
-                broadcast(host, false);
+                probe(host);
                 break;
             case Kind::Get:
                 call_provider(host, std::nullopt);
@@ -119,19 +119,20 @@ void AddressWorld::send(Host from, Host to, const std::function<void()>& arrive)
     cluster_.at(cluster_.now() + delay, arrive);
 }
 
-// A kernel that has the address answers probes, whatever its agent does.
-void AddressWorld::broadcast(Host from, bool is_announcement) {
+void AddressWorld::announce(Host from) {
     for (Host to = 0; to < ports_.size(); ++to) {
-        send(from, to, [this, from, to, is_announcement] {
-            if (is_announcement) {
-                port(to).cached = from;
-                deliver(from, to, true);
-            } else if (has_address(to)) {
-                const Host prober = from;
-                const Host holder = to;
-                send(holder, prober, [this, holder, prober] { deliver(holder, prober, false); });
-            }
+        send(from, to, [this, from, to] {
+            port(to).cached = from;
+            deliver(from, to, true);
         });
+    }
+}
+
+// A kernel that has the address answers, whatever its agent does.
+void AddressWorld::probe(Host prober) {
+    for (const Host holder : holders()) {
+        const auto reply = [this, holder, prober] { deliver(holder, prober, false); };
+        send(prober, holder, [this, holder, prober, reply] { send(holder, prober, reply); });
     }
 }
 

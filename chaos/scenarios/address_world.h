@@ -55,7 +55,8 @@ private:
     [[nodiscard]] placement::AddressMachine::Inputs inputs(Host host);
     void carry_out(Host host, const placement::AddressEffects& effects);
     void send(Host from, Host to, const std::function<void()>& arrive);
-    void broadcast(Host from, bool is_announcement);
+    void announce(Host from);
+    void probe(Host prober);
     void deliver(Host from, Host to, bool is_announcement);
     void call_provider(Host host, const std::optional<std::string>& target);
     void answer(Host host, std::uint64_t instance, const Result<std::string>& result);

@@ -240,16 +240,20 @@ private:
             const Host host = random().below(2) == 0 ? holder() : any_host();
             if (!cluster().machine(host).runs() || cluster().machine(host).paused) continue;
             const auto fault = random().below(8);
-            if (fault == 0) cluster().kill_host(host);
-            if (fault == 1) cluster().kill_agent(host);
-            if (fault == 2) cluster().stall(host);
-            if (fault == 3) world_.stop_gracefully(host);
-            if (fault == 4) world_.port(host).host.gateway_fault = "has no running gateway";
+            harm(host, fault);
             if (fault >= 5) separate(host, fault != 5, fault != 6, groups);
             has_stopped |= fault == 3;
             run_up_to(6'000);
         }
         return has_stopped;
+    }
+
+    void harm(Host host, std::uint64_t fault) {
+        if (fault == 0) cluster().kill_host(host);
+        if (fault == 1) cluster().kill_agent(host);
+        if (fault == 2) cluster().stall(host);
+        if (fault == 3) world_.stop_gracefully(host);
+        if (fault == 4) world_.port(host).host.gateway_fault = "has no running gateway";
     }
 
     void separate(Host host, bool link, bool agents, std::map<Host, std::uint32_t>& groups) {

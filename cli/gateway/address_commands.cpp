@@ -89,6 +89,15 @@ Outcome<View> address_list(Context& context) {
         json_of(*all), column(*all, &api::FloatingAddress::address), context.printed(table), {}};
 }
 
+Failure address_timeout(const std::string& wanted, const Floating& address) {
+    const bool is_deaf = address.state == "split" && address.provider.empty();
+    const auto problems = address_problems(address);
+    return {Exit::TimedOut, wanted,
+            problems.empty() ? "the nodes have not confirmed it in time" : problems,
+            is_deaf ? "--provider, because the nodes do not hear each other's ARP packets"
+                    : "shoal address ls"};
+}
+
 Outcome<Floating> await_address(Context& context, const std::string& wanted,
                                 const std::string& name,
                                 const std::function<bool(const Floating&)>& is_over) {
@@ -99,13 +108,7 @@ Outcome<Floating> await_address(Context& context, const std::string& wanted,
         if (!address || is_over(*address)) return address;
         const std::chrono::seconds usual{address->provider.empty() ? 20 : 120};
         if (context.world.now() - began >= context.flags.timeout.value_or(usual)) {
-            const bool is_deaf = address->state == "split" && address->provider.empty();
-            const auto problems = address_problems(*address);
-            return failed(
-                {Exit::TimedOut, wanted,
-                 problems.empty() ? "the nodes have not confirmed it in time" : problems,
-                 is_deaf ? "--provider, because the nodes do not hear each other's ARP packets"
-                         : "shoal address ls"});
+            return failed(address_timeout(wanted, *address));
         }
         if (!context.world.pause(std::chrono::milliseconds{200})) {
             return failed({Exit::Interrupted, wanted,

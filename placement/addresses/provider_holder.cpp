@@ -54,8 +54,8 @@ bool ProviderHolder::is_foreign(const std::string& target) const {
     return !target.empty() && !targets_.contains(target);
 }
 
-void ProviderHolder::advance(const AddressStep& step) {
-    AddressState& own = step.own;
+void ProviderHolder::follow_members(const AddressStep& step) {
+    const AddressState& own = step.own;
     if (targets_.size() > step.address.nodes.size() + kFormerTargetsMax) {
         std::erase_if(targets_, [&](const auto& target) { return target != own.points_to; });
     }
@@ -68,6 +68,11 @@ void ProviderHolder::advance(const AddressStep& step) {
     const auto is_present = [&](const auto& other) { return step.view.is_present(other.first); };
     if (std::ranges::all_of(step.address.nodes, is_present))
         next_takeover_ = std::min(next_takeover_, step.now);
+}
+
+void ProviderHolder::advance(const AddressStep& step) {
+    follow_members(step);
+    AddressState& own = step.own;
     own.holds = !own.target.empty() && own.points_to == own.target;
     const bool reports = is_foreign(own.points_to) && own.fit && watches_provider(step);
     own.foreign = reports ? "'" + own.points_to + "', which is not the target of any node" : "";

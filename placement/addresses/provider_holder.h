@@ -32,6 +32,7 @@ private:
     [[nodiscard]] bool should_get(const AddressStep& step);
     [[nodiscard]] bool should_set(const AddressStep& step) const;
     [[nodiscard]] bool is_foreign(const std::string& target) const;
+    void follow_members(const AddressStep& step);
     void count_takeover(const AddressStep& step);
     void back_off(const AddressStep& step, const std::string& error);
     void begin(const AddressStep& step, Call call);

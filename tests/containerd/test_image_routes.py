@@ -34,9 +34,13 @@ class ImageRoutes(OneNode, RouteTest):
         status, answer = a.api("POST", "/v1/slots/web.0/exec", {"command": ["true"]})
         self.assertEqual((status, self.routes.answer(exec_route, status, answer)), (426, []))
 
+        take_route = "POST /v1/addresses/{name}/take"  # It needs a container network: see test_addresses.py.
+        status, answer = a.api("POST", "/v1/addresses/192.0.2.5/take", {})
+        self.assertEqual((status, self.routes.answer(take_route, status, answer)), (404, []))
+
         missing = {one for one in self.routes.operations if self.routes.who(one) == WITH_CONTAINERS}
         self.assertEqual(missing - self.routes.asked, set(), "give an example of it here")
-        unseen = self.routes.told(missing) - self.routes.seen
+        unseen = self.routes.told(missing - {take_route}) - self.routes.seen
         self.assertEqual(unseen, set(), "no answer has had these members")
         self.assertTrue({("DiskUse", "bytes"), ("Usage", "cpu_ns")} <= self.routes.seen)
 

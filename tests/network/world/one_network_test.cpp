@@ -170,6 +170,8 @@ TEST_F(OneNetwork, EndsConnectionsByAddressWhenTheirNodeIsDead) {
 TEST_F(OneNetwork, AnswersAtASharedPortEitherWay) {
     const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
     run(kHost, "ip address add 192.0.2.9/32 dev lo");
+    run(kHost, "ip address add 203.0.113.9/32 dev lo");
+    run(kNeighbour, "ip route add 203.0.113.9 via 192.0.2.1");
     serve_there({});
     around_.entrances = {{kShared, 80, false, api()}};
     serve();
@@ -178,10 +180,11 @@ TEST_F(OneNetwork, AnswersAtASharedPortEitherWay) {
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, 8080), "api for 10.192.1.1");
     EXPECT_EQ(fetch(kHost, "127.0.0.1", 8080), "api for 10.192.1.1");
     EXPECT_EQ(fetch(stranger_.namespace_path, kHostAddress, 8080), "api for 10.192.1.1");
-    EXPECT_EQ(fetch(kNeighbour, "192.0.2.9", 8080), "refused");
+    EXPECT_EQ(fetch(kNeighbour, "192.0.2.9", 8080), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(kNeighbour, "203.0.113.9", 8080), "refused");
     around_.entrances[0].everywhere = true;
     serve();
-    EXPECT_EQ(fetch(kNeighbour, "192.0.2.9", 8080), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(kNeighbour, "203.0.113.9", 8080), "api for 10.192.1.1");
 }
 
 TEST_F(OneNetwork, LeavesASharedPortToAProgramThatHasIt) {

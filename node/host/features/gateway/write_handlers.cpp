@@ -70,7 +70,7 @@ void write_with_dns_zones(const Call& call, const Settings& settings) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto write = [&member = call.member(), acks = options->acks](
-                           const char* key, Blob body, const auto& id, WriteCallback done) {
+                           const char* key, Blob body, const SubmissionId& id, WriteCallback done) {
         member.write({.key = key,
                       .body = std::move(body),
                       .submission = id,
