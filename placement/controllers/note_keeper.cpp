@@ -13,8 +13,9 @@ Instant NoteKeeper::synced_at() const {
 
 bool NoteKeeper::is_author(const std::string& job, Rank& rank) const {
     rank.refresh(view_, job);
+    const auto level = address_of_note(job) ? kAddressLevel : kReleaseLevel;
     return std::all_of(rank.above().begin(), rank.above().end(),
-                       [&](const NodeId& node) { return view_.is_below(node, kReleaseLevel); });
+                       [&](const NodeId& node) { return view_.is_below(node, level); });
 }
 
 Note NoteKeeper::latest(const std::string& job) const {

@@ -1,5 +1,6 @@
 #include "placement/failover/weakness.h"
 
+#include "node/job/pod.h"
 #include "node/job/shares.h"
 #include "node/job/text.h"
 #include "placement/model/share_permits.h"
@@ -101,6 +102,9 @@ Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
     const auto absent = std::ranges::find_if(view.peers, [&](const auto& peer) {
         return !view.is_present(peer.first) && !view.has_left(peer.first);
     });
+    if (absent != view.peers.end() && absent->second.revoked) {
+        return {std::move(code), std::move(detail), "shoal node forget " + to_short(absent->first)};
+    }
     return {std::move(code), std::move(detail),
             absent == view.peers.end() ? "add a node; 'shoal token' prints the command"
                                        : "bring " + view.name_of(absent->first) + " back"};

@@ -64,7 +64,7 @@ class ProviderSettings(BackupTest):
         self.assertIn("reserved for a provider", str(a.api("PUT", "/v1/jobs/web", {"name": "web", **MOUNTS})))
 
         self.ok(a, "secret", "rm", "provider:absent")
-        self.fails(a, "belongs to no project", "secret", "put", "provider:absent", "--project", "shop")
+        self.assertEqual(a.api("PUT", "/v1/secrets/provider:absent?project=shop", {"value": "x"})[0], 403)
 
         self.ok(a, "secret", "put", "provider:other")
         self.ok(a, "cluster", "secure", "-y")
