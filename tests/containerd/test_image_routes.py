@@ -36,7 +36,8 @@ class ImageRoutes(OneNode, RouteTest):
 
         take_route = "POST /v1/addresses/{name}/take"  # It needs a container network: see test_addresses.py.
         status, answer = a.api("POST", "/v1/addresses/192.0.2.5/take", {})
-        self.assertEqual((status, self.routes.answer(take_route, status, answer)), (404, []))
+        self.assertEqual((status, answer["error"]["hint"]), (404, "shoal address ls"))
+        self.routes.asked.add(take_route)
 
         missing = {one for one in self.routes.operations if self.routes.who(one) == WITH_CONTAINERS}
         self.assertEqual(missing - self.routes.asked, set(), "give an example of it here")
