@@ -98,9 +98,12 @@ cli_fuzzers='^(api|compose|copier|job|manifests)_'
 
 deep_cli() { under_sanitizers "$(fuzz_targets | grep -E "$cli_fuzzers")" api compose manifests cli; }
 
+# The scenarios take most of the time, so they run beside the other tests.
 deep_simulator() {
+    local tests="$root/build/sanitized/tests/chaos/chaos_tests --gtest_brief=1"
     compile sanitized crowd_tests chaos_tests
-    run_tests sanitized unit -R '^(crowd|chaos)\.unit$'
+    run_tests sanitized unit -R '^crowd\.unit$'
+    both "$tests --gtest_filter=ScenarioRuns.*" "$tests --gtest_filter=-ScenarioRuns.*"
 }
 
 # The fuzz targets that no other part has. The gate runs them for 5 seconds only.
