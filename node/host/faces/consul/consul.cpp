@@ -82,7 +82,11 @@ bool answer_endpoint(const FaceCall& call, const std::string& path) {
 }
 
 Face::Variables consul_variables(const std::string& address) {
-    return {{"CONSUL_HTTP_ADDR", address}};
+    // Spring's own variables would override the server that an application.yml names.
+    const auto colon = address.rfind(':');
+    return {{"CONSUL_HTTP_ADDR", address},
+            {"SHOAL_CONSUL_HOST", address.substr(0, colon)},
+            {"SHOAL_CONSUL_PORT", address.substr(colon + 1)}};
 }
 
 }  // namespace

@@ -105,7 +105,8 @@ Face::Variables eureka_variables(const std::string& address) {
     const auto url = "http://" + address + "/eureka/";
     // Spring lowers the first name, and then looks for the key "defaultZone" in vain.
     return {{"EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", url},
-            {"eureka.client.serviceUrl.defaultZone", url}};
+            {"eureka.client.serviceUrl.defaultZone", url},
+            {"EUREKA_CLIENT_DISABLEDELTA", "true"}};
 }
 
 void change_eureka_instance(const Call& call) {

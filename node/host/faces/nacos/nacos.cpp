@@ -122,6 +122,11 @@ void dispatch(const FaceCall& call, const Operation& operation) {
     operation.run(reporting);
 }
 
+// The variables of Spring and Dubbo would override the server that an application.yml names.
+Face::Variables nacos_variables(const std::string& address) {
+    return {{"SHOAL_NACOS_ADDR", address}};
+}
+
 }  // namespace
 }  // namespace shoal::host::nacos
 
@@ -130,6 +135,7 @@ namespace shoal::host {
 const Face kNacosFace{.name = "nacos",
                       .port = 8848,
                       .can_write = true,
+                      .variables = nacos::nacos_variables,
                       .answer = answer_nacos,
                       .serves_values = true};
 

@@ -136,11 +136,17 @@ http::Response environment_response(const FaceCall& call) {
     return with_ignored(std::move(response), left_out);
 }
 
+// Spring's own variable would override the server that an application.yml names.
+Face::Variables config_variables(const std::string& address) {
+    return {{"SHOAL_SPRING_CONFIG_URI", "http://" + address}};
+}
+
 }  // namespace
 }  // namespace spring
 
 const Face kSpringConfigFace{.name = "spring-config",
                              .port = 8888,
+                             .variables = spring::config_variables,
                              .answer = answer_spring_config,
                              .serves_values = true};
 
