@@ -173,6 +173,8 @@ void each_member(Is<ServicePort> auto& port, auto&& see) {
     see(Member{"port", "port that clients connect to"}, form::Plain{}, port.port);
     see(Member{"target", "port of the replica"}, form::Plain{}, port.target);
     see(Member{"protocol", "tcp (default) or udp"}, form::words<Protocol>({{"tcp", Protocol::Tcp}, {"udp", Protocol::Udp}}), port.protocol);
+    if (std::is_const_v<std::remove_reference_t<decltype(port)>> && port.name.empty()) return;
+    see(Member{"name", "name for the SRV records _NAME._PROTOCOL.SERVICE", "", "", kProjectReleaseLevel}, form::Plain{}, port.name);
 }
 
 void each_member(Is<ServiceName> auto& service, auto&& see) {

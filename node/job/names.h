@@ -56,12 +56,15 @@ struct ServicePort {
     std::uint16_t port = 0;
     std::uint16_t target = 0;
     Protocol protocol = Protocol::Tcp;
+    std::string name{};  // _NAME._PROTOCOL.SERVICE has SRV records; it may be empty
     Rest rest{};
     friend bool operator==(const ServicePort&, const ServicePort&) = default;
+
+    static constexpr std::size_t kReleasedFields = 3;  // see fields_in_use()
 };
 
 auto fields(Is<ServicePort> auto& v) {
-    return std::tie(v.port, v.target, v.protocol, v.rest);
+    return std::tie(v.port, v.target, v.protocol, v.name, v.rest);
 }
 
 // A name for the ready replicas of all jobs of a project that list it, as a Service of Kubernetes.

@@ -79,7 +79,8 @@ auto fields(Is<PortWish> auto& v) {
 
 // node.name, node.zone, node.platform.arch, node.labels.<key>
 struct Constraint {
-    enum class Op : std::uint8_t { Equals = 0, NotEquals = 1, Exists = 2 };
+    // Only jobs use In. Its value is a list that is separated by commas.
+    enum class Op : std::uint8_t { Equals = 0, NotEquals = 1, Exists = 2, In = 3 };
 
     std::string attribute{};
     Op op = Op::Equals;
@@ -87,7 +88,7 @@ struct Constraint {
     Rest rest{};
     friend bool operator==(const Constraint&, const Constraint&) = default;
 
-    [[nodiscard]] friend constexpr bool valid(Op kind) { return kind <= Op::Exists; }
+    [[nodiscard]] friend constexpr bool valid(Op kind) { return kind <= Op::In; }
 };
 
 auto fields(Is<Constraint> auto& v) {

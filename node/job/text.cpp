@@ -114,6 +114,8 @@ std::string to_string(const Constraint& constraint) {
             return constraint.attribute + " == " + constraint.value;
         case Constraint::Op::NotEquals:
             return constraint.attribute + " != " + constraint.value;
+        case Constraint::Op::In:
+            return constraint.attribute + " in (" + constraint.value + ")";
         case Constraint::Op::Exists:
             break;
     }

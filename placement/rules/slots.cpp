@@ -1,5 +1,6 @@
 #include "placement/rules/slots.h"
 
+#include "node/base/ascii.h"
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/rules/cordon.h"
@@ -55,6 +56,8 @@ bool holds(const Constraint& constraint, const NodeFacts& facts) {
             return value == constraint.value;
         case Constraint::Op::NotEquals:
             return value != constraint.value;
+        case Constraint::Op::In:
+            return value && std::ranges::count(split(constraint.value, ','), *value) != 0;
         case Constraint::Op::Exists:
             return value.has_value();
     }
