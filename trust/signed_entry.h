@@ -49,6 +49,10 @@ struct ValidEntry {
 [[nodiscard]] Result<ValidEntry> open_entry(const MemberList& list, const std::string& key,
                                             ByteView value, const Signer& signer);
 
+// Like open_entry(), but without the slow check of the signature. The result must grant nothing.
+[[nodiscard]] std::optional<Blob> unverified_payload(const MemberList& list, ByteView value,
+                                                     const Signer& signer);
+
 struct EndedEntry {
     Blob payload{};
     WallTime ended{};  // when this node learned of the revocation

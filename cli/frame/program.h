@@ -28,6 +28,7 @@ struct Traits {
     Objects objects = Objects::None;
     std::function<bool()> needs_node{};  // whether the flags make a local command ask a node
     bool this_machine = false;           // ignores SHOAL_CONTEXT and the current context
+    bool this_node = false;              // acts on the node that answers, so a slow one is awaited
 };
 
 class Program {

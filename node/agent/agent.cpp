@@ -401,7 +401,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
             if (write) errands_.push_back(store::Input{std::move(*write)});
         }
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
-        if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
+        if (placement_.settled())
+            queue_writes(errands_, surplus_records(store_, placement_.view(), wall_.time));
         queue_writes(errands_, releases_.collect(now, wall_.time));
     }
     tell_of_withheld(placement_.settled());

@@ -298,8 +298,8 @@ Blob job_body(const placement::View& view, job::Spec stored) {
     return Blob{job::encode(stored)};
 }
 
-std::vector<store::Write> surplus_records(store::StoreView store, const std::string& name,
-                                          WallTime wall) {
+std::vector<store::Write> surplus_records(store::StoreView store, const placement::View& /*view*/,
+                                          const std::string& name, WallTime wall) {
     std::vector<store::Write> out;
     const auto records = all_records_of(store, name);
     const store::Version* version = store.find(job::key_of(name));
@@ -318,7 +318,8 @@ std::vector<store::Write> surplus_records(store::StoreView store, const std::str
     return out;
 }
 
-std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall) {
+std::vector<store::Write> surplus_records(store::StoreView store, const placement::View& view,
+                                          WallTime wall) {
     std::set<std::string> names;
     const std::string prefix{kPastPrefix};
     each_live_entry(store, prefix, [&](const std::string& key, const store::Version& /*version*/) {
@@ -326,7 +327,7 @@ std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall)
     });
     std::vector<store::Write> out;
     for (const auto& name : names) {
-        const auto deletions = surplus_records(store, name, wall);
+        const auto deletions = surplus_records(store, view, name, wall);
         out.insert(out.end(), deletions.begin(), deletions.end());
     }
     return out;

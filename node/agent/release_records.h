@@ -16,7 +16,7 @@
 namespace shoal::agent {
 
 inline constexpr std::string_view kPastPrefix = "past/";
-inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its last good version
+inline constexpr std::size_t kRecordsKept = 5;  // of each job, and those of the last good release
 
 // The release of a stored job. One that an older node has written follows the job's records.
 [[nodiscard]] job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish);
@@ -59,8 +59,10 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
 
 // The deletions of the records that one job, or any job, no longer keeps.
 [[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store,
+                                                        const placement::View& view,
                                                         const std::string& name, WallTime wall);
-[[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall);
+[[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store,
+                                                        const placement::View& view, WallTime wall);
 
 // The images that records refer to.
 [[nodiscard]] std::vector<std::string> recorded_images(store::StoreView store);

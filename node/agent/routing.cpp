@@ -445,7 +445,7 @@ void Agent::tell_of_job(const store::EntryChanged& changed) {
         errands_.push_back(store::Input{store::Publish{{{key, std::nullopt}}}});
     }
     if (changed.winner.author == self_) {
-        for (auto& deletion : surplus_records(store_, job.job, wall_.time)) {
+        for (auto& deletion : surplus_records(store_, placement_.view(), job.job, wall_.time)) {
             errands_.push_back(store::Input{std::move(deletion)});
         }
     }

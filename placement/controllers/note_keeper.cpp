@@ -11,9 +11,9 @@ Instant NoteKeeper::synced_at() const {
     return view_.unsynced.all_present_for(kSyncWaitMax);
 }
 
-bool NoteKeeper::is_author(const std::string& job, Rank& rank) const {
+bool NoteKeeper::is_author(const std::string& job, Rank& rank, std::uint32_t level) const {
     rank.refresh(view_, job);
-    const auto level = address_of_note(job) ? kAddressLevel : kReleaseLevel;
+    if (address_of_note(job)) level = kAddressLevel;
     return std::all_of(rank.above().begin(), rank.above().end(),
                        [&](const NodeId& node) { return view_.is_below(node, level); });
 }

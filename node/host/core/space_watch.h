@@ -44,6 +44,8 @@ public:
         std::function<std::optional<Moment>()> oldest_write{};
         // Receives each new result of filling_warning(); may be empty.
         std::function<void(const std::string& warning)> filling{};
+        // Returns the warning from before the agent's restart; may be empty.
+        std::function<std::string()> earlier_filling{};
     };
 
     static constexpr std::chrono::seconds kEvery{2};
