@@ -44,8 +44,6 @@ public:
         std::function<std::optional<Moment>()> oldest_write{};
         // Receives each new result of filling_warning(); may be empty.
         std::function<void(const std::string& warning)> filling{};
-        // Returns the warning from before the agent's restart; may be empty.
-        std::function<std::string()> earlier_filling{};
     };
 
     static constexpr std::chrono::seconds kEvery{2};
@@ -59,6 +57,9 @@ public:
     static constexpr double kRoomyPercent = 20;     // there is room for more than this node needs
 
     SpaceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, World world);
+
+    // The shortages in this warning from before the agent's restart last until they are relieved.
+    void resume(const std::string& warning) { resumed_ = warning; }
 
     // Checks at once, and then periodically.
     void begin();
@@ -91,6 +92,7 @@ private:
     std::map<std::string, Known> known_;  // by path
     State state_ = State::Well;           // as last told
     std::string filling_;                 // as last told
+    std::string resumed_;
     bool low_ = false;
     bool short_ = false;
     bool roomy_ = false;
