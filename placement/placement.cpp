@@ -99,6 +99,7 @@ Effects Placement::step(Instant now, const Input& input) {
                        view_.near_limits = limits;
                        changes_.nodes = true;
                    },
+                   [&](const SelfRegistrations& all) { executor_.registered(now, all, out); },
                    [&](const HostDevices& devices) { view_.devices = devices; },
                    [&](const GatewayPorts& gateway) {
                        note_publishers(view_, executor_.ledger().gateway());

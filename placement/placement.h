@@ -62,6 +62,10 @@ public:
     // What this node holds.
     [[nodiscard]] const VolumeBook& volumes() const { return executor_.volumes(); }
 
+    [[nodiscard]] std::optional<Claim> own_claim(const ContainerId& id) const {
+        return executor_.own_claim(id);
+    }
+
     [[nodiscard]] bool is_synced(const ContainerId& id) const { return executor_.is_synced(id); }
 
     [[nodiscard]] bool settled() const { return coordinator_.is_settled(); }

@@ -101,9 +101,12 @@ Progress::Line progress_line(const std::string& job, const api::Slot& slot,
     auto text = slot.node.empty() ? state : state + " on " + slot.node;
     const auto& reason =
         slot.detail.empty() && (state == "pending" || state == "outdated") ? why : slot.detail.text;
+    const Cause cause = slot.detail.code.cause;
+    const bool is_notable =
+        cause == Cause::Probation || cause == Cause::Registering || cause == Cause::Unregistered;
     if (state == "waiting" && !reason.empty()) {
         text = reason;  // It says so itself.
-    } else if (!reason.empty() && (!is_well(slot) || slot.detail.code.cause == Cause::Probation)) {
+    } else if (!reason.empty() && (!is_well(slot) || is_notable)) {
         text += ": " + reason;
     }
     if (slot.restarts > 0) text += fmt::format(" ({})", counted(slot.restarts, "restart"));

@@ -38,7 +38,8 @@ constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back 
 // A first version gets no verdict, so only its replicas show this.
 bool is_on_probation(const Job& job) {
     return std::ranges::any_of(job.slots, [](const api::Slot& slot) {
-        return slot.detail.code.cause == Cause::Probation;
+        const Cause cause = slot.detail.code.cause;
+        return cause == Cause::Probation || cause == Cause::Registering;
     });
 }
 

@@ -452,6 +452,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (told.limits) errands_.push_back(placement::Input{*told.limits});
+    if (told.registered) errands_.push_back(placement::Input{*told.registered});
     if (told.gateway) errands_.push_back(placement::Input{*told.gateway});
     // New facts make the coordinators ask again for the replicas that wait for the former ports.
     if (told.gateway && !placement_.ledger().gateway().ports.empty()) {

@@ -204,10 +204,11 @@ struct HostFacts {
     std::optional<placement::GatewayPorts> gateway{};
     std::optional<std::string> disk_warning{};  // see placement::NodeFacts
     std::optional<placement::NearLimits> limits{};
+    std::optional<placement::SelfRegistrations> registered{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered);
 }
 
 // A new kind of input is added last: recordings name them by their place.

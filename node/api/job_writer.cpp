@@ -47,7 +47,7 @@ json show(form::Size /*bytes*/, std::uint64_t bytes) {
 }
 
 json show(form::Span /*milliseconds*/, std::uint32_t ms) {
-    return ms;
+    return ms == job::kUnset ? json(nullptr) : json(ms);
 }
 
 json show(form::Octal /*mode*/, std::uint32_t mode) {

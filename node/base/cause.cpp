@@ -40,6 +40,9 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "deadline-exceeded",
     "aborted",
     "older-node",
+    "registering",
+    "unregistered",
+    "lingering",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

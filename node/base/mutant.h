@@ -202,6 +202,11 @@ enum class Mutant : std::uint8_t {
     IgnoreSidecarReadiness,  // only the main container decides whether a pod is ready
     IgnoreOrderedStart,      // a slot does not wait for the lower ones
     OrderReplacements,       // the replacement of a lost slot waits for the lower ones
+    // registrations of replicas
+    ReplaceUnregistered,  // a replica replaces another one before it has registered
+    SkipLinger,           // a replica stops as soon as its registrations are withdrawn
+    ForgetLinger,         // an agent that restarts stops its lingering replicas
+    ListDraining,         // the registrations of a draining replica stay listed
     // platforms
     AnyArchitecture,  // a node takes a replica although the image has no variant for it
     // floating addresses

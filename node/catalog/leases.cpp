@@ -37,6 +37,14 @@ bool is_lost(Instant now, const placement::View& view, const NodeId& node) {
     return peer != view.peers.end() && now - peer->second.since >= kTakenOverAfter;
 }
 
+// Some clients call even critical instances, so a container is listed only while its host responds.
+bool is_hidden(const placement::View& view, const Lease& lease) {
+    const auto peer = view.peers.find(lease.node);
+    const bool is_unreachable =
+        peer != view.peers.end() && peer->second.standing == Standing::Unreachable;
+    return trust_in(view, lease.node) == Trust::None || (lease.what.binding && is_unreachable);
+}
+
 // Of all that are there and can keep the whole registration, this node is the one that everybody
 // expects to do it. Release 0.1.0 has no registrations.
 bool is_first(const placement::View& view, const Registration& what) {
@@ -99,7 +107,7 @@ std::vector<const Lease*> current(const placement::View& view, const std::vector
                 const auto trust_b = trust_in(view, b->node);
                 return trust_a != trust_b ? trust_a > trust_b : comes_before(*a, *b);
             });
-        if (trust_in(view, (*best)->node) != Trust::None) out.push_back(*best);
+        if (!is_hidden(view, **best)) out.push_back(*best);
     }
     return out;
 }
@@ -117,6 +125,7 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
             const bool is_reduced = whole != last && !lease->what.is_complete;
             return is_reduced || is_lost(now, view, lease->node);
         });
+        if (whole->what.binding) continue;
         if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, whole->what)) continue;
         out.push_back(whole->what);
         out.back().moves = last->what.moves + 1;

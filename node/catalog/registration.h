@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -82,6 +83,21 @@ auto fields(Is<CheckResult> auto& v) {
     return std::tie(v.health, v.output);
 }
 
+// The container that has registered itself (binding.h). It runs on the node that has the record.
+struct Binding {
+    std::string api{};  // "consul", "eureka" or "nacos"
+    std::string job{};
+    std::uint32_t index = 0;
+    std::uint64_t epoch = 0;
+    WallTime started{};  // A container that is started again keeps its epoch.
+    bool is_unhealthy = false;
+    friend bool operator==(const Binding&, const Binding&) = default;
+};
+
+auto fields(Is<Binding> auto& v) {
+    return std::tie(v.api, v.job, v.index, v.epoch, v.started, v.is_unhealthy);
+}
+
 struct Registration {
     std::string id{};  // unique on its node
     std::string name{};
@@ -108,9 +124,13 @@ struct Registration {
     std::string eureka{};                // the same for Eureka's API
     std::string owner{};                 // the access token that registered it, if any
     std::string nacos{};                 // a JSON object: fields that only Nacos' API returns
+    // Added after release 0.3.0:
+    std::optional<Binding> binding{};
     friend bool operator==(const Registration&, const Registration&) = default;
 
     [[nodiscard]] bool is_well() const { return health != Health::Critical && !maintenance; }
+
+    [[nodiscard]] bool has_unhealthy_replica() const { return binding && binding->is_unhealthy; }
 
     [[nodiscard]] const std::string& client_id() const { return sent_id.empty() ? id : sent_id; }
 
@@ -135,7 +155,7 @@ auto fields(Is<Registration> auto& v) {
     return std::tie(v.id, v.name, v.address, v.port, v.tags, v.labels, v.weight, v.check, v.health,
                     v.output, v.since, v.maintenance, v.moves, v.more_checks, v.is_complete,
                     v.sent_id, v.sent_name, v.results, v.reason, v.job, v.consul, v.eureka, v.owner,
-                    v.nacos);
+                    v.nacos, v.binding);
 }
 
 // Letters, digits, '-', '_', '.' and ':', up to 255 of them.

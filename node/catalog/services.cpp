@@ -1,5 +1,6 @@
 #include "node/catalog/services.h"
 
+#include "node/catalog/binding.h"
 #include "placement/rules/canary.h"
 
 #include <algorithm>
@@ -50,16 +51,41 @@ void describe_node(const Sources& sources, const NodeId& node, Instance& out) {
     if (facts != sources.view.facts.end()) out.zone = facts->second.zone;
 }
 
+Registration as_listed(Registration what) {
+    if (what.has_unhealthy_replica()) {
+        const auto checks = what.checks();
+        what.set_checks(checks, {checks.size(), {Health::Critical, "its replica is unhealthy"}});
+    }
+    return what;
+}
+
+// Clients tell instances apart by their IDs. Only Eureka's look at nothing else.
+void separate_ids(std::vector<Instance>& instances) {
+    const auto is_bound = [](const Instance& one) { return one.registration->binding.has_value(); };
+    if (std::ranges::none_of(instances, is_bound)) return;
+    std::map<std::pair<std::string, NodeId>, Instance*> owners;
+    for (Instance& instance : instances) {
+        const Registration& what = *instance.registration;
+        const auto [owner, is_new] = owners.try_emplace(
+            {instance.slot, what.eureka.empty() ? instance.node : NodeId{}}, &instance);
+        if (is_new) continue;
+        Instance* later = &instance;
+        if (is_listed_first(what, *owner->second->registration)) std::swap(later, owner->second);
+        if (is_bound(*later)) later->slot = later->registration->id;
+    }
+}
+
 std::vector<Instance> instances_of(const Sources& sources,
                                    const std::vector<const Lease*>& leases) {
     auto needed = Trust::None;
     for (const Lease* lease : leases) {
-        if (!lease->what.is_well()) continue;
+        if (!lease->what.is_well() || lease->what.has_unhealthy_replica()) continue;
         needed = std::min(needed, trust_in(sources.view, lease->node));
     }
     std::vector<Instance> out;
     for (const Lease* lease : leases) {
-        const auto& what = lease->what;
+        const Shared<Registration> listed = as_listed(lease->what);
+        const Registration& what = *listed;
         Instance instance{
             .slot = what.client_id(),
             .address = what.address,
@@ -70,13 +96,14 @@ std::vector<Instance> instances_of(const Sources& sources,
             .tags = what.tags,
             .labels = what.labels,
             .weight = what.weight,
-            .registration = what};
+            .registration = listed};
         describe_node(sources, lease->node, instance);
         if (what.port != 0) {
             instance.doors = {{{what.port, job::Protocol::Tcp}, what.port, true}};
         }
         out.push_back(std::move(instance));
     }
+    separate_ids(out);
     return out;
 }
 

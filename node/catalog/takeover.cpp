@@ -26,7 +26,9 @@ void plan_releases(const placement::View& view, const std::vector<Lease>& all,
     for (const auto& id : taken_over(view, all)) {
         const Registration* own = node.find(id);
         if (own == nullptr) continue;
-        if (has_lost_details(view.self, all, *own, node) || SHOAL_MUTANT(ReclaimTakenOver)) {
+        // Only a node of release 0.3.0 or older takes over a bound registration.
+        if (own->binding || has_lost_details(view.self, all, *own, node) ||
+            SHOAL_MUTANT(ReclaimTakenOver)) {
             plan.reclaim.push_back(*own);
             plan.reclaim.back().moves = moves_of(view.self, all, *own);
             continue;

@@ -133,7 +133,7 @@ public:
         read_service_labels();
         read_restart();
         read_batch(from_, around_, out_, problems_, remarks_);
-        read_grace();
+        read_stop_time(from_, "stop_grace_period", container_.stop_grace_ms);
         container_.health = read_health(at(from_, "healthcheck"), problems_);
         out_.after = read_dependencies(at(from_, "depends_on"), at(from_, "links"), problems_);
         read_ours();
@@ -278,15 +278,15 @@ private:
         read_word(restart, "restart", kRestart, out_.job.restart, problems_);
     }
 
-    void read_grace() {
-        const auto& value = at(from_, "stop_grace_period");
+    void read_stop_time(const Value& section, const char* key, std::uint32_t& out) {
+        const auto& value = at(section, key);
         if (!is_said(value)) return;
         const auto ms = value.is_scalar() ? parse_span(value.text) : std::nullopt;
         if (!ms || *ms > kGraceMax) {
-            problems_.unfit(value, "stop_grace_period", "a duration of up to 24h, such as 1m30s");
+            problems_.unfit(value, key, "a duration of up to 24h, such as 1m30s");
             return;
         }
-        container_.stop_grace_ms = static_cast<std::uint32_t>(*ms);
+        out = static_cast<std::uint32_t>(*ms);
     }
 
     void read_ours() {
@@ -304,6 +304,7 @@ private:
             Words<Reconcile, 2>{{{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}},
             out_.job.reconcile, problems_);
         read_word(at(ours, "publish"), "publish", kPublish, container_.publish, problems_);
+        read_stop_time(ours, "linger", out_.job.linger_ms);
         out_.job.on_change = read_on_change(at(ours, "on_change"), problems_);
         read_routes(at(ours, "routes"), around_, out_, problems_);
     }

@@ -144,6 +144,9 @@ Result<void> validate_release(const Spec& spec) {
     if (auto good = validate_hooks(spec); !good) return good;
     if (auto good = validate(spec.on_change); !good) return good;
     if (auto good = validate_protection(spec); !good) return good;
+    if (set_or(spec.linger_ms, 0) > kReleaseSpanMax) {
+        return fail(Errc::Malformed, "linger_ms: expected at most 24h, such as 40s");
+    }
     if (auto good = validate_marks(spec); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));

@@ -277,6 +277,7 @@ struct Spec {
     RouteState route_state{};
     bool ordered_start = false;           // a slot is first placed when all lower slots are healthy
     std::optional<ReleaseMarks> marks{};  // like `before`, outside the seal and the size limit
+    std::uint32_t linger_ms = kUnset;     // unset: it follows from what the replica has registered
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -289,7 +290,8 @@ auto fields(Is<Spec> auto& v) {
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
-                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.rest);
+                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
+                    v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -6,6 +6,7 @@
 // asked again every few seconds.
 #include "node/base/mutant.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/rules/release_rules.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -105,6 +106,10 @@ void Coordinator::claim_changed(Instant now, const ClaimSeen& seen) {
     if (before == of_slot.end() || !holds_room(before->second.state)) return;
     if (seen.claim && holds_room((*seen.claim)->state)) return;
     if (SHOAL_MUTANT(MissRoom)) return;
+    // The next replica must be offered that room before its predecessor has to stop first.
+    if (frees_room_late(view_, before->second) && jobs_.find(seen.slot.job) != nullptr) {
+        jobs_.change(seen.slot.job).failures = 0;
+    }
     if (view_.is_present(seen.node)) room_.has_room(now, seen.node);
 }
 

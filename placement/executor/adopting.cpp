@@ -39,6 +39,7 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     for (const ContainerId& id : idle()) {
         Handover{*this, now, id, out}.restored();
     }
+    Callers::restore_all(*this, now, out);
     Supervisor::adopt_pods(*this, now, containers, out);
     for (const ContainerReport& report : containers) {
         if (!report.id.name.empty()) continue;

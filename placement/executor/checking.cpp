@@ -39,7 +39,8 @@ void Executor::got_well(Instant now, const ContainerId& id, const StatusText& de
     }
     run.trial_ends = trial > Duration{} ? now + trial : kNever;
     run.monitor.begin(now, view_, spec);
-    if (!run.monitor.is_on_probation()) return set_state(now, id, ClaimState::Healthy, detail, out);
+    const StatusText shown = Callers{*this, now, id, out}.begin_trial(detail);
+    if (!run.monitor.is_on_probation()) return set_state(now, id, ClaimState::Healthy, shown, out);
     if (trial > Duration{}) run.trial_ends = std::max(run.trial_ends, run.monitor.probation_ends());
     set_state(now, id, ClaimState::Healthy,
               own_words("has crashed, and must now run for 60 seconds", Cause::Probation), out);

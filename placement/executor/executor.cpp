@@ -60,7 +60,7 @@ bool Executor::is_synced(const ContainerId& id) const {
 
 Instant Executor::Run::due() const {
     return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(), probes.due(),
-                     pod ? pod->due() : kNever, handover->probe_at,
+                     pod ? pod->due() : kNever, handover->probe_at, handover->callers.trial_ends,
                      stopping ? kNever : std::min(yields_at, times_out)});
 }
 
@@ -90,6 +90,7 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
             .on_trial = run.trial_ends != kNever || run.watch.awaits_confirmation() ||
+                        run.handover->callers.trial_ends != kNever ||
                         (canary && !SHOAL_MUTANT(TrialEndsCanary)),
             .host_port_counts = published_port_counts(promise),
             .watched = run.monitor.is_running(),
@@ -101,7 +102,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .run = promise.spec.run.time_ms,
             .detail_code = run.detail.code,
             .stumbled_code = run.monitor.stumble().code,
-            .started = run.started};
+            .started = run.started,
+            .registered = run.handover->callers.registered};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -129,7 +131,7 @@ void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState stat
     run.state = state;
     run.detail = std::move(detail);
     if (state != ClaimState::Healthy) {
-        run.trial_ends = kNever;
+        run.trial_ends = run.handover->callers.trial_ends = kNever;
         run.monitor.suspend();
     }
     run.monitor.restore(told_before(id), ledger_.find(id)->spec);
@@ -382,7 +384,7 @@ void Executor::give_up(Instant now, const ContainerId& id, ClaimState state, boo
     Run& run = runs_.change(id);
     run.state = state;
     run.since = wall_;
-    run.trial_ends = kNever;
+    run.trial_ends = run.handover->callers.trial_ends = kNever;
     run.monitor.suspend();
     const Promise& promise = *ledger_.find(id);
     // A canary that exits has failed, whatever its status.

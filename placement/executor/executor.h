@@ -65,6 +65,7 @@ public:
     void may_restart(Instant now, Effects& out);
     void reported(Instant now, const ContainerReport& report, Effects& out);
     void checked(Instant now, const CheckReport& report, Effects& out);
+    void registered(Instant now, const SelfRegistrations& all, Effects& out);
 
     // Why the runtime starts nothing; empty: it starts containers again.
     void troubled(const std::string& why) { trouble_ = why; }
@@ -132,12 +133,16 @@ public:
     // How often a replica was looked at because it was due.
     [[nodiscard]] std::uint64_t looks() const { return looks_; }
 
+    // The replica's newest claim, which the view shows only when it is on disk.
+    [[nodiscard]] std::optional<Claim> own_claim(const ContainerId& id) const;
+
     // True if the promise is on disk, and not still being written.
     [[nodiscard]] bool is_synced(const ContainerId& id) const;
 
 private:
     class Supervisor;  // pods/supervisor.h
     class Handover;    // handover.h
+    class Callers;     // callers.h
 
     // How a promise is doing.
     struct Run {

@@ -38,6 +38,7 @@ void Executor::Handover::awarded() {
     state_.is_new = is_after_last_good(view_, spec.name, spec.template_gen) ||
                     (may_be_first && !has_been_healthy(view_, spec));
     state_.must_listen = true;
+    Callers{executor_, now_, id_, out_}.awarded();
     refresh_routes();
 }
 
@@ -201,6 +202,7 @@ void Executor::Handover::port_checked(const CheckReport& report) {
 }
 
 void Executor::Handover::end_periods() {
+    Callers{executor_, now_, id_, out_}.end_trial_if_due();
     const bool has_passed_trial = run_.trial_ends <= now_;
     if (has_passed_trial) run_.trial_ends = kNever;
     if (!run_.monitor.expire(now_) && !has_passed_trial) return;
@@ -235,6 +237,14 @@ bool Executor::Handover::begin_stop(StopReason reason) {
                        is_any_route_kept(view_, id_.slot.job, state_.routes);
     begin(waits ? Wait::Requests : Wait::None, now_ + grace);
     return waits;
+}
+
+void Executor::Handover::continue_stop() {
+    run_.hooks.step(now_, id_, executor_.last_check_, executor_.grace_max_ms_, out_);
+    run_.act_at = kNever;
+    if (run_.hooks.is_active() || waits_for_requests()) return;
+    run_.act_at = now_ + executor_.config_.stop_retry;
+    executor_.ask_to_stop(now_, id_, out_);
 }
 
 bool Executor::Handover::waits_for_requests() {

@@ -3,6 +3,7 @@
 // gateways' requests before its own stop signal. See handover.md.
 #pragma once
 
+#include "placement/executor/callers.h"
 #include "placement/executor/executor.h"
 #include "placement/rules/replica_routes.h"
 
@@ -26,6 +27,7 @@ struct HandoverState {
     std::uint16_t probed_port = 0;
     std::set<std::uint16_t> open_ports{};
     ReplicaRoutes routes{};  // as last seen; they outlast the deletion of the job
+    CallerState callers{};
 };
 
 // Acts for one replica during one input.
@@ -43,7 +45,6 @@ public:
     bool waits_for_hook();
     bool waits_for_images();
     bool waits_for_ports();
-    bool waits_for_requests();
 
     void probe_port();
     // Ends the trial, the monitor period and the probation if they are due.
@@ -52,6 +53,8 @@ public:
     void crashed(const StatusText& why);
     // Returns true if gateways may have requests that the stop signal has to wait for.
     bool begin_stop(StopReason reason);
+    // Runs the pre_stop hooks, waits for those requests, and then sends the signal.
+    void continue_stop();
 
     // Returns false if the report answers another check. The replica may have ended otherwise.
     bool checked(const CheckReport& report);
@@ -63,6 +66,7 @@ private:
     void ask(CheckContainer request);
     void images_checked(const CheckReport& report);
     void port_checked(const CheckReport& report);
+    bool waits_for_requests();
     void show_closed_port();
     [[nodiscard]] bool needs_images_first() const;
     [[nodiscard]] std::uint16_t closed_port() const;

@@ -41,9 +41,12 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const bool has_successor = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
                                (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                                can_hand_over_traffic(view_, *promise);
-    const bool hands_over = Handover{*this, now, id, out}.begin_stop(reason) || has_successor;
-    run.hooks =
-        Supervisor{*this, now, id, out}.pre_stop_hooks(hands_over ? now + config_.handover : now);
+    const StatusText why = Callers{*this, now, id, out}.begin_linger(reason);
+    const bool lingers = why.code.cause == Cause::Lingering;
+    const bool hands_over =
+        Handover{*this, now, id, out}.begin_stop(reason) || has_successor || lingers;
+    const Instant hooks_at = hands_over ? now + config_.handover : now;
+    run.hooks = lingers ? HookRunner{} : Supervisor{*this, now, id, out}.pre_stop_hooks(hooks_at);
     run.stopping = true;
     run.restarting = false;
     run.watch.end();
@@ -55,9 +58,8 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     promise->draining = true;
     promise->reason = reason;
     out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
-    const std::string why{to_string(reason)};
-    set_state(now, id, ClaimState::Draining, own_words(why), out);
-    tell(id, "stops", own_words(why), out);
+    set_state(now, id, ClaimState::Draining, why, out);
+    tell(id, "stops", why, out);
     if (!hands_over && !run.hooks.is_active()) ask_to_stop(now, id, out);
 }
 
@@ -302,13 +304,8 @@ void Executor::tick(Instant now, Effects& out) {
         ++looks_;
         Run& run = runs_.change(id);
         if (run.stopping) {
-            run.hooks.step(now, id, last_check_, grace_max_ms_, out);
-            run.act_at = kNever;
-            if (run.hooks.is_active() || Handover{*this, now, id, out}.waits_for_requests()) {
-                continue;
-            }
-            run.act_at = now + config_.stop_retry;
-            ask_to_stop(now, id, out);
+            if (!Callers{*this, now, id, out}.lingers())
+                Handover{*this, now, id, out}.continue_stop();
             continue;
         }
         Handover{*this, now, id, out}.end_periods();

@@ -12,6 +12,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -127,6 +128,19 @@ auto fields(Is<ReloadStatus> auto& v) {
     return std::tie(v.template_gen, v.template_hash, v.failed, v.detail, v.code);
 }
 
+// What a replica has registered for itself with Consul, Eureka or Nacos (node/catalog/binding.h).
+struct SelfRegistration {
+    using Names = std::map<std::uint32_t, bool>;
+
+    Names names{};  // by the hash of a service's name: whether its registration is passing
+    std::uint32_t linger_ms = 0;  // for how long callers keep their lists
+    friend bool operator==(const SelfRegistration&, const SelfRegistration&) = default;
+};
+
+auto fields(Is<SelfRegistration> auto& v) {
+    return std::tie(v.names, v.linger_ms);
+}
+
 struct Claim {
     static constexpr std::size_t kReleasedFields = 27;  // see fields_in_use()
     SlotId slot{};
@@ -159,6 +173,7 @@ struct Claim {
     StatusCode detail_code{};
     StatusCode stumbled_code{};
     WallTime started{};  // when the runtime was last asked to start it; 0 from an older node
+    SelfRegistration registered{};
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -167,7 +182,8 @@ auto fields(Is<Claim> auto& v) {
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
                     v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.canary,
-                    v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code, v.started);
+                    v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code, v.started,
+                    v.registered);
 }
 
 [[nodiscard]] inline StatusText status_of(const Claim& claim) {
@@ -196,6 +212,10 @@ auto fields(Is<Claim> auto& v) {
 // Healthy for long enough that the replicas it replaces may end.
 [[nodiscard]] inline bool stands(const Claim& claim) {
     return claim.state == ClaimState::Healthy && !claim.on_trial;
+}
+
+[[nodiscard]] inline bool is_lingering(const Claim& claim) {
+    return claim.state == ClaimState::Draining && claim.detail_code.cause == Cause::Lingering;
 }
 
 // True if the slot needs no further replica: the replica has run to its end, or its job must not

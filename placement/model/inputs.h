@@ -308,13 +308,22 @@ auto fields(Is<NearLimits> auto& v) {
     return std::tie(v.warnings);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
-                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
-                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen>>;
+// All replicas of this node that have registered themselves.
+struct SelfRegistrations {
+    std::map<ContainerId, SelfRegistration> replicas{};
+    friend bool operator==(const SelfRegistrations&, const SelfRegistrations&) = default;
+};
+
+auto fields(Is<SelfRegistrations> auto& v) {
+    return std::tie(v.replicas);
+}
+
+using Input = Choice<std::variant<
+    Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
+    SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
+    VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
+    PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
+    SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
+    VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations>>;
 
 }  // namespace shoal::placement

@@ -27,8 +27,9 @@ public:
 
     [[nodiscard]] RemainingReplica classify(const Claim& claim) {
         const job::Spec* spec = view_.spec(claim.slot.job);
+        const auto stopping = is_lingering(claim) ? "it " + claim.detail : "it is stopping";
         auto [state, detail] = spec == nullptr || claim.state == ClaimState::Draining
-                                   ? Finding{DrainState::Stopping, "it is stopping"}
+                                   ? Finding{DrainState::Stopping, stopping}
                                    : of_replica(*spec, claim);
         return {claim.slot, claim.epoch, state, std::move(detail), claim.canary};
     }

@@ -60,7 +60,8 @@ Pace pace_of(const View& view, const job::Spec& spec) {
 bool has_outdated_replicas(const View& view, const job::Spec& spec) {
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
-            const bool runs = is_live(claim.state) || claim.state == ClaimState::Draining;
+            const bool runs = is_live(claim.state) ||
+                              (claim.state == ClaimState::Draining && !is_lingering(claim));
             if (runs && view.is_outdated(claim) && view.is_present(owner.first)) return true;
         }
     }

@@ -98,6 +98,19 @@ bool is_being_vacated(const View& view, const SlotId& slot) {
         view, slot, [](const Claim& claim) { return claim.state == ClaimState::Draining; });
 }
 
+bool frees_room_late(const View& view, const Claim& claim) {
+    const job::Spec* spec = view.spec(claim.slot.job);
+    return spec != nullptr && claim.state == ClaimState::Draining &&
+           job::set_or(spec->linger_ms, claim.registered.linger_ms) != 0;
+}
+
+bool awaits_late_room(const View& view, const std::string& job) {
+    const auto frees_room = [&](const Claim& claim) { return frees_room_late(view, claim); };
+    return std::ranges::any_of(view.claims_of_job(job), [&](const auto& item) {
+        return has_present_claim(view, item.first, frees_room);
+    });
+}
+
 bool is_stale_template(const View& view, const job::Spec& spec, const job::Spec& awarded,
                        std::uint32_t index) {
     // The coordinator may know of a pause or a failure before this node does.

@@ -48,6 +48,11 @@ inline constexpr std::string_view kWithFallback = " with the last good version";
 // Whether a present node is still stopping a replica of the slot.
 [[nodiscard]] bool is_being_vacated(const View& view, const SlotId& slot);
 
+// Whether the replica lingers, or is stopping after that. Its room is worth waiting for, because
+// callers would lose calls if the next replica stopped first.
+[[nodiscard]] bool frees_room_late(const View& view, const Claim& claim);
+[[nodiscard]] bool awaits_late_room(const View& view, const std::string& job);
+
 // ---- for the executor
 
 // Whether the awarded template is one that the slot must not get. `spec` is the job in force.

@@ -219,6 +219,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.x-shoal.services.*.headless", Treatment::Honoured},
     {"services.*.x-shoal.services.*.publish_not_ready", Treatment::Honoured},
     {"services.*.x-shoal.namespace", Treatment::Honoured},
+    {"services.*.x-shoal.linger", Treatment::Honoured},
     {"services.*.x-shoal.ordered_start", Treatment::Honoured},
     {"services.*.x-shoal.fs_group", Treatment::Honoured},
     {"services.*.x-shoal.on_change", Treatment::Honoured},

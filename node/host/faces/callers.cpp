@@ -3,6 +3,8 @@
 #include "node/base/ascii.h"
 #include "node/catalog/answers.h"
 #include "node/host/core/network_views.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/services/own_replicas.h"
 #include "node/host/sys/address.h"
 
 #include <algorithm>
@@ -40,13 +42,44 @@ bool is_local_caller(const FaceCall& call) {
                        [&](const FaceOptions& face) { return face.at.ip == ip; });
 }
 
+catalog::Requester requester_of(const FaceCall& call) {
+    if (is_local_caller(call)) return {};
+    const auto ip = caller_ip(call);
+    if (auto replica = replica_at(call.node, ip)) return {std::move(replica)};
+    // The owner of a registration decides what a caller with a token may change.
+    if (call.caller.has_token) return {};
+    const auto has_address = [&](const auto& member) { return member.claim.endpoint.ip == ip; };
+    return {.may_be_replica =
+                std::ranges::any_of(call.cluster().membership().members(), has_address)};
+}
+
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
+    const auto caller = replica_at(call.node, caller_ip(call));
+    if (caller && !wish.binding) bind_if_own(call.node, *caller, call.caller.face, wish);
     const auto& view = call.cluster().view();
     for (const auto& name : jobs_named(call.cluster().view(), wish.name)) {
+        if (caller && caller->slot.job == name) wish.job = name;
         for (const auto& replica : catalog::candidates_for(view, name)) {
             if (comes_from(call, *view.spec(name), replica)) wish.job = name;
         }
     }
+}
+
+std::optional<catalog::Lease> find_registration(
+    const FaceCall& call, const std::string& id,
+    const std::function<bool(const catalog::Registration&)>& is_eligible) {
+    const auto requester = requester_of(call);
+    std::optional<catalog::Lease> out;
+    if (const auto* own = call.leases().find_for(requester, id, is_eligible)) {
+        out = catalog::Lease{call.cluster().self(), *own};
+        if (!own->binding || is_bound_to(requester, *own)) return out;
+    }
+    for (auto& lease : call.leases().elsewhere(id)) {
+        if (!is_eligible(lease.what) || !may_change(requester, lease.what)) continue;
+        const bool is_alive = standing_of(call.cluster(), lease.node) == Standing::Alive;
+        if (!out || (is_alive && !is_listed_first(out->what, lease.what))) out = std::move(lease);
+    }
+    return out;
 }
 
 std::vector<std::string> unknown_parameters(const FaceCall& call, const std::string& known) {

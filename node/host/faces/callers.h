@@ -1,7 +1,7 @@
-// What the faces for Consul and Eureka share: who a caller is, and what it sent in vain.
+// What the faces for Consul, Eureka and Nacos share: who a caller is, and what it sent in vain.
 #pragma once
 
-#include "node/catalog/registration.h"
+#include "node/catalog/binding.h"
 #include "node/host/faces/face.h"
 
 #include <string>
@@ -12,8 +12,17 @@ namespace shoal::host {
 // Whether the caller runs on this node's host, and so can reach its loopback by itself.
 [[nodiscard]] bool is_local_caller(const FaceCall& call);
 
-// Sets `wish.job` if the service has the name of a job, and the caller is a replica of that job.
+[[nodiscard]] catalog::Requester requester_of(const FaceCall& call);
+
+// Sets `wish.job` if the service has the name of a job, and the caller is a replica of that job. If
+// the caller registers its own container, this also binds the registration and changes `wish.id`.
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish);
+
+// The registration that the caller means by an ID, among those that `is_eligible` accepts. Of
+// several records, this node's counts, and then that of a node that answers.
+[[nodiscard]] std::optional<catalog::Lease> find_registration(
+    const FaceCall& call, const std::string& id,
+    const std::function<bool(const catalog::Registration&)>& is_eligible);
 
 // The parameters of the query that are not among `known`, which spaces separate.
 [[nodiscard]] std::vector<std::string> unknown_parameters(const FaceCall& call,

@@ -29,6 +29,7 @@ struct RunningProbe {
     std::array<char, CURL_ERROR_SIZE> error{};
     std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{nullptr,
                                                                         curl_slist_free_all};
+    decltype(headers) fixed_names{nullptr, curl_slist_free_all};
     std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{curl_easy_init(), curl_easy_cleanup};
 };
 
@@ -60,6 +61,12 @@ void prepare_hop(RunningProbe& probe) {
             probe.headers.reset(curl_slist_append(probe.headers.release(), line.c_str()));
         }
     }
+    probe.fixed_names.reset();
+    for (const auto& name : request.names) {
+        const auto rule = name + "::" + request.address_of_names + ":";
+        probe.fixed_names.reset(curl_slist_append(probe.fixed_names.release(), rule.c_str()));
+    }
+    curl_easy_setopt(handle, CURLOPT_CONNECT_TO, probe.fixed_names.get());
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(
         probe.deadline - std::chrono::steady_clock::now());
     curl_easy_setopt(handle, CURLOPT_URL, probe.url.c_str());

@@ -20,8 +20,10 @@ struct ProbeRequest {
     bool insecure = false;
     // Is asked before each connection with the IP address: why it is forbidden, or nothing.
     std::function<std::string(const std::string&)> guard{};
-    std::string body{};       // if it is not empty, the method is POST
-    bool secret_url = false;  // no error names the host or its address
+    std::string body{};                // if it is not empty, the method is POST
+    bool secret_url = false;           // no error names the host or its address
+    std::vector<std::string> names{};  // host names that are not looked up
+    std::string address_of_names{};
 };
 
 struct ProbeResult {

@@ -39,6 +39,10 @@ const placement::VolumeBook& ClusterView::volumes() const {
     return agent_->placement().volumes();
 }
 
+std::optional<placement::Claim> ClusterView::own_claim(const placement::ContainerId& id) const {
+    return agent_->placement().own_claim(id);
+}
+
 bool ClusterView::settled() const {
     return agent_->placement().settled();
 }

@@ -42,6 +42,8 @@ public:
     // The replicas that this node has promised to run, and the volumes that it holds.
     [[nodiscard]] const placement::Ledger& ledger() const;
     [[nodiscard]] const placement::VolumeBook& volumes() const;
+    // The newest claim of such a replica, which the view shows only when it is on disk.
+    [[nodiscard]] std::optional<placement::Claim> own_claim(const placement::ContainerId& id) const;
 
     // Whether this node has learned enough since its start to coordinate jobs and to bid.
     [[nodiscard]] bool settled() const;

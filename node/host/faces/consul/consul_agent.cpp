@@ -51,18 +51,46 @@ struct CheckList {
     }
 };
 
+// Returns null if this node has no such service that the caller may mean.
+const Registration* service_called(const FaceCall& call, const std::string& id) {
+    return call.leases().find_for(requester_of(call), id, [&](const Registration& what) {
+        return what.binding || what.id == catalog::portable_name(id);
+    });
+}
+
+// An unknown ID is returned too, so that a caller without the right to write learns only that.
+std::optional<std::string> catalog_id(const FaceCall& call, const std::string& id) {
+    if (const auto* known = service_called(call, id)) return known->id;
+    auto unknown = catalog::portable_name(id);
+    if (call.leases().find(unknown) != nullptr) return std::nullopt;
+    return unknown;
+}
+
+// A container that has such a check of its own means no other.
+std::vector<Leases::CheckOf> checks_with_id(const FaceCall& call, const std::string& check_id) {
+    const auto requester = requester_of(call);
+    std::vector<Leases::CheckOf> own;
+    std::vector<Leases::CheckOf> others;
+    for (auto& one : call.leases().with_check(check_id)) {
+        const Registration& what = *call.leases().find(one.id);
+        if (may_change(requester, what))
+            (is_bound_to(requester, what) ? own : others).push_back(std::move(one));
+    }
+    return own.empty() ? others : own;
+}
+
 // By a check's ID. The first check is also found as "service:ID", "service:ID:1" and "ID".
-std::vector<Leases::CheckOf> checks_called(Leases& leases, const std::string& name) {
+std::vector<Leases::CheckOf> checks_called(const FaceCall& call, const std::string& name) {
     constexpr std::string_view kPrefix = "service:";
     const auto id = name.substr(name.starts_with(kPrefix) ? kPrefix.size() : 0);
-    const auto* own = leases.find(catalog::portable_name(id));
+    const auto* own = service_called(call, id);
     if (own != nullptr && own->check_id(0) == name) return {{own->id}};  // without a search
-    if (auto named = leases.with_check(name); !named.empty()) return named;
+    if (auto named = checks_with_id(call, name); !named.empty()) return named;
     if (own != nullptr) return {{own->id}};
     const auto colon = id.rfind(':');
     if (colon == std::string::npos) return {};
     const auto place = parse_number<std::size_t>(id.substr(colon + 1)).value_or(0);
-    own = leases.find(catalog::portable_name(id.substr(0, colon)));
+    own = service_called(call, id.substr(0, colon));
     if (own == nullptr || place == 0 || place > own->checks().size()) return {};
     return {{own->id, place - 1}};
 }
@@ -122,10 +150,11 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
 }
 
 void deregister_service(const FaceCall& call, const std::string& id) {
-    const auto own = catalog::portable_name(id);
-    const auto removed = services::remove(call.leases(), call.caller, own);
+    const auto own = catalog_id(call, id);
+    if (!own) return call.respond(no_service(id));
+    const auto removed = services::remove(call.leases(), call.caller, *own);
     if (!removed) return call.respond(refusal_for(id, removed.error()));
-    confirm(call, own);
+    confirm(call, *own);
 }
 
 void switch_maintenance(const FaceCall& call, const std::string& id) {
@@ -135,10 +164,11 @@ void switch_maintenance(const FaceCall& call, const std::string& id) {
     if (reason.size() > catalog::kTextMax) {
         return call.respond(plain(400, "reason: expected up to 512 bytes"));
     }
-    const auto own = catalog::portable_name(id);
-    const auto switched = services::set_maintenance(call.leases(), call.caller, own, on, reason);
+    const auto own = catalog_id(call, id);
+    if (!own) return call.respond(no_service(id));
+    const auto switched = services::set_maintenance(call.leases(), call.caller, *own, on, reason);
     if (!switched) return call.respond(refusal_for(id, switched.error()));
-    confirm(call, own);
+    confirm(call, *own);
 }
 
 void register_check(const FaceCall& call, const std::string& /*name*/) {
@@ -148,7 +178,7 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
         return call.respond(
             plain(501, "Checks of nodes are not kept; name a service in ServiceID"));
     }
-    const auto* known = call.leases().find(catalog::portable_name(one->service));
+    const auto* known = service_called(call, one->service);
     if (known == nullptr) return call.respond(no_service(one->service));
     if (one->check.id.empty()) {
         return call.respond(plain(400, "check: name: this field is required"));
@@ -165,7 +195,7 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
 // Consul documents that an unknown check is no error.
 void deregister_check(const FaceCall& call, const std::string& check_id) {
     std::string last;
-    for (const auto& found : call.leases().with_check(check_id)) {
+    for (const auto& found : checks_with_id(call, check_id)) {
         auto changed = *call.leases().find(found.id);
         CheckList rest;
         rest.add_from(changed, [&](const std::string& id) { return id != check_id; });
@@ -178,7 +208,7 @@ void deregister_check(const FaceCall& call, const std::string& check_id) {
 }
 
 void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
-    auto checks = checks_called(call.leases(), name);
+    auto checks = checks_called(call, name);
     if (checks.empty()) return call.respond(plain(404, "Unknown check ID \"" + name + "\""));
     std::erase_if(checks, [&](const Leases::CheckOf& one) {
         const auto kind = call.leases().find(one.id)->checks()[one.check].kind;

@@ -20,31 +20,19 @@
 namespace shoal::host::eureka {
 namespace {
 
-// An ID is unique within its application. Of several records, this node's counts, and then that of
-// a node that answers.
-std::optional<catalog::Lease> find_instance(const FaceCall& call, const std::string& app,
-                                            const std::string& id) {
-    const auto is_meant = [name = lower(app)](const catalog::Registration& what) {
-        // Release 0.2.0 named an instance by its virtual address, and so lost its application.
-        return lower(what.client_name()) == name ||
-               (!what.is_complete && what.check.kind == catalog::Check::Kind::Ttl);
-    };
-    for (const auto* own : call.leases().with_client_id(id)) {
-        if (is_meant(*own)) return catalog::Lease{call.cluster().self(), *own};
-    }
-    std::optional<catalog::Lease> out;
-    for (auto& lease : call.leases().elsewhere(id)) {
-        if (!is_meant(lease.what)) continue;
-        if (!out || standing_of(call.cluster(), lease.node) == Standing::Alive)
-            out = std::move(lease);
-    }
-    return out;
+// An ID is unique within its application.
+bool is_of_application(const catalog::Registration& what, const std::string& app) {
+    // Release 0.2.0 named an instance by its virtual address, and so lost its application.
+    return lower(what.client_name()) == lower(app) ||
+           (!what.is_complete && what.check.kind == catalog::Check::Kind::Ttl);
 }
 
 // An instance keeps the catalog's ID that it has, so that nodes see that it has moved.
 void choose_id(const FaceCall& call, catalog::Registration& wish) {
     const auto id = wish.client_id();
-    const auto known = find_instance(call, wish.client_name(), id);
+    const auto known = find_registration(call, id, [&](const catalog::Registration& what) {
+        return !what.binding && is_of_application(what, wish.client_name());
+    });
     if (known) wish.id = known->what.id;
     const bool is_own = known && known->node == call.cluster().self();
     if (!is_own && call.leases().find(wish.id) != nullptr) {
@@ -131,7 +119,8 @@ void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
 
 void change_instance(const FaceCall& call, const std::string& app, const std::string& id,
                      const InstanceChange& change) {
-    const auto lease = find_instance(call, app, id);
+    const auto lease =
+        find_registration(call, id, [&](const auto& what) { return is_of_application(what, app); });
     if (!lease) {
         const auto name = lower(app);
         const bool is_replica = change.kind != "heartbeat" && id.starts_with(name + "-") &&

@@ -102,6 +102,10 @@ std::string progress_of_successor(ClaimState state) {
     return "is " + std::string{to_string(state)};
 }
 
+bool is_proving_itself(const placement::Claim& claim) {
+    return claim.on_trial && !claim.canary && claim.detail_code.cause != Cause::Registering;
+}
+
 // If the running replica is outdated, says so, and how far its successor is or what it waits for.
 void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector<Held> claims,
                     api::Slot& slot) {
@@ -115,8 +119,7 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
         slot.successor = view_claim(agent, &spec, *next);
         detail += next->claim.canary ? "; its canary on " : "; its replacement on ";
         detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
-        if (next->claim.on_trial && !next->claim.canary)
-            detail += " and must stay so for a short time";
+        if (is_proving_itself(next->claim)) detail += " and must stay so for a short time";
         reason = status_of(next->claim);
     } else if (const auto hook = placement::waits_for_earlier_hook(view, spec)) {
         detail = "the next run is " + *hook;
@@ -138,6 +141,17 @@ void describe_predecessor(const std::vector<Held>& claims, api::Slot& slot) {
     if (slot.state != to_string(ClaimState::Awarded) || slot.detail.empty() || old == claims.end())
         return;
     slot.detail = with_reason(slot.detail, api::with_code(status_of(old->claim)));
+}
+
+void describe_lingering(const ClusterView& cluster, const std::vector<Held>& claims,
+                        api::Slot& slot) {
+    if (!slot.detail.empty() && slot.detail.code.cause != Cause::Adopted) return;
+    for (const Held& held : claims) {
+        if (!is_lingering(held.claim) || !cluster.view().is_present(held.node)) continue;
+        slot.detail = own_words("the previous replica lingers on " +
+                                    display_name(cluster, held.node) + " for its callers",
+                                Cause::Lingering);
+    }
 }
 
 void describe_reload(const placement::Claim& claim, const job::Spec& spec, api::Slot& slot) {
@@ -223,6 +237,7 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
     describe_predecessor(claims, out);
     if (spec != nullptr && view.is_outdated(claim)) tell_successor(agent, *spec, claims, out);
     if (spec != nullptr) describe_reload(claim, *spec, out);
+    describe_lingering(agent, claims, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {
         out.outdated = true;

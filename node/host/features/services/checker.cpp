@@ -32,7 +32,8 @@ Finding finding_of(const catalog::Check& check, const registry::ProbeResult& res
 
 }  // namespace
 
-bool Checker::look(const catalog::Check& check, std::function<void(Finding)> done) {
+bool Checker::look(const catalog::Check& check, const ReplicaHost& host,
+                   std::function<void(Finding)> done) {
     if (*under_way_ == kUnderWayMax) return false;
     ++*under_way_;
     auto report = [&loop = loop_, check, weak = std::weak_ptr{under_way_},
@@ -57,7 +58,9 @@ bool Checker::look(const catalog::Check& check, std::function<void(Finding)> don
                    .follow_redirects = !check.no_redirects,
                    .insecure = check.insecure,
                    .guard = [no_loopback = check.no_loopback](
-                                const std::string& ip) { return why_forbidden(ip, no_loopback); }},
+                                const std::string& ip) { return why_forbidden(ip, no_loopback); },
+                   .names = host.names,
+                   .address_of_names = host.address},
                   std::move(report));
     return true;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/catalog/registration.h"
+#include "node/host/features/services/own_replicas.h"
 #include "node/host/features/services/probes.h"
 #include "node/host/registry/prober.h"
 
@@ -18,8 +19,9 @@ public:
     explicit Checker(asio::io_context& loop) : loop_(loop) {}
 
     // False: too many are under way, try again later. `done` is called on the loop, unless this has
-    // gone before.
-    bool look(const catalog::Check& check, std::function<void(Finding)> done);
+    // gone before. The names of `host` resolve to its address.
+    bool look(const catalog::Check& check, const ReplicaHost& host,
+              std::function<void(Finding)> done);
 
 private:
     asio::io_context& loop_;

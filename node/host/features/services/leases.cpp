@@ -67,6 +67,15 @@ void keep_maintenance(catalog::Registration& wish, const catalog::Registration* 
     wish.reason = last->reason;
 }
 
+Result<void> validate_wish(const placement::View& view, const catalog::Registration& wish) {
+    if (auto good = validate(wish); !good) return good;
+    if (auto good = validate_targets(wish); !good) return good;
+    auto jobs = jobs_named(view, wish.name);
+    jobs.merge(jobs_named(view, wish.client_name()));
+    if (jobs.empty() || jobs.contains(wish.job)) return {};
+    return fail(Errc::Conflict, "a job has the name '" + wish.client_name() + "'; choose another");
+}
+
 // The IDs of the services that a takeover plan would change.
 std::set<std::string> ids_to_share(Instant now, bool settled, const placement::View& view,
                                    const catalog::ServiceFacts& all) {
@@ -99,15 +108,8 @@ Leases::Leases(asio::io_context& loop, Node& node)
 
 Result<std::string> Leases::take(catalog::Registration wish) {
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
-    if (const auto good = validate(wish); !good) return fail(good.error());
-    if (const auto good = validate_targets(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->cluster();
-    auto jobs = jobs_named(agent.view(), wish.name);
-    jobs.merge(jobs_named(agent.view(), wish.client_name()));
-    if (!jobs.empty() && !jobs.contains(wish.job)) {
-        return fail(Errc::Conflict,
-                    "a job has the name '" + wish.client_name() + "'; choose another");
-    }
+    if (const auto good = validate_wish(agent.view(), wish); !good) return fail(good.error());
     const auto known = all_.find(wish.id);
     if (!has_room(wish)) {
         return fail(Errc::TooLarge, "this node has reached its limit of registered services, " +
@@ -116,6 +118,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
                                         " KiB of them; register with another node");
     }
     const auto others = leases_in(agent, wish.id);
+    if (const auto good = check_binding(wish, others); !good) return fail(good.error());
     const auto* before = known == all_.end() ? nullptr : &known->second.what;
     if (wish.check.kind == Check::Kind::None) wish.set_checks({}, {});
     // Clients register again whenever they are unsure: what is known of its health stays.
@@ -131,6 +134,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (before != nullptr && !catalog::is_same_instance(*before, wish)) revoke_finally(*before);
     if (before == nullptr || *before != wish) keep(wish);
     all_.at(wish.id).registered = node_.clock().wall();
+    drop_unbound_twin(wish);
     return wish.id;
 }
 
@@ -149,6 +153,7 @@ void Leases::keep(catalog::Registration what) {
     const auto now = std::chrono::steady_clock::now();
     const auto id = what.id;
     Lease lease{.what = std::move(what), .ill_since = now};
+    lease.state = state_of(lease.what);
     lease.probes = probes_of(lease.what);
     for (Probe& probe : lease.probes) {
         probe.next = probe.is_looked_at() ? now : now + probe.every();
@@ -212,9 +217,20 @@ std::vector<const catalog::Registration*> Leases::with_client_id(const std::stri
     std::vector<const catalog::Registration*> out;
     for (auto at = all_.lower_bound(prefix); at != all_.end() && at->first.starts_with(prefix);
          ++at) {
-        if (at->second.what.client_id() == id) out.push_back(&at->second.what);
+        if (at->first == id || at->second.what.client_id() == id) out.push_back(&at->second.what);
     }
     return out;
+}
+
+const catalog::Registration* Leases::find_for(
+    const catalog::Requester& requester, const std::string& id,
+    const std::function<bool(const catalog::Registration&)>& is_eligible) const {
+    auto candidates = with_client_id(id);
+    std::erase_if(candidates, [&](const catalog::Registration* one) {
+        const bool is_withdrawn = all_.at(one->id).state == catalog::BoundState::Withdrawn;
+        return !is_eligible(*one) || (is_withdrawn && !is_bound_to(requester, *one));
+    });
+    return meant_by(requester, candidates);
 }
 
 std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) const {
@@ -224,7 +240,9 @@ std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) cons
         catalog::leases_in_force(view, service_facts(agent, catalog::portable_prefix(client_id)));
     std::vector<catalog::Lease> out;
     for (const auto* lease : catalog::current(view, all)) {
-        if (lease->node != view.self && lease->what.client_id() == client_id) out.push_back(*lease);
+        const auto& what = lease->what;
+        const bool has_id = what.client_id() == client_id || (what.binding && what.id == client_id);
+        if (lease->node != view.self && has_id) out.push_back(*lease);
     }
     return out;
 }
@@ -261,6 +279,7 @@ void Leases::resume() {
             probe.next =
                 now + (probe.is_looked_at() ? some_of(probe.check.every_ms) : 2 * probe.every());
         }
+        if (lease.what.has_unhealthy_replica()) lease.state = catalog::BoundState::Unhealthy;
         lease.bytes = at->second.record.value.size();
         const auto id = lease.what.id;
         all_.emplace(id, std::move(lease));
@@ -323,10 +342,14 @@ void Leases::share(const std::string& prefix) {
 }
 
 void Leases::publish(Lease& lease) {
-    auto bytes = catalog::encode_registration(lease.what);
-    lease.bytes = bytes.size();
+    auto& binding = lease.what.binding;
+    if (binding) binding->is_unhealthy = lease.state == catalog::BoundState::Unhealthy;
+    std::optional<Blob> record;
+    if (lease.state != catalog::BoundState::Withdrawn)
+        record = Blob{catalog::encode_registration(lease.what)};
+    lease.bytes = record ? record->size() : 0;
     auto* member = node_.member();
-    if (member != nullptr) member->publish({{{key_of(lease.what.id), Blob{std::move(bytes)}}}});
+    if (member != nullptr) member->publish({{{key_of(lease.what.id), std::move(record)}}});
 }
 
 }  // namespace shoal::host

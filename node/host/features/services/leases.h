@@ -2,6 +2,7 @@
 // in its log how they are, and forgets those that were ill for too long.
 #pragma once
 
+#include "node/catalog/binding.h"
 #include "node/catalog/leases.h"
 #include "node/catalog/takeover.h"
 #include "node/host/core/node.h"
@@ -14,7 +15,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -57,11 +60,18 @@ public:
 
     [[nodiscard]] const catalog::Registration* find(const std::string& id) const;
 
-    // What was registered with this node under an ID as its client sent it, in any service.
+    // What was registered with this node under an ID as its client sent it or as it is listed, in
+    // any service.
     [[nodiscard]] std::vector<const catalog::Registration*> with_client_id(
         const std::string& id) const;
 
-    // The same for the other nodes.
+    // The one of those that the requester means, among those that `is_eligible` accepts. Returns
+    // null if there is none.
+    [[nodiscard]] const catalog::Registration* find_for(
+        const catalog::Requester& requester, const std::string& id,
+        const std::function<bool(const catalog::Registration&)>& is_eligible) const;
+
+    // The same as with_client_id() for the other nodes.
     [[nodiscard]] std::vector<catalog::Lease> elsewhere(const std::string& client_id) const;
 
     struct CheckOf {
@@ -82,6 +92,7 @@ private:
         std::size_t bytes = 0;
         Time outputs_paid{};    // limits how often new output alone is published
         WallTime registered{};  // when a client last registered it with this agent
+        catalog::BoundState state = catalog::BoundState::Listed;
     };
 
     void tend();
@@ -97,6 +108,12 @@ private:
     void resume();
     void judge(Lease& lease, std::size_t check, Finding finding);
     void publish(Lease& lease);
+    [[nodiscard]] catalog::BoundState state_of(const catalog::Registration& what) const;
+    [[nodiscard]] Result<void> check_binding(const catalog::Registration& wish,
+                                             const std::vector<catalog::Lease>& others) const;
+    void drop_unbound_twin(const catalog::Registration& what);
+    void follow_replicas();
+    void watch_replicas();
 
     Node& node_;
     Checker checker_;
@@ -105,6 +122,8 @@ private:
     std::map<std::string, Lease> all_;
     bool is_planning_ = false;
     RegistrationReader reader_;
+    placement::SelfRegistrations registered_;  // what placement was last told
+    std::shared_ptr<bool> watch_;              // exists while a change of the replicas is awaited
 };
 
 }  // namespace shoal::host

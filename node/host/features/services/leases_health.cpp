@@ -27,6 +27,11 @@ std::map<std::string, bool> responding_hosts(const ClusterView& cluster) {
     return out;
 }
 
+// Consul's clients do not register a second time. The others do, perhaps with another node.
+bool is_kept_while_critical(const catalog::Registration& what) {
+    return what.binding && what.binding->api == "consul";
+}
+
 }  // namespace
 
 void Leases::begin() {
@@ -37,6 +42,7 @@ void Leases::begin() {
 void Leases::end() {
     alarm_.call_off();
     all_.clear();
+    registered_ = {};
 }
 
 bool Leases::hear(const std::string& id, Health health, const std::string& output,
@@ -53,6 +59,7 @@ bool Leases::hear(const std::string& id, Health health, const std::string& outpu
 
 void Leases::tend() {
     const auto now = std::chrono::steady_clock::now();
+    follow_replicas();
     share();
     judge_by_hosts();
     std::vector<std::string> gone;
@@ -60,7 +67,8 @@ void Leases::tend() {
         for (std::size_t check = 0; check < lease.probes.size(); ++check) {
             tend(lease, check, now);
         }
-        const bool is_ill = lease.what.health == Health::Critical;
+        const bool is_ill =
+            lease.what.health == Health::Critical && !is_kept_while_critical(lease.what);
         if (is_ill && now - lease.ill_since > patience_of(lease.probes)) gone.push_back(id);
     }
     for (const auto& id : gone) {
@@ -97,8 +105,12 @@ void Leases::tend(Lease& lease, std::size_t check, Time now) {
         }
         return;
     }
+    const auto& binding = lease.what.binding;
+    const auto host = binding && node_.member() != nullptr
+                          ? replica_host(node_, container_of(*binding))
+                          : ReplicaHost{};
     probe.asking = checker_.look(
-        probe.check, [this, id = lease.what.id, check, asked = probe.check](Finding finding) {
+        probe.check, host, [this, id = lease.what.id, check, asked = probe.check](Finding finding) {
             const auto found = all_.find(id);
             if (found == all_.end()) return;
             // It may have been registered anew meanwhile.

@@ -164,8 +164,9 @@ Leases& leases_of(const Call& call) {
 
 std::string service_id(const Call& call) {
     if (leases_of(call).find(call.name) != nullptr) return call.name;
-    const auto found = leases_of(call).with_client_id(call.name);
-    return found.empty() ? call.name : found.front()->id;
+    const auto* found =
+        leases_of(call).find_for({}, call.name, [](const auto& /*any*/) { return true; });
+    return found == nullptr ? call.name : found->id;
 }
 
 void confirm_service(const Call& call, const std::string& id) {
@@ -250,7 +251,7 @@ void deregister_absent_service(const Call& call) {
     const auto leases = catalog::leases_in_force(
         cluster.view(), agent::facts_below(cluster.store(), cluster.self(), prefix));
     const auto lease = std::ranges::find_if(leases, [&](const catalog::Lease& one) {
-        return one.node == *node && one.what.client_id() == call.name;
+        return one.node == *node && (one.what.client_id() == call.name || one.what.id == call.name);
     });
     if (lease == leases.end()) {
         return call.respond(
