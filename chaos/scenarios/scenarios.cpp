@@ -28,6 +28,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
         {"shares", run_shares, 30},
+        {"callers", run_callers, 4},
         {"stalls", run_stalls, 7},
         {"late-return", run_late_return, 6},
         {"platforms", run_platforms, 30},

@@ -47,7 +47,7 @@ json show(form::Size /*bytes*/, std::uint64_t bytes) {
 }
 
 json show(form::Span /*milliseconds*/, std::uint32_t ms) {
-    return ms == job::kUnset ? json(nullptr) : json(ms);
+    return ms;
 }
 
 json show(form::Octal /*mode*/, std::uint32_t mode) {
@@ -116,6 +116,14 @@ bool is_said(const job::Mount& mount) {
     return !mount.implied;
 }
 
+bool is_unset(const auto& /*how*/, const auto& /*field*/) {
+    return false;
+}
+
+bool is_unset(form::Span /*milliseconds*/, std::uint32_t ms) {
+    return ms == job::kUnset;
+}
+
 class Writer {
 public:
     explicit Writer(const TellContent& tell_content) : tell_content_(tell_content) {}
@@ -128,7 +136,7 @@ public:
         json::object_t out;
         out.reserve(count);
         job::each_member(value, [&](const job::Member& member, const auto& how, const auto& field) {
-            out.emplace_back(member.name, show_member(how, field));
+            if (!is_unset(how, field)) out.emplace_back(member.name, show_member(how, field));
         });
         return out;
     }

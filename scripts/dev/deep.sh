@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers)
 asked_parts=(released tidy consul docker compose openapi s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -247,6 +247,12 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --pauses "$half"
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --address --actions $((2 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
+}
+
+# Replicas that register themselves, while callers keep their lists.
+deep_callers() {
+    compile release shoal >&2
+    SHOAL=$root/build/release/cli/shoal chaos --seed "${first_seed:-$(date +%s)}" --callers --actions 8
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.

@@ -32,6 +32,16 @@ placement::View view_of(const NodeId& self, Standing of_lost) {
 
 constexpr Instant kLater{kTakenOverAfter};
 
+TEST(Leases, OfAContainerStayWithItsNodeAndAreHiddenWithoutItsHost) {
+    std::vector<Lease> all{{kLost, api()}};
+    all[0].what.binding = Binding{.api = "consul", .job = "shop/api"};
+    for (const NodeId& node : {kOne, kTwo}) {
+        EXPECT_THAT(orphans(kLater, view_of(node, Standing::Dead), all), IsEmpty());
+    }
+    EXPECT_THAT(current(view_of(kOne, Standing::AgentDown), all), SizeIs(1));
+    EXPECT_THAT(current(view_of(kOne, Standing::Unreachable), all), IsEmpty());
+}
+
 TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
     const std::vector<Lease> all{{kLost, api()}};
     std::size_t takers = 0;

@@ -27,20 +27,22 @@ def positive(text):
 
 
 def action_names():
+    """Returns the actions of the default run, and those of each flag that selects another run."""
     sys.path += HELPERS
+    from callers import ACTIONS as CALLER_ACTIONS
     from data.scenario import ACTIONS
     from floating import ACTIONS as ADDRESS_ACTIONS
     from project_releases.actions import ACTIONS as RELEASE_ACTIONS
     from teams.actions import ACTIONS as TEAM_ACTIONS
-    return sorted(ACTIONS), sorted(TEAM_ACTIONS), sorted(RELEASE_ACTIONS), ADDRESS_ACTIONS
+    return sorted(ACTIONS), {"teams": sorted(TEAM_ACTIONS), "releases": sorted(RELEASE_ACTIONS),
+                             "address": ADDRESS_ACTIONS, "callers": CALLER_ACTIONS}
 
 
 def parse_options():
-    names, team_names, release_names, address_names = action_names()
+    names, by_flag = action_names()
+    others = "".join(f"; with --{flag}: {', '.join(actions)}" for flag, actions in by_flag.items())
     parser = argparse.ArgumentParser(prog="./dev chaos", description=__doc__,
-                                     epilog=f"actions: {', '.join(names)}; with --teams: {', '.join(team_names)}; "
-                                            f"with --releases: {', '.join(release_names)}; "
-                                            f"with --address: {', '.join(address_names)}")
+                                     epilog=f"actions: {', '.join(names)}{others}")
     parser.add_argument("--seed", type=positive, default=int(time.time()), help="the first seed (default: a new one)")
     length, steps = parser.add_mutually_exclusive_group(), parser.add_mutually_exclusive_group()
     length.add_argument("--seeds", type=positive, default=1, help="how many seeds to play (default: 1)")
@@ -55,17 +57,18 @@ def parse_options():
     kind.add_argument("--teams", action="store_true", help="a second team tries to take the names of the first")
     parser.add_argument("--releases", action="store_true", help="good and bad releases of a project, and rollbacks")
     parser.add_argument("--address", action="store_true", help="faults and handovers of a floating address")
+    parser.add_argument("--callers", action="store_true", help="replicas that register themselves, and their callers")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.releases and (options.teams or options.nodes == 5):
-        parser.error("--releases needs one to three nodes, and excludes --teams")
-    if options.pauses and (options.teams or options.releases):
-        parser.error("--pauses excludes --teams and --releases")
-    if options.address and (options.teams or options.releases or options.pauses or options.nodes in (1, 5)):
-        parser.error("--address needs two or three nodes, and excludes --teams, --releases and --pauses")
-    names = address_names if options.address else names
-    known = team_names if options.teams else release_names if options.releases else names
+    chosen = [flag for flag in (*by_flag, "pauses") if getattr(options, flag)]
+    if len(chosen) > 1:
+        parser.error(f"--{chosen[0]} excludes --{chosen[1]}")
+    if options.releases and options.nodes == 5:
+        parser.error("--releases needs one to three nodes")
+    if (options.address or options.callers) and options.nodes in (1, 5):
+        parser.error(f"--{chosen[0]} needs two or three nodes")
+    known = by_flag.get(chosen[0], names) if chosen else names
     if unknown := set(options.play) - set(known):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
     if options.play and options.nodes == 5:
@@ -94,7 +97,7 @@ def play(options, seed):
 
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
-    flags += "".join(f" --{kind}" for kind in ("teams", "releases", "address") if getattr(options, kind))
+    flags += "".join(f" --{kind}" for kind in ("teams", "releases", "address", "callers") if getattr(options, kind))
     if options.pauses:
         flags += f" --pauses {options.pauses}"
     elif options.nodes == 5:

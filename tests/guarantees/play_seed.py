@@ -9,6 +9,7 @@ from collections import Counter
 from types import SimpleNamespace
 
 import scratch_disks
+from callers import Callers
 from data.scenario import Data
 from floating import Floating
 from pauses import Pauses
@@ -17,11 +18,13 @@ from services.scenario import Services
 from teams.scenario import Teams
 from violations import known_fault
 
+SCENARIOS = {"address": Floating, "callers": Callers, "pauses": Pauses, "releases": Releases, "teams": Teams}
+
 
 def play(options):
     counts, played, name, failure = Counter(), [], "start", ""
-    kind = Releases if options.releases else Teams if options.teams else Services if options.nodes == 5 else Data
-    scenario = (Pauses if options.pauses else Floating if options.address else kind)(options, counts)
+    chosen = (kind for flag, kind in SCENARIOS.items() if getattr(options, flag))
+    scenario = next(chosen, Services if options.nodes == 5 else Data)(options, counts)
     fleet, logs = scenario.fleet, pathlib.Path(options.logs)
     try:
         scenario.start()

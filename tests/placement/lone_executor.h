@@ -108,6 +108,10 @@ public:
         return reports(ContainerReport{id, state, code, "a detail"});
     }
 
+    Effects registers(const ContainerId& id, const SelfRegistration& what) {
+        return told([&](Effects& out) { machine_->registered(now_, {{{id, what}}}, out); });
+    }
+
     Effects checks(const CheckReport& report) {
         return told([&](Effects& out) { machine_->checked(now_, report, out); });
     }

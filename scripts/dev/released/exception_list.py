@@ -30,7 +30,7 @@ def read(releases: list[str]) -> dict[str, dict[str, Excepted]]:
     found: dict[str, dict[str, Excepted]] = {release: {} for release in releases}
     for number, entry in enumerate(document.get("exception", []), 1):
         where = f"{PATH}: exception {number}"
-        if set(entry) != {"kind", "reason", "releases", "cases"} or not all(entry.values()):
+        if set(entry) - {"intermittent"} != {"kind", "reason", "releases", "cases"} or not all(entry.values()):
             raise Unusable(f"{where} must have exactly a kind, a reason, releases and cases")
         if entry["kind"] not in KINDS:
             raise Unusable(f"{where}: the kind must be one of {', '.join(KINDS)}")
@@ -41,7 +41,7 @@ def read(releases: list[str]) -> dict[str, dict[str, Excepted]]:
                 if not isinstance(row, list) or len(row) not in (1, 3):
                     raise Unusable(f"{where}: {row} is neither [CASE] nor [CASE, OLD, NEW]")
                 excepted = found[release].setdefault(row[0], Excepted())
-                excepted.must_fail |= entry["kind"] != "race"
+                excepted.must_fail |= entry["kind"] != "race" and not entry.get("intermittent")
                 if len(row) == 1:
                     excepted.whole = True
                 else:
