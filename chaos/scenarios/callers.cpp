@@ -127,7 +127,7 @@ private:
         for (const auto& machine : cluster().machines()) {
             if (!machine->runs()) continue;
             tend(*machine);
-            call_from(*machine);
+            if (machine->agent->placement().settled()) call_from(*machine);
         }
         cluster().at(cluster().now() + milliseconds{250}, [this] { tend(); });
     }

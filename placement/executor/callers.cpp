@@ -96,9 +96,14 @@ void Executor::Callers::restore_linger(const Claim& told) {
 // A predecessor that stops first has no claim by the time that this replica is healthy.
 void Executor::Callers::read_predecessor() {
     if (!state_.must_register) return;
-    const auto& claims = view_.claims_at(id_.slot);
-    const auto old = claims.find({promise_.replaces->node, promise_.replaces->epoch});
-    if (old != claims.end()) state_.expected = old->second.registered.names;
+    for (const auto& [owner, claim] : view_.claims_at(id_.slot)) {
+        // If releases overlap, the replica that serves is the predecessor's predecessor.
+        const bool serves = claim.epoch < id_.epoch && is_live(claim.state);
+        if (!serves && !has_moved(promise_.replaces, owner.first, claim.epoch)) continue;
+        for (const auto& [name, passes] : claim.registered.names) {
+            state_.expected[name] |= passes;
+        }
+    }
 }
 
 bool Executor::Callers::has_registered() const {

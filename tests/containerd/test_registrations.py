@@ -73,7 +73,7 @@ class Registrations(TwoNodes):
             return [pid for name, pid in (member or self.first).containers().items() if f"{project}-api" in name]
 
         self.eventually(lambda: len(pids()) == count, f"{count} containers run")
-        return [Client(pid, self.first.host.address, self.inside(pid, "/bin/ip", "-o", "-4", "addr", "show", "eth0")
+        return [Client(pid, self.first.host.address, self.inside(pid, "/bin/busybox", "ip", "-o", "-4", "addr", "show", "eth0")
                        .stdout.split()[3].split("/")[0]) for pid in pids()]
 
     def instances(self, name):
@@ -132,7 +132,7 @@ class Registrations(TwoNodes):
         client.register()
         self.inside(client.pid, "/bin/touch", "/tmp/ill")
         self.lists(client, state="critical")
-        self.inside(client.pid, "/bin/rm", "/tmp/ill")
+        self.inside(client.pid, "/bin/busybox", "rm", "/tmp/ill")
         self.lists(client)
 
     def test_another_project_changes_no_bound_registration(self):

@@ -25,8 +25,8 @@ while :; do
     if text=$(wget -qO- http://$CONSUL_HTTP_ADDR/v1/catalog/service/billing); then
         list=$(echo "$text" | grep -o '"ServiceAddress": *"[0-9.]*' | grep -o '[0-9.]*$')
     fi
-    end=$(($(date +%s) + 5))
-    while [ $(date +%s) -lt $end ]; do
+    end=$(($(busybox date +%s) + 5))
+    while [ $(busybox date +%s) -lt $end ]; do
         for address in ${list:-127.0.0.1}; do
             echo $NODE $address $(timeout 10 wget -qO- $address:9000 || echo lost) >> /records/calls
         done

@@ -3,6 +3,8 @@ and what each program reads in the answers."""
 import base64
 import concurrent.futures
 import json
+import signal
+import time
 
 from faces import FacesTest
 from harness import main
@@ -60,6 +62,16 @@ class Conversations(FacesTest):
         self.assertEqual(indexes(), before)
         self.follow(a, "/v1/kv/config/?recurse", lambda: self.send(a.consul, "DELETE", "/v1/kv/config/a"),
                     lambda found: len(found) == 1)
+
+    def test_a_node_that_starts_gives_the_others_time_to_update_its_lists(self):
+        a, b = self.with_faces("a", "b")
+        b.terminate()
+        a.signal(signal.SIGSTOP)
+        self.addCleanup(a.signal, signal.SIGCONT)
+        began = time.monotonic()
+        b.start()
+        self.assertEqual(self.ask(b.consul, "GET", "/v1/health/service/users")[0], 200)
+        self.assertGreaterEqual(time.monotonic() - began, 2)  # A slow machine cannot break a lower bound.
 
     def test_traefik(self):
         a, b = self.begin()

@@ -9,6 +9,8 @@ namespace shoal::host {
 namespace {
 
 constexpr std::size_t kResponseBytesMax = std::size_t{16} * 1024 * 1024;
+constexpr std::chrono::seconds kFirstSyncWait{2};
+constexpr std::chrono::milliseconds kFirstSyncPoll{20};
 
 }  // namespace
 
@@ -57,6 +59,21 @@ const Services& Listing::virtual_services() const {
     return virtual_services_;
 }
 
+void Directory::begin() {
+    await_sync(std::chrono::steady_clock::now() + kFirstSyncWait);
+}
+
+void Directory::await_sync(std::chrono::steady_clock::time_point deadline) {
+    const auto* member = node_.member();
+    awaits_sync_ = member != nullptr && !member->cluster().settled() &&
+                   std::chrono::steady_clock::now() < deadline;
+    if (awaits_sync_) {
+        sync_.set_in(kFirstSyncPoll, [this, deadline] { await_sync(deadline); });
+    } else if (member != nullptr) {
+        render_waiting();
+    }
+}
+
 std::shared_ptr<const Listing> Directory::current() {
     const auto change = node_.changes().last(service_prefixes());
     if (!listing_ || change != change_) {
@@ -73,7 +90,7 @@ void Directory::answer(const std::string& key, Render render, Respond respond) {
     if (const auto known = responses_.find(key); known != responses_.end()) {
         return respond(known->second);
     }
-    if (!listing->is_large()) {
+    if (!listing->is_large() && !awaits_sync_) {
         auto response = render(*listing);
         remember(key, response);
         return respond(std::move(response));
@@ -95,7 +112,7 @@ void Directory::remember(const std::string& key, http::Response response) {
 }
 
 void Directory::render_waiting() {
-    if (is_rendering_ || waiting_.empty()) return;
+    if (is_rendering_ || awaits_sync_ || waiting_.empty()) return;
     is_rendering_ = true;
     std::map<std::string, Render> renders;
     for (auto& [key, request] : waiting_) {

@@ -5,6 +5,7 @@
 #include "node/host/features/services/known_services.h"
 #include "node/host/features/services/registrations.h"
 #include "node/host/http/message.h"
+#include "node/host/sys/alarm.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -59,7 +60,12 @@ public:
     using Respond = std::function<void(http::Response)>;
 
     // `node` must outlive it.
-    Directory(asio::io_context& loop, Node& node) : node_(node), threads_(loop.get_executor()) {}
+    Directory(asio::io_context& loop, Node& node)
+        : node_(node), sync_(loop), threads_(loop.get_executor()) {}
+
+    // The node has started with an old state, and callers would keep a stale list for long. So
+    // responses wait until it has caught up with another node, for two seconds at most.
+    void begin();
 
     // The node must be in a cluster.
     [[nodiscard]] std::shared_ptr<const Listing> current();
@@ -80,6 +86,7 @@ private:
     using Responses = std::map<std::string, http::Response>;
 
     void remember(const std::string& key, http::Response response);
+    void await_sync(std::chrono::steady_clock::time_point deadline);
     void render_waiting();
     void finish(const Listing& listing, const Requests& requests, Result<Responses> made);
 
@@ -90,6 +97,8 @@ private:
     std::size_t response_bytes_ = 0;
     Requests waiting_;  // for the thread, which takes all of them at once
     bool is_rendering_ = false;
+    bool awaits_sync_ = false;
+    Alarm sync_;
     Disks threads_;  // not the member's, which drop their callbacks when the node leaves
 };
 

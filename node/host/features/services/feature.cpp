@@ -48,6 +48,7 @@ ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
       leases_(loop, node) {}
 
 void ServicesFeature::begin(Member& /*member*/) {
+    directory_.begin();
     leases_.begin();
 }
 
