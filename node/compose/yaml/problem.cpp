@@ -1,19 +1,11 @@
 #include "node/compose/yaml/problem.h"
 
-#include <array>
+#include "node/api/yaml_cause.h"
 
 namespace shoal::compose {
 namespace {
 
 constexpr std::size_t kShownMax = 80;
-
-constexpr auto kOddSpaces = std::to_array<OddSpace>({{"\u00a0", "no-break space (U+00A0)"},
-                                                     {"\u2002", "en space (U+2002)"},
-                                                     {"\u2003", "em space (U+2003)"},
-                                                     {"\u2009", "thin space (U+2009)"},
-                                                     {"\u200b", "zero-width space (U+200B)"},
-                                                     {"\u202f", "narrow no-break space (U+202F)"},
-                                                     {"\u3000", "ideographic space (U+3000)"}});
 
 }  // namespace
 
@@ -29,17 +21,10 @@ std::string to_string(std::string_view file, const Problem& problem) {
     return place(problem.file.empty() ? file : problem.file, problem.mark) + ": " + problem.what;
 }
 
-const OddSpace* odd_space_at(std::string_view text) {
-    for (const auto& space : kOddSpaces) {
-        if (text.starts_with(space.bytes)) return &space;
-    }
-    return nullptr;
-}
-
 std::string shown(std::string_view text) {
     std::string out = "'";
     for (auto rest = text.substr(0, kShownMax); !rest.empty();) {
-        if (const auto* space = odd_space_at(rest)) {
+        if (const auto* space = api::odd_space_at(rest)) {
             out += "<" + std::string{space->name} + ">";
             rest.remove_prefix(space->bytes.size());
             continue;

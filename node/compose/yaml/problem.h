@@ -40,15 +40,6 @@ using Checked = tl::expected<T, Problem>;
 // "compose.yaml:3:7: what; what is allowed". `file`: for a problem that names none.
 [[nodiscard]] std::string to_string(std::string_view file, const Problem& problem);
 
-// A character that looks like a space, or like nothing, and is ordinary text to YAML.
-struct OddSpace {
-    std::string_view bytes{};
-    std::string_view name{};
-};
-
-// The one that the text begins with, if any.
-[[nodiscard]] const OddSpace* odd_space_at(std::string_view text);
-
 // Text of a stranger inside a sentence: cut, without control characters, with odd spaces named,
 // between quotes.
 [[nodiscard]] std::string shown(std::string_view text);

@@ -1,8 +1,8 @@
 #include "node/compose/yaml/yaml.h"
 
 #include "node/api/encoding.h"
+#include "node/api/yaml_cause.h"
 #include "node/base/utf8.h"
-#include "node/compose/yaml/yaml_cause.h"
 
 #include <algorithm>
 #include <cctype>
@@ -318,7 +318,7 @@ Checked<std::vector<Value>> parse_yaml_documents(const std::string& file,
         return tl::unexpected<Problem>{stopped.problem};
     } catch (const YAML::Exception& error) {
         const auto mark = mark_of(error.mark);
-        return refuse(mark, cause_of(text, mark, error.msg));
+        return refuse(mark, api::yaml_cause(text, mark.line, mark.column, error.msg));
     }
 }
 

@@ -1,5 +1,6 @@
 // agent.yaml: the words of the flags as a file, and where in it something is wrong.
 #include "node/api/encoding.h"
+#include "node/api/yaml_cause.h"
 #include "node/host/daemon/option_table.h"
 #include "node/host/sys/files.h"
 
@@ -84,11 +85,14 @@ Result<void> apply_root(AgentOptions& options, const YAML::Node& root, const std
 Result<void> apply_file(AgentOptions& options, const std::string& path) {
     const auto file = read_small_file(path, kLargest);
     if (!file) return fail(file.error());
+    const auto text = api::plain_text(file->text);
     // yaml-cpp reports by exception; this is where that ends.
     try {
-        return apply_root(options, YAML::Load(api::plain_text(file->text)), path);
+        return apply_root(options, YAML::Load(text), path);
     } catch (const YAML::Exception& error) {
-        return fail(Errc::Malformed, place(path, error.mark) + error.msg);
+        const auto cause =
+            api::yaml_cause(text, error.mark.line + 1, error.mark.column + 1, error.msg);
+        return fail(Errc::Malformed, place(path, error.mark) + cause);
     }
 }
 

@@ -1,13 +1,22 @@
-#include "node/compose/yaml/yaml_cause.h"
+#include "node/api/yaml_cause.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <sstream>
 #include <string_view>
 #include <vector>
 
-namespace shoal::compose {
+namespace shoal::api {
 namespace {
+
+constexpr auto kOddSpaces = std::to_array<OddSpace>({{"\u00a0", "no-break space (U+00A0)"},
+                                                     {"\u2002", "en space (U+2002)"},
+                                                     {"\u2003", "em space (U+2003)"},
+                                                     {"\u2009", "thin space (U+2009)"},
+                                                     {"\u200b", "zero-width space (U+200B)"},
+                                                     {"\u202f", "narrow no-break space (U+202F)"},
+                                                     {"\u3000", "ideographic space (U+3000)"}});
 
 // Up to the line of the mark; none is there for a mark without a place.
 std::vector<std::string> lines_until(const std::string& text, int line) {
@@ -90,12 +99,19 @@ std::string known_cause(const std::vector<std::string>& lines, std::size_t colum
 
 }  // namespace
 
-std::string cause_of(const std::string& text, Mark mark, const std::string& said) {
-    const auto lines = lines_until(text, mark.line);
+const OddSpace* odd_space_at(std::string_view text) {
+    for (const auto& space : kOddSpaces) {
+        if (text.starts_with(space.bytes)) return &space;
+    }
+    return nullptr;
+}
+
+std::string yaml_cause(const std::string& text, int line, int column, const std::string& said) {
+    const auto lines = lines_until(text, line);
     if (lines.empty()) return said;
-    const auto column = static_cast<std::size_t>(std::max(mark.column, 1)) - 1;
-    const auto cause = known_cause(lines, column, said);
+    const auto offset = static_cast<std::size_t>(std::max(column, 1)) - 1;
+    const auto cause = known_cause(lines, offset, said);
     return cause.empty() ? said : cause;
 }
 
-}  // namespace shoal::compose
+}  // namespace shoal::api
