@@ -27,6 +27,7 @@ endfunction()
 shoal_external(archive archive lzma zstd SHARED ZLIB::ZLIB)
 shoal_external(http_parser http_parser)
 shoal_external(ldns ldns SHARED OpenSSL::SSL)
+shoal_external(nghttp2 nghttp2)
 shoal_external(rocksdb rocksdb snappy bz2 lz4 zstd SHARED ZLIB::ZLIB Threads::Threads)
 shoal_external(sodium sodium)
 shoal_external(xxhash xxhash)
@@ -62,5 +63,5 @@ target_link_libraries(external_json PUBLIC nlohmann_json::nlohmann_json)
 target_compile_definitions(external_spdlog PUBLIC SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 target_link_libraries(external_spdlog PUBLIC external::fmt Threads::Threads)
 
-# libcurl loads the system's zstd, and must not be handed the functions of the static one.
-add_link_options(LINKER:--exclude-libs,libzstd.a)
+# libcurl loads the system's zstd and nghttp2, and must not be handed the functions of the static ones.
+add_link_options(LINKER:--exclude-libs,libzstd.a:libnghttp2.a)

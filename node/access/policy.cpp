@@ -43,6 +43,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/services", Permission::ViewState},
     {"POST", "/v1/services/{id}/health", Permission::Register},
     {"POST", "/v1/services/{id}/eureka", Permission::Register},
+    {"POST", "/v1/services/{id}/nacos", Permission::Register},
     {"PUT", "/v1/services/{id}", Permission::Register},
     {"DELETE", "/v1/services/{id}", Permission::Register},
     {"DELETE", "/v1/absent-services/{id}", Permission::Register},
@@ -233,6 +234,7 @@ constexpr auto kNacosPolicy = std::to_array<PolicyRow>({
     {"*", "/nacos/v1/ns/{write}", Permission::Register},
     {"*", "/nacos/v1/cs/{configuration}", Permission::ListKeys},
     {"POST", "/nacos/v1/auth/{login}", Permission::ViewCatalog},
+    {"POST", "/nacos/v3/auth/{login}", Permission::ViewCatalog},
 });
 
 // The operation on a job checks its name and its content.

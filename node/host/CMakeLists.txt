@@ -6,7 +6,7 @@ set(precompiled <asio/io_context.hpp> <asio/ip/tcp.hpp> <asio/steady_timer.hpp> 
 shoal_library(adapters EXTERN fmt json FOLDERS sys identity net http dns logs volumes oci
     DEPENDS shoal::base shoal::os shoal::agent shoal::catalog shoal::api shoal::version external::sodium
     nlohmann_json::nlohmann_json external::spdlog external::yaml external::http_parser external::ldns Threads::Threads
-    OpenSSL::Crypto
+    external::nghttp2 OpenSSL::Crypto
     UNITS "(sys|identity|net)/" "(http|dns)/" "(logs|volumes|oci)/"
     PRECOMPILE ${precompiled})
 target_include_directories(shoal_adapters SYSTEM PUBLIC ${SHOAL_ASIO_INCLUDE})

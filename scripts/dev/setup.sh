@@ -6,7 +6,7 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
     libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
-    libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
+    libnghttp2-dev libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
 # The demo and the playground: the compiler of the preset `dev`, and what their nodes run.
 run_packages=(clang python3 nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables curl procps
     containerd runc busybox-static restic openssl mmdebstrap debian-archive-keyring)
@@ -44,7 +44,7 @@ sshd_packages=(openssh-server libwrap0 libnsl2 libssl3 libnss-wrapper)
 # What builds images in tests. Installed, it would replace parts of the machine.
 builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 libdevmapper1.02.1)
 # Programs that look for services, as they are. Installed, some would begin to serve.
-client_packages=(prometheus victoria-metrics python3-consul
+client_packages=(prometheus victoria-metrics python3-consul python3-h2 python3-hpack python3-hyperframe
     haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
 # The proxy of the gateway, and an ACME server for its tests; likewise.
@@ -231,7 +231,7 @@ knot_server() {
 
 service_clients() {
     npm_packages "$root/tests/process/npm" "$kept/npm" 'the clients of the compatible APIs'
-    [ -x "$kept/clients/usr/sbin/haproxy" ] || unpack "$kept/clients" "${client_packages[@]}"
+    [ -d "$kept/clients/usr/lib/python3/dist-packages/h2" ] || unpack "$kept/clients" "${client_packages[@]}"
 }
 
 # The agents of tests and of the playground find this HAProxy in their PATH.

@@ -35,7 +35,7 @@ sim() {
 bench() {
     case ${1:-} in
         address | build | data | docker | first-light | gateway | membership | images | large | network | page | \
-            registry | release | schedulers | schedules)
+            nacos | registry | release | schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -165,6 +165,12 @@ bench_schedules() { bench_with_fake_runtime schedules.py "$@"; }
 
 # Lists and followed logs at the Docker API, compared with shoal's own API.
 bench_docker() { bench_with_fake_runtime docker_rounds.py "$@"; }
+
+# Idle gRPC connections at the Nacos API, and pushes to them.
+bench_nacos() {
+    service_clients
+    bench_with_fake_runtime nacos_rounds.py "$@"
+}
 
 # A release of 100 services.
 bench_release() { bench_with_fake_runtime release_rounds.py "$@"; }

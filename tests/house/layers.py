@@ -57,6 +57,7 @@ THIRD_PARTY = {
     "ldns/": ("node/host/dns/records.",),
     "xxhash": ("node/host/copier/frames.cpp",),
     "http_parser": ("node/host/http/",),
+    "nghttp2/": ("node/host/http/grpc_connection.cpp",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/loader/schema.",),
     "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json."),

@@ -41,20 +41,23 @@ def reserved(port):
     return True
 
 
-def free_port():
+def is_free(port):
+    try:
+        for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
+            with socket.socket(socket.AF_INET, kind) as probe:
+                probe.bind(("127.0.0.1", port))
+        return True
+    except OSError:
+        return False
+
+
+def free_port(also_above=0):
     """A port that is free for UDP and TCP, that no other test is given, and that the kernel gives to no
-    outgoing connection before the agent takes it: below the ephemeral ports."""
+    outgoing connection before the agent takes it: below the ephemeral ports. A Nacos API needs `also_above=1000`."""
     while True:
-        port = random.randrange(10_000, 32_768)
-        if not reserved(port):
-            continue
-        try:
-            for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
-                with socket.socket(socket.AF_INET, kind) as probe:
-                    probe.bind(("127.0.0.1", port))
+        port = random.randrange(10_000, 32_768 - also_above)
+        if all(reserved(one) and is_free(one) for one in {port, port + also_above}):
             return port
-        except OSError:
-            continue
 
 
 class Ran:

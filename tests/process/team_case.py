@@ -23,8 +23,8 @@ class TeamTest(FacesTest):
     def start(self, program=AGENT):
         """The jobs run on node a, and node b answers the requests."""
         self.a, self.b = self.node("a", program=program), self.node("b")
-        self.ports = {face: free_port() for face in FACES}
-        self.open_consul = free_port()
+        self.ports = {face: free_port(1000) for face in FACES}
+        self.open_consul = free_port(1000)
         self.b.flags += [f"--face={face}=127.0.0.1:{port},token" for face, port in self.ports.items()]
         self.b.flags += [f"--face=consul=127.0.0.1:{self.open_consul}"]
         for node in (self.a, self.b):

@@ -60,7 +60,7 @@ class Access(FacesTest):
     def with_token_faces(self, *names, **options):
         nodes = [self.node(name, **options) for name in names]
         for node in nodes:
-            node.consul, node.eureka, node.nacos, node.prometheus, node.http = (free_port() for _ in range(5))
+            node.consul, node.eureka, node.nacos, node.prometheus, node.http = (free_port(1000) for _ in range(5))
             node.flags += ["--face", f"consul=127.0.0.1:{node.consul},token,write",
                            "--face", f"eureka=127.0.0.1:{node.eureka},write,token",
                            "--face", f"nacos=127.0.0.1:{node.nacos},write,token",

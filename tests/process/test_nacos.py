@@ -29,7 +29,7 @@ class NacosTest(FacesTest):
         if name == "old":
             return super().node(name, program=releases.unpack("0.2.0", self.root), **options)
         node = super().node(name, program=AGENT, **options)
-        node.nacos, node.read_only, node.guarded = (free_port() for _ in range(3))
+        node.nacos, node.read_only, node.guarded = (free_port(1000) for _ in range(3))
         node.flags += ["--face", f"nacos=127.0.0.1:{node.nacos},write",
                        "--face", f"nacos=127.0.0.1:{node.read_only},kv=nacos/public/",
                        "--face", f"nacos=127.0.0.1:{node.guarded},write,token"]

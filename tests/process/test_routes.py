@@ -10,6 +10,7 @@ from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
 from mock_docker import CONTAINERS, MockDocker, container
+from nacos_client import NacosClient
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 from test_ui import serve_documents
 from webhook_receiver import Receiver
@@ -386,6 +387,13 @@ class Routes(DataRouteExamples, RouteTest):
         self.settles(a, "GET /v1/services", lambda known: any(one["registered"] for one in known["services"]))
         self.ask(a, "DELETE /v1/services/{id}", "billing-1")
         self.ask(a, "GET /v1/watch")
+        port, instance = free_port(1000), {"serviceName": "orders", "ip": "192.0.2.1", "port": "1"}
+        node, = self.joined(self.node("nacos", flags=["--face", f"nacos=127.0.0.1:{port},write"]))
+        client = NacosClient(port).set_up()
+        self.addCleanup(client.close)
+        client.ok("InstanceRequest", type="registerInstance", serviceName="orders", instance=instance)
+        host, = client.ok("ServiceQueryRequest", serviceName="orders")["serviceInfo"]["hosts"]
+        self.ask(node, "POST /v1/services/{id}/nacos", host["instanceId"], body={"parameters": instance})
 
     def gateway(self):
         node, = self.joined(self.node("proxy", flags=["--gateway", "127.0.0.1", "--allow-privileged"]))

@@ -7,6 +7,7 @@
 #include "node/host/daemon/features.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/faces/nacos/nacos.h"
+#include "node/host/faces/nacos/nacos_server.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/dry_run.h"
@@ -147,6 +148,40 @@ http::Respond rechecking_token(const Node& node, const Caller& caller, const htt
     };
 }
 
+// Authenticates, authorises, audits and logs the requests of a listener, over HTTP or gRPC.
+nacos::Admit admission(Node& node, Features& features, const FaceOptions& options) {
+    const auto log =
+        std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
+    const auto audit = features.get<AuditFeature>().log();
+    return [&node, &features, face = find_face(options.name), log, audit, options](
+               http::Request request, const http::Respond& respond, const nacos::Run& run) {
+        const auto which = request.method + " " + request.path;
+        const Turn turn{"a request", which};
+        if (node.member() == nullptr) {
+            return respond(http::json_error(503, "not-member", "this node is in no cluster",
+                                            "shoal init, or shoal join ADDR"));
+        }
+        auto logging = logging_refusals(node, log, face->name, request, respond);
+        const auto token = needs_face_token(*face, options, request)
+                               ? take_face_token(*face, request)
+                               : std::string{};
+        auto caller = authenticate_at_face(node, *face, options, request, token);
+        if (!caller) {
+            auditing_refusals(audit, options.name)(request, 401);
+            return logging(unauthorized_at_face());
+        }
+        logging = audited(audit, *caller, request, std::move(logging));
+        logging = rechecking_token(node, *caller, request, token, std::move(logging));
+        const auto allowed =
+            allow(*caller, request.method,
+                  {.path = consul::single_slashes(request.path), .is_face_path = true});
+        if (!allowed) return logging(error(allowed.error()));
+        const auto refused = refuse_dry_run(request);
+        if (refused && !sets_metadata(*face, request)) return logging(*refused);
+        run({request, node, features, *caller, logging});
+    };
+}
+
 }  // namespace
 
 std::string face_names() {
@@ -207,43 +242,23 @@ Result<void> Faces::open(asio::io_context& loop, Node& node, Features& features,
                         "--face " + options.text + ": " + opened.error().detail);
         }
     }
+    // These ports come last, so that they do not take one that a flag names.
+    for (const auto& options : node.options().faces) {
+        if (options.name != kNacosFace.name) continue;
+        features.get<nacos::GrpcServer>().listen(options.at, admission(node, features, options));
+    }
     if (has_names) names_ = std::make_unique<Names>(loop, node, names.server);
     return {};
 }
 
 Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features,
                           const FaceOptions& options) {
-    const auto log =
-        std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
     const auto audit = features.get<AuditFeature>().log();
     auto server = std::make_unique<http::HttpServer>(
         loop, limits(),
-        [&node, &features, face = find_face(options.name), log, audit, options](
+        [admit = admission(node, features, options), face = find_face(options.name)](
             http::Request request, const http::Respond& respond) {
-            const auto which = request.method + " " + request.path;
-            const Turn turn{"a request", which};
-            if (node.member() == nullptr) {
-                return respond(http::json_error(503, "not-member", "this node is in no cluster",
-                                                "shoal init, or shoal join ADDR"));
-            }
-            auto logging = logging_refusals(node, log, face->name, request, respond);
-            const auto token = needs_face_token(*face, options, request)
-                                   ? take_face_token(*face, request)
-                                   : std::string{};
-            auto caller = authenticate_at_face(node, *face, options, request, token);
-            if (!caller) {
-                auditing_refusals(audit, options.name)(request, 401);
-                return logging(unauthorized_at_face());
-            }
-            logging = audited(audit, *caller, request, std::move(logging));
-            logging = rechecking_token(node, *caller, request, token, std::move(logging));
-            const auto allowed =
-                allow(*caller, request.method,
-                      {.path = consul::single_slashes(request.path), .is_face_path = true});
-            if (!allowed) return logging(error(allowed.error()));
-            const auto refused = refuse_dry_run(request);
-            if (refused && !sets_metadata(*face, request)) return logging(*refused);
-            face->answer({request, node, features, *caller, logging});
+            admit(std::move(request), respond, face->answer);
         });
     server->on_refusal(auditing_refusals(audit, options.name));
     const auto at = server->listen_open(options.at);

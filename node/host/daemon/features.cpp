@@ -7,6 +7,7 @@
 #include "node/host/faces/eureka/eureka.h"
 #include "node/host/faces/marathon/marathon.h"
 #include "node/host/faces/nacos/nacos.h"
+#include "node/host/faces/nacos/nacos_server.h"
 #include "node/host/faces/prometheus/prometheus.h"
 #include "node/host/faces/spring/spring.h"
 #include "node/host/features/access/feature.h"
@@ -43,7 +44,9 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<JobsFeature>());
     all.push_back(std::make_unique<OffersFeature>());
     all.push_back(std::make_unique<ReplicasFeature>());
-    all.push_back(std::make_unique<ServicesFeature>(loop, node));
+    auto services = std::make_unique<ServicesFeature>(loop, node);
+    all.push_back(std::make_unique<nacos::GrpcServer>(loop, node, services->directory()));
+    all.push_back(std::move(services));
     all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<AlertsFeature>(loop, node));
     all.push_back(std::make_unique<AccessFeature>(node.options()));

@@ -4,11 +4,14 @@
 // caller still waits in the queue: after any failure a timer comes between.
 #pragma once
 
+#include "node/base/endpoint.h"
+#include "node/base/result.h"
 #include "node/host/http/limits.h"
 #include "node/host/sys/contain.h"
 
 #include <asio/error.hpp>
 #include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
 
 #include <functional>
@@ -16,6 +19,13 @@
 #include <utility>
 
 namespace shoal::host::http {
+
+struct TcpListener {
+    tcp::acceptor acceptor;
+};
+
+// Conflict: the port is in use.
+[[nodiscard]] Result<TcpListener> listen_tcp_socket(asio::io_context& loop, const Endpoint& at);
 
 // `Listener` has a member `acceptor` of an asio acceptor type.
 template <class Listener>

@@ -21,10 +21,6 @@ using asio::ip::tcp;
 constexpr int kTcpBacklog = 128;
 constexpr const char* kGroup = "shoal";
 
-struct TcpListener {
-    tcp::acceptor acceptor;
-};
-
 Error listen_error(const Endpoint& at, const asio::error_code& error) {
     const auto what = to_string(at);
     if (error == asio::error::address_in_use) {
@@ -34,6 +30,8 @@ Error listen_error(const Endpoint& at, const asio::error_code& error) {
     }
     return {Errc::Io, "listening on " + what + ": " + error.message()};
 }
+
+}  // namespace
 
 Result<TcpListener> listen_tcp_socket(asio::io_context& loop, const Endpoint& at) {
     const auto address = to_address(at.ip);
@@ -49,8 +47,6 @@ Result<TcpListener> listen_tcp_socket(asio::io_context& loop, const Endpoint& at
     if (error) return fail(listen_error(at, error));
     return out;
 }
-
-}  // namespace
 
 class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
 public:

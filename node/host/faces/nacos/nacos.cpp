@@ -41,6 +41,17 @@ void report_up(const FaceCall& call) {
     call.respond(answer({{"status", "UP"}}));
 }
 
+bool is_sent(const FaceCall& call, const char* name) {
+    const auto header = call.request.headers.find(lower(name));
+    return call.has(name) || (header != call.request.headers.end() && !header->second.empty());
+}
+
+// Only a mapping gets here with casMd5.
+void publish_or_add(const FaceCall& call) {
+    if (is_sent(call, "casMd5")) return add_to_mapping(call);
+    publish_configuration(call);
+}
+
 struct Operation {
     std::string_view method;
     std::string_view path;  // after "/nacos/v1/"
@@ -64,19 +75,24 @@ constexpr auto kOperations = std::to_array<Operation>({
     {"GET", "ns/service/list", false, "namespaceId groupName pageNo pageSize", list_service_names},
     {"GET", "ns/operator/metrics", false, "", report_up},
     {"GET", "cs/configs", false, "tenant namespaceId group dataId", read_configuration},
-    {"POST", "cs/configs", true, "tenant namespaceId group dataId content", publish_configuration},
+    {"POST", "cs/configs", true, "tenant namespaceId group dataId content casMd5", publish_or_add},
     {"DELETE", "cs/configs", true, "tenant namespaceId group dataId", remove_configuration},
     {"POST", "cs/configs/listener", false, "tenant Listening-Configs", listen_to_configuration},
     {"POST", "auth/login", false, "", log_in},
     {"POST", "auth/users/login", false, "", log_in},
 });
 
+constexpr auto kNacosRoutes = std::to_array<Route>({
+    {"POST", "/v1/services/{id}/nacos", Who::Member, "", "parameters:{text}", "id:text", "applies an update that another node received from a Nacos client", apply_relayed_update},
+});
+
 // clang-format on
 
 const Operation* find_operation(const http::Request& request) {
     constexpr std::string_view kRoot = "/nacos/v1/";
-    if (!request.path.starts_with(kRoot)) return nullptr;
-    const auto path = request.path.substr(kRoot.size());
+    const bool is_v3_login = request.path == "/nacos/v3/auth/user/login";
+    if (!is_v3_login && !request.path.starts_with(kRoot)) return nullptr;
+    const auto path = is_v3_login ? "auth/login" : request.path.substr(kRoot.size());
     const std::string method = request.method == "HEAD" ? "GET" : request.method;
     for (const Operation& operation : kOperations) {
         if (operation.method == method && operation.path == path) return &operation;
@@ -89,16 +105,12 @@ std::string unsupported_part(const FaceCall& call) {
     if (!parse_bool(call.word("ephemeral")).value_or(true)) {
         return "ephemeral=false is not supported; send beats, or use 'shoal service register'";
     }
-    const auto is_sent = [&call](const char* name) {
-        const auto header = call.request.headers.find(lower(name));
-        return call.has(name) || (header != call.request.headers.end() && !header->second.empty());
-    };
-    if (is_sent("casMd5")) {
+    if (is_sent(call, "casMd5") && call.word("group") != kMappingGroup) {
         return "casMd5 is not supported, because shoal has no leader that could order writes";
     }
     for (const char* name : {"betaIps", "beta", "tag", "search", "show", "export", "import",
                              "encryptedDataKey", "selector"}) {
-        if (is_sent(name)) return std::string{name} + " is not supported; leave it out";
+        if (is_sent(call, name)) return std::string{name} + " is not supported; leave it out";
     }
     return {};
 }
@@ -137,6 +149,7 @@ const Face kNacosFace{.name = "nacos",
                       .can_write = true,
                       .variables = nacos::nacos_variables,
                       .answer = answer_nacos,
+                      .routes = nacos::kNacosRoutes,
                       .serves_values = true};
 
 void answer_nacos(const FaceCall& call) {

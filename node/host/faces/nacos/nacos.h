@@ -1,4 +1,5 @@
 // The HTTP API of Nacos 1: registration, discovery, and configuration with long polling.
+// nacos_server.h serves the same operations over gRPC.
 #pragma once
 
 #include "node/host/faces/face.h"

@@ -16,6 +16,7 @@
 #include <memory>
 #include <openssl/evp.h>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,7 +27,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr const char* kKeyRoot = "nacos/";
 constexpr char kEntryEnd = '\x01';
 constexpr char kPartEnd = '\x02';
 
@@ -34,31 +34,8 @@ http::Response text_response(std::string text) {
     return {.content_type = "text/plain;charset=UTF-8", .body = std::move(text)};
 }
 
-// Returns the key of a configuration that the caller may read. A write is checked again.
-OperationResult<std::string> permitted_key(const Caller& caller, std::string_view tenant,
-                                           std::string_view group, std::string_view data_id) {
-    std::string key = kKeyRoot;
-    for (const auto& [name, part] : {std::pair{"tenant", tenant.empty() ? "public" : tenant},
-                                     std::pair{"group", group}, std::pair{"dataId", data_id}}) {
-        const auto is_wrong = [](unsigned char c) { return c < ' ' || c == '/'; };
-        if (part.empty()) {
-            return reject(Errc::Malformed,
-                          std::string{name} + ": required, in the query or in a URL-encoded form");
-        }
-        if (std::ranges::any_of(part, is_wrong)) {
-            return reject(
-                Errc::Malformed,
-                std::string{name} + ": expected a name without '/' or control characters");
-        }
-        key.append(part).append("/");
-    }
-    key.pop_back();
-    if (key.size() > values::kKeyMax) {
-        return reject(Errc::Malformed, "tenant, group and dataId: their key is longer than " +
-                                           std::to_string(values::kKeyMax) + " bytes");
-    }
-    if (caller.grant.covers_key(key)) return key;
-    return allow(caller, "GET", {"/v1/kv/" + key}).map([&key] { return key; });
+bool is_wrong_in_name(unsigned char c) {
+    return c < ' ' || c == '/';
 }
 
 OperationResult<std::string> requested_key(const FaceCall& call) {
@@ -74,7 +51,7 @@ OperationResult<std::string> requested_key(const FaceCall& call) {
 
 // A value that is not UTF-8 counts as missing. Clients hash the decoded text, so they would be told
 // of a change without end.
-std::optional<std::string> content_of(const ClusterView& cluster, const std::string& key) {
+std::optional<std::string> stored_text(const ClusterView& cluster, const std::string& key) {
     const auto* version = cluster.store().find(std::string{agent::kKvPrefix} + key);
     if (version == nullptr || version->tombstone) return std::nullopt;
     auto text = to_text(version->body.view());
@@ -82,16 +59,31 @@ std::optional<std::string> content_of(const ClusterView& cluster, const std::str
     return text;
 }
 
-std::string md5_of(const std::optional<std::string>& content) {
-    std::array<std::uint8_t, 16> digest{};
-    const bool is_hashed = content && EVP_Digest(content->data(), content->size(), digest.data(),
-                                                 nullptr, EVP_md5(), nullptr) == 1;
-    return is_hashed ? hex_encode(digest) : std::string{};
+// The names below the key, if that is one of a mapping.
+std::set<std::string> mapped_names(const ClusterView& cluster, const std::string& key) {
+    if (split(key, '/').at(2) != kMappingGroup) return {};
+    const auto prefix = std::string{agent::kKvPrefix} + key + "/";
+    const auto& all = cluster.store().map().all();
+    std::set<std::string> out;
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const auto* version = cluster.store().find(at->first);
+        if (version != nullptr && !version->tombstone) out.insert(at->first.substr(prefix.size()));
+    }
+    return out;
+}
+
+std::set<std::string> names_in_list(const std::string& list) {
+    std::set<std::string> out;
+    for (const auto name : split(list, ',')) {
+        if (!trim(name).empty()) out.emplace(trim(name));
+    }
+    return out;
 }
 
 // Nacos also confirms the removal of a configuration that does not exist.
-WriteCallback confirming(const FaceCall& call) {
-    return [respond = call.respond](const OperationResult<WriteReceipt>& written) {
+WriteCallback confirming(const Respond& respond) {
+    return [respond](const OperationResult<WriteReceipt>& written) {
         if (written || written.error().code == Errc::NotFound) return respond({.body = "true"});
         respond(error(written.error()));
     };
@@ -143,6 +135,55 @@ void answer_when_changed(Node& node, const std::shared_ptr<const LongPoll>& poll
 
 }  // namespace
 
+OperationResult<std::string> permitted_key(const Caller& caller, std::string_view tenant,
+                                           std::string_view group, std::string_view data_id) {
+    std::string key = kKeyRoot;
+    for (const auto& [name, part] : {std::pair{"tenant", tenant.empty() ? "public" : tenant},
+                                     std::pair{"group", group}, std::pair{"dataId", data_id}}) {
+        if (part.empty()) {
+            return reject(Errc::Malformed,
+                          std::string{name} + ": required, in the query or in a URL-encoded form");
+        }
+        if (std::ranges::any_of(part, is_wrong_in_name)) {
+            return reject(
+                Errc::Malformed,
+                std::string{name} + ": expected a name without '/' or control characters");
+        }
+        key.append(part).append("/");
+    }
+    key.pop_back();
+    if (key.size() > values::kKeyMax) {
+        return reject(Errc::Malformed, "tenant, group and dataId: their key is longer than " +
+                                           std::to_string(values::kKeyMax) + " bytes");
+    }
+    if (caller.grant.covers_key(key)) return key;
+    return allow(caller, "GET", {"/v1/kv/" + key}).map([&key] { return key; });
+}
+
+std::optional<std::string> content_of(const ClusterView& cluster, const std::string& key) {
+    auto text = stored_text(cluster, key);
+    auto names = mapped_names(cluster, key);
+    if (names.empty()) return text;
+    names.merge(names_in_list(text.value_or("")));
+    return join({names.begin(), names.end()}, ",");
+}
+
+std::string md5_of(const std::optional<std::string>& content) {
+    std::array<std::uint8_t, 16> digest{};
+    const bool is_hashed = content && EVP_Digest(content->data(), content->size(), digest.data(),
+                                                 nullptr, EVP_md5(), nullptr) == 1;
+    return is_hashed ? hex_encode(digest) : std::string{};
+}
+
+Respond after_all(std::size_t count, const Respond& respond) {
+    const auto result = std::make_shared<http::Response>(http::Response{.body = "true"});
+    if (count == 0) respond(*result);
+    return [left = std::make_shared<std::size_t>(count), result, respond](http::Response one) {
+        if (one.status != 200) *result = std::move(one);
+        if (--*left == 0) respond(*result);
+    };
+}
+
 void read_configuration(const FaceCall& call) {
     const auto key = requested_key(call);
     if (!key) return call.respond(error(key.error()));
@@ -161,13 +202,40 @@ void publish_configuration(const FaceCall& call) {
         return call.respond(error(Errc::Malformed, "content: this parameter is required"));
     }
     values::put(*call.node.member(), call.caller, {*key, to_bytes(call.word("content"))}, {},
-                confirming(call));
+                confirming(call.respond));
+}
+
+void add_to_mapping(const FaceCall& call) {
+    constexpr std::size_t kNamesMax = 256;
+    const auto key = requested_key(call);
+    if (!key) return call.respond(error(key.error()));
+    const auto content = call.word("content");
+    auto names = names_in_list(content);
+    if (names.empty() || names.size() > kNamesMax ||
+        std::ranges::any_of(content, is_wrong_in_name)) {
+        return call.respond(error(Errc::Malformed,
+                                  "content: the group 'mapping' is Dubbo's; expected up to 256 "
+                                  "names of applications, separated by commas"));
+    }
+    for (const auto& known : mapped_names(call.cluster(), *key)) {
+        names.erase(known);
+    }
+    const auto done = confirming(after_all(names.size(), call.respond));
+    for (const auto& name : names) {
+        values::put(*call.node.member(), call.caller, {*key + "/" + name, to_bytes(name)}, {},
+                    done);
+    }
 }
 
 void remove_configuration(const FaceCall& call) {
     const auto key = requested_key(call);
     if (!key) return call.respond(error(key.error()));
-    values::remove(*call.node.member(), call.caller, *key, {}, confirming(call));
+    const auto names = mapped_names(call.cluster(), *key);
+    const auto done = confirming(after_all(names.size() + 1, call.respond));
+    for (const auto& name : names) {
+        values::remove(*call.node.member(), call.caller, *key + "/" + name, {}, done);
+    }
+    values::remove(*call.node.member(), call.caller, *key, {}, done);
 }
 
 void listen_to_configuration(const FaceCall& call) {

@@ -41,10 +41,6 @@ std::string value_of(const Labels& labels, const PlaceLabel& label) {
     return Parameters{labels}.text(label.key, label.otherwise);
 }
 
-std::string scalar_text(const json& value) {
-    return value.is_string() ? value.get<std::string>() : value.dump();
-}
-
 // Returns an empty object if the parameter is missing or wrong.
 json object_in(Parameters& from, const std::string& name) {
     const auto text = from.text(name, "{}");
@@ -183,7 +179,11 @@ ServiceName service_in(const Parameters& from) {
     return out;
 }
 
-Result<catalog::Registration> registration_in(const http::Fields& parameters) {
+std::string scalar_text(const json& value) {
+    return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
+Result<catalog::Registration> registration_in(const http::Fields& parameters, Renewal renewal) {
     Parameters from{parameters};
     catalog::Registration out;
     json fields = json::object();
@@ -191,7 +191,13 @@ Result<catalog::Registration> registration_in(const http::Fields& parameters) {
     read_weight_and_health(from, out, fields);
     const auto metadata = metadata_in(from);
     store_metadata(metadata, out, fields);
-    read_times(from, metadata, out, fields);
+    read_times(from, renewal == Renewal::Beats ? metadata : Labels{}, out, fields);
+    if (renewal == Renewal::Connection) {
+        constexpr std::uint32_t kUnhealthyKeptMs = 3'600'000;  // Its renewals leave it critical.
+        const bool is_healthy = out.health == catalog::Health::Passing;
+        fields["grpc"] = is_healthy ? "up" : "down";
+        if (!is_healthy) out.check.drop_after_ms = kUnhealthyKeptMs;
+    }
     if (!from.error().empty()) return fail(Errc::Malformed, from.error());
     if (!fields.empty()) out.nacos = fields.dump();
     return out;
@@ -207,6 +213,12 @@ Result<catalog::Registration> registration_in_beat(const http::Fields& parameter
         if (!value.is_null()) all[name == "cluster" ? "clusterName" : name] = scalar_text(value);
     }
     return registration_in(all);
+}
+
+std::optional<catalog::Health> connected_health(const catalog::Registration& what) {
+    const auto state = stored_fields(what.nacos).value("grpc", json{});
+    if (state.is_null()) return std::nullopt;
+    return state == "up" ? catalog::Health::Passing : catalog::Health::Critical;
 }
 
 std::uint32_t beat_interval(const catalog::Registration& what) {

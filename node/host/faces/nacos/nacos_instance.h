@@ -4,8 +4,10 @@
 #include "node/catalog/services.h"
 #include "node/host/http/message.h"
 
+#include <compare>
 #include <cstdint>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
 namespace shoal::host::nacos {
@@ -36,6 +38,7 @@ struct ServiceName {
     std::string space{};  // the namespace
     std::string group{};
     std::string name{};
+    friend auto operator<=>(const ServiceName&, const ServiceName&) = default;
 
     [[nodiscard]] std::string grouped() const { return group + "@@" + name; }
 };
@@ -43,8 +46,18 @@ struct ServiceName {
 // The name is empty if the parameters have none.
 [[nodiscard]] ServiceName service_in(const Parameters& from);
 
+// A string without its quotes, or any other value as JSON.
+[[nodiscard]] std::string scalar_text(const nlohmann::json& value);
+
+// What keeps an instance registered: HTTP beats, or a gRPC connection.
+enum class Renewal : std::uint8_t { Beats, Connection };
+
 // Malformed: names the parameter.
-[[nodiscard]] Result<catalog::Registration> registration_in(const http::Fields& parameters);
+[[nodiscard]] Result<catalog::Registration> registration_in(const http::Fields& parameters,
+                                                            Renewal renewal = Renewal::Beats);
+
+// The health that its connection reports for the instance. Nothing: it depends on beats.
+[[nodiscard]] std::optional<catalog::Health> connected_health(const catalog::Registration& what);
 
 // The same for a beat, whose parameter `beat` describes the instance in JSON.
 [[nodiscard]] Result<catalog::Registration> registration_in_beat(const http::Fields& parameters);

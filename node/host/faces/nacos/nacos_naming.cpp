@@ -9,12 +9,15 @@
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/operations.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -25,7 +28,7 @@ using nlohmann::json;
 
 constexpr int kBeatTaken = 10'200;
 constexpr int kInstanceUnknown = 20'404;  // Java's client then registers again
-constexpr int kListAgainMs = 3'000;
+constexpr const char* kDisabledByUpdate = "disabled by an update through Nacos";
 
 http::Response ok_response() {
     return {.content_type = "text/plain", .body = "ok"};
@@ -46,30 +49,53 @@ std::optional<catalog::Lease> find_lease(const FaceCall& call, const std::string
     return std::move(others.front());
 }
 
-// Registers the instance with this node, which takes it over from any other.
-void hold_instance(const FaceCall& call, catalog::Registration what, const http::Response& done) {
-    attribute_to_job(call, what);
-    const auto id = services::add(call.leases(), call.caller, what);
-    if (!id) return call.respond(error(id.error()));
+OperationResult<std::string> store_instance(Leases& leases, const Caller& caller,
+                                            const catalog::Registration& what) {
+    auto id = services::add(leases, caller, what);
+    if (!id) return id;
     // The catalog keeps the state of an instance that registers again, but Nacos replaces it.
-    auto changed = services::report_health(call.leases(), call.caller, *id, {what.health});
-    if (changed) {
-        changed = services::set_maintenance(call.leases(), call.caller, *id, what.maintenance,
-                                            what.reason);
-    }
-    if (!changed) return call.respond(error(changed.error()));
+    auto changed = services::report_health(leases, caller, *id, {what.health});
+    if (changed)
+        changed = services::set_maintenance(leases, caller, *id, what.maintenance, what.reason);
+    if (!changed) return reject(changed.error());
+    return id;
+}
+
+void hold_instance(const FaceCall& call, const catalog::Registration& what,
+                   const http::Response& done) {
+    const auto id = add_instance(call, what);
+    if (!id) return call.respond(error(id.error()));
     answer_when_kept(call.node, *id, done, call.respond);
 }
 
-// Sends a heartbeat (POST) or a deregistration to the node that holds the instance.
-void relay(const FaceCall& call, const catalog::Lease& lease, const std::string& method,
-           http::Forwarded done) {
-    http::Request request{.method = method, .path = "/v1/services/" + lease.what.id};
-    const bool is_beat = method == "POST";
-    if (is_beat) {
-        request.path += "/health";
+// Updates an instance that a connection to this node holds. It stays that client's instance.
+OperationResult<std::string> update_connected(Leases& leases, const Caller& caller,
+                                              const std::string& id,
+                                              const http::Fields& parameters) {
+    const auto sent = registration_in(parameters, Renewal::Connection);
+    if (!sent) return reject(sent.error());
+    const auto* known = leases.find(id);
+    if (known == nullptr || sent->id != id || !connected_health(*known)) {
+        return reject(Errc::NotFound, "no such instance is registered through Nacos");
+    }
+    auto what = *known;
+    std::tie(what.labels, what.weight, what.check, what.health, what.maintenance, what.nacos) =
+        std::tie(sent->labels, sent->weight, sent->check, sent->health, sent->maintenance,
+                 sent->nacos);
+    what.reason = what.maintenance ? kDisabledByUpdate : "";
+    return store_instance(leases, caller, what);
+}
+
+// Posts the body to a path below the instance, at the node that holds it. Without a path, it
+// deregisters the instance.
+void relay(const FaceCall& call, const catalog::Lease& lease, const std::string& path,
+           const json& body, http::Forwarded done) {
+    const std::string method = path.empty() ? "DELETE" : "POST";
+    http::Request request{.method = method, .path = "/v1/services/" + lease.what.id + path};
+    const bool is_beat = path == "/health";
+    if (!path.empty()) {
         request.headers["content-type"] = "application/json";
-        request.body = R"({"health": "passing"})";
+        request.body = body.dump();
     }
     auto allowed = allow(call.caller, method, {.path = request.path, .is_heartbeat = is_beat});
     if (allowed) allowed = services::check_owner(call.caller, lease.what);
@@ -84,7 +110,7 @@ void beat_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
         return hold_instance(call, what, beat_response(what));
     }
-    relay(call, lease, "POST",
+    relay(call, lease, "/health", {{"health", "passing"}},
           [what, request = call.request, &node = call.node, &features = call.features,
            caller = call.caller, respond = call.respond](const Result<http::Response>& got) {
               if (got && got->status == 200) return respond(beat_response(what));
@@ -95,6 +121,18 @@ void beat_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
           });
 }
 
+// Passes on the holder's response. `also_done` is a status that counts as a success.
+http::Forwarded passing_on(const FaceCall& call, const catalog::Lease& lease, int also_done = 200) {
+    return [node = display_name(call.cluster(), lease.node), also_done,
+            respond = call.respond](const Result<http::Response>& got) {
+        if (got && (got->status == 200 || got->status == also_done)) return respond(ok_response());
+        if (got) return respond({.status = got->status, .body = got->body});
+        respond(error(
+            Errc::Unavailable,
+            "node " + node + " holds the instance, and does not answer: " + got.error().detail));
+    };
+}
+
 void deregister_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
         const auto revoked = services::revoke(call.leases(), call.caller, lease.what);
@@ -102,40 +140,14 @@ void deregister_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
         const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
         return answer_when_kept(call.node, key, ok_response(), call.respond);
     }
-    relay(call, lease, "DELETE",
-          [node = display_name(call.cluster(), lease.node),
-           respond = call.respond](const Result<http::Response>& got) {
-              if (got && (got->status == 200 || got->status == 404)) return respond(ok_response());
-              if (got) return respond({.status = got->status, .body = got->body});
-              respond(error(Errc::Unavailable,
-                            "node " + node +
-                                " holds the instance, and does not answer: " + got.error().detail));
-          });
+    relay(call, lease, "", {}, passing_on(call, lease, 404));
 }
 
-// Like Nacos, it leaves out disabled instances. No `clusters` means all.
-json hosts_of(const catalog::Service& service, const ServiceName& name, const std::string& clusters,
-              bool healthy_only) {
-    const auto wanted = split(clusters, ',');
-    json out = json::array();
-    for (const auto* instance : listed_instances(service)) {
-        if (!is_in_group(service, *instance, name) || instance->registration->maintenance) continue;
-        if (healthy_only && !instance->answers) continue;
-        auto host = host_json(service, *instance, name);
-        const auto cluster = host["clusterName"].get<std::string>();
-        if (clusters.empty() || std::ranges::find(wanted, cluster) != wanted.end()) {
-            out.push_back(std::move(host));
-        }
-    }
-    return out;
-}
-
-json hosts_in(const Listing& listing, const ServiceName& name, const std::string& clusters,
-              bool healthy_only) {
+json hosts_in(const Listing& listing, const HostQuery& query) {
     json out = json::array();
     for (const auto& service : listing.services()) {
-        if (plain_name(service) != name.name) continue;
-        const auto found = hosts_of(service, name, clusters, healthy_only);
+        if (plain_name(service) != query.name.name) continue;
+        const auto found = hosts_of(service, query);
         out.insert(out.end(), found.begin(), found.end());
     }
     return out;
@@ -146,7 +158,7 @@ void deregister_unknown(const FaceCall& call, const catalog::Registration& what)
     const Parameters from{call.request.query};
     const auto render = [name = service_in(from), cluster = from.text("clusterName", "DEFAULT"),
                          ip = what.address, port = what.port](const Listing& listing) {
-        for (const auto& host : hosts_in(listing, name, cluster, false)) {
+        for (const auto& host : hosts_in(listing, {name, cluster})) {
             if (host.at("ip") != ip || host.at("port") != port) continue;
             return error(Errc::Conflict, "this instance is not registered through Nacos",
                          "remove it where it was registered, or stop its job");
@@ -168,6 +180,72 @@ std::set<std::string> names_in_group(const Services& services, const ServiceName
 
 }  // namespace
 
+std::set<NodeId> restarting_nodes(const Node& node) {
+    constexpr std::chrono::seconds kRestartMax{30};
+    std::set<NodeId> out;
+    for (const auto& [id, peer] : node.member()->cluster().view().peers) {
+        if (peer.standing != Standing::AgentDown) continue;
+        if (node.clock().now() - peer.since < kRestartMax) out.insert(id);
+    }
+    return out;
+}
+
+bool is_in_clusters(const std::string& cluster, const std::string& clusters) {
+    return clusters.empty() || std::ranges::count(split(clusters, ','), cluster) > 0;
+}
+
+json hosts_of(const catalog::Service& service, const HostQuery& query) {
+    json out = json::array();
+    for (const auto* instance : listed_instances(service)) {
+        if (!is_in_group(service, *instance, query.name) || instance->registration->maintenance)
+            continue;
+        auto host = host_json(service, *instance, query.name);
+        if (query.restarting.contains(instance->node) &&
+            instance->state == to_string(catalog::Health::Passing)) {
+            host["healthy"] = true;
+        }
+        if (query.healthy_only && !host["healthy"].get<bool>()) continue;
+        if (is_in_clusters(host["clusterName"].get<std::string>(), query.clusters)) {
+            out.push_back(std::move(host));
+        }
+    }
+    return out;
+}
+
+OperationResult<std::optional<catalog::Lease>> lease_to_change(const FaceCall& call,
+                                                               const std::string& id) {
+    return find_lease(call, id);
+}
+
+OperationResult<std::string> add_instance(const FaceCall& call, catalog::Registration what) {
+    const auto lease = lease_to_change(call, what.id);
+    if (!lease) return reject(lease.error());
+    // A client that reconnects repeats its registration, which knows nothing of the update.
+    if (*lease && (*lease)->what.reason == kDisabledByUpdate && connected_health(what)) {
+        what.maintenance = true;
+        what.reason = kDisabledByUpdate;
+    }
+    attribute_to_job(call, what);
+    return store_instance(call.leases(), call.caller, what);
+}
+
+void remove_instance(const FaceCall& call, const catalog::Lease& lease) {
+    if (lease.node != call.cluster().self()) return deregister_elsewhere(call, lease);
+    const auto removed = services::remove(call.leases(), call.caller, lease.what.id);
+    if (!removed) return call.respond(error(removed.error()));
+    answer_when_kept(call.node, lease.what.id, ok_response(), call.respond);
+}
+
+void apply_relayed_update(const Call& call) {
+    std::string wrong;
+    const auto parameters = FieldReader{call.body, wrong}.text_map("parameters");
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto id = update_connected(call.features.get<ServicesFeature>().leases(), call.caller,
+                                     call.name, parameters);
+    if (!id) return call.respond(error(id.error()));
+    answer_when_kept(call.node, *id, answer({{"id", *id}}), call.respond);
+}
+
 void register_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
@@ -177,27 +255,42 @@ void register_instance(const FaceCall& call) {
 void update_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    if (!find_lease(call, what->id)) {
+    const auto found = lease_to_change(call, what->id);
+    if (!found) return call.respond(error(found.error()));
+    const auto& lease = *found;
+    if (!lease) {
         return call.respond(error(Errc::NotFound, "no such instance is registered through Nacos"));
     }
-    hold_instance(call, *what, ok_response());
+    if (!connected_health(lease->what)) return hold_instance(call, *what, ok_response());
+    // Only the node that has the connection renews the lease, so it must stay there.
+    if (lease->node != call.cluster().self()) {
+        auto parameters = call.request.query;
+        parameters.erase("accessToken");
+        parameters.erase("password");
+        return relay(call, *lease, "/nacos", {{"parameters", parameters}},
+                     passing_on(call, *lease));
+    }
+    const auto id = update_connected(call.leases(), call.caller, what->id, call.request.query);
+    if (!id) return call.respond(error(id.error()));
+    answer_when_kept(call.node, *id, ok_response(), call.respond);
 }
 
 void deregister_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    const auto lease = find_lease(call, what->id);
+    const auto found = lease_to_change(call, what->id);
+    if (!found) return call.respond(error(found.error()));
+    const auto& lease = *found;
     if (!lease) return deregister_unknown(call, *what);
-    if (lease->node != call.cluster().self()) return deregister_elsewhere(call, *lease);
-    const auto removed = services::remove(call.leases(), call.caller, what->id);
-    if (!removed) return call.respond(error(removed.error()));
-    answer_when_kept(call.node, what->id, ok_response(), call.respond);
+    remove_instance(call, *lease);
 }
 
 void take_beat(const FaceCall& call) {
     const auto what = registration_in_beat(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    const auto lease = find_lease(call, what->id);
+    const auto found = lease_to_change(call, what->id);
+    if (!found) return call.respond(error(found.error()));
+    const auto& lease = *found;
     if (!lease && !call.has("beat")) return call.respond(beat_response(*what, kInstanceUnknown));
     if (!lease) return hold_instance(call, *what, beat_response(*what));
     if (lease->node != call.cluster().self()) return beat_elsewhere(call, *lease);
@@ -214,16 +307,20 @@ void list_instances(const FaceCall& call) {
     const auto clusters = from.text("clusters");
     const bool healthy_only = from.flag("healthyOnly", false);
     if (!from.error().empty()) return call.respond(error(Errc::Malformed, from.error()));
-    const auto render = [name, clusters, healthy_only](const Listing& listing) {
+    const HostQuery query{name, clusters, healthy_only, restarting_nodes(call.node)};
+    const auto render = [query](const Listing& listing) {
         // Clients file the list under its name and `clusters`, so both are returned as they came.
-        return answer({{"name", name.grouped()},
-                       {"clusters", clusters},
+        return answer({{"name", query.name.grouped()},
+                       {"clusters", query.clusters},
                        {"cacheMillis", kListAgainMs},
-                       {"hosts", hosts_in(listing, name, clusters, healthy_only)}});
+                       {"hosts", hosts_in(listing, query)}});
     };
     // The time is added as text, so that the rest of the response can be cached.
     const auto start = "{\"lastRefTime\":" + std::to_string(call.node.clock().wall().ms) + ",";
-    const auto key = json::array({name.space, name.group, name.name, clusters, healthy_only});
+    auto key = json::array({name.space, name.group, name.name, clusters, healthy_only});
+    for (const auto& node : query.restarting) {
+        key.push_back(to_hex(node));
+    }
     call.directory().answer("nacos.instances " + key.dump(), render,
                             [start, respond = call.respond](http::Response response) {
                                 if (response.status == 200) response.body.replace(0, 1, start);

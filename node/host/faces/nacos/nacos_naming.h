@@ -3,8 +3,37 @@
 #pragma once
 
 #include "node/host/faces/face.h"
+#include "node/host/faces/nacos/nacos_instance.h"
+
+#include <optional>
+#include <set>
+#include <string>
 
 namespace shoal::host::nacos {
+
+inline constexpr int kListAgainMs = 3'000;
+
+struct HostQuery {
+    ServiceName name{};
+    std::string clusters{};  // separated by commas; empty means all
+    bool healthy_only = false;
+    std::set<NodeId> restarting{};
+};
+
+// The nodes whose agents have just stopped. The instances that they hold stay healthy meanwhile.
+[[nodiscard]] std::set<NodeId> restarting_nodes(const Node& node);
+[[nodiscard]] bool is_in_clusters(const std::string& cluster, const std::string& clusters);
+// Like Nacos, it leaves out disabled instances.
+[[nodiscard]] nlohmann::json hosts_of(const catalog::Service& service, const HostQuery& query);
+
+// Finds the lease, on any node, that a client wants to change.
+[[nodiscard]] OperationResult<std::optional<catalog::Lease>> lease_to_change(const FaceCall& call,
+                                                                             const std::string& id);
+// Registers the instance with this node, which takes it over from any other, and returns its ID.
+[[nodiscard]] OperationResult<std::string> add_instance(const FaceCall& call,
+                                                        catalog::Registration what);
+void remove_instance(const FaceCall& call, const catalog::Lease& lease);
+void apply_relayed_update(const Call& call);
 
 void register_instance(const FaceCall& call);
 void update_instance(const FaceCall& call);

@@ -24,7 +24,7 @@ class Leases {
 public:
     // They share this node's log with its replicas, which need their room.
     static constexpr std::size_t kMost = 1'000;
-    static constexpr std::size_t kBytesMost = std::size_t{384} * 1024;
+    static constexpr std::size_t kBytesMost = std::size_t{480} * 1024;
 
     // `node` must outlive it.
     Leases(asio::io_context& loop, Node& node);
