@@ -64,4 +64,5 @@ target_compile_definitions(external_spdlog PUBLIC SPDLOG_COMPILED_LIB SPDLOG_FMT
 target_link_libraries(external_spdlog PUBLIC external::fmt Threads::Threads)
 
 # libcurl loads the system's zstd and nghttp2, and must not be handed the functions of the static ones.
-add_link_options(LINKER:--exclude-libs,libzstd.a:libnghttp2.a)
+# Each has its own option, because mold 1.10 runs out of memory on a list.
+add_link_options(LINKER:--exclude-libs,libzstd.a LINKER:--exclude-libs,libnghttp2.a)

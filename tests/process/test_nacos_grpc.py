@@ -152,7 +152,7 @@ class Naming(GrpcTest):
         def add_interface(number):
             sent = [dubbo_interface(replica, number) for replica in range(20)]
             for one in sent:  # The registration of a real replica also names its container.
-                one["instance"]["metadata"]["container"] = "x" * 120
+                one["instance"]["metadata"]["container"] = "x" * 160
             return client.call("BatchInstanceRequest", serviceName=sent[0]["serviceName"],
                                type="batchRegisterInstance", instances=[one["instance"] for one in sent])
         responses = [add_interface(number) for number in range(28)]

@@ -21,7 +21,7 @@
 namespace shoal::host::http {
 
 struct TcpListener {
-    tcp::acceptor acceptor;
+    asio::ip::tcp::acceptor acceptor;
 };
 
 // Conflict: the port is in use.

@@ -9,16 +9,6 @@
 #include <utility>
 
 namespace shoal::host::nacos {
-namespace {
-
-OperationResult<void> remove_own_lease(const FaceCall& call, const std::string& id) {
-    const auto lease = lease_to_change(call, id);
-    if (!lease) return reject(lease.error());
-    if (!*lease || (*lease)->node != call.cluster().self()) return {};
-    return services::remove(call.leases(), call.caller, id);
-}
-
-}  // namespace
 
 void HeldInstances::replace(const FaceCall& call, ConnectionId connection,
                             std::vector<catalog::Registration> instances) {
@@ -38,8 +28,10 @@ void HeldInstances::replace(const FaceCall& call, ConnectionId connection,
     }
     for (const auto& id : ids_of(connection, &service)) {
         if (!changed.insert(id).second) continue;
-        const auto removed = remove_own_lease(call, id);
-        if (!removed) return call.respond(error(removed.error()));
+        const auto removed = services::remove(call.leases(), call.caller, id);
+        if (!removed && removed.error().code != Errc::NotFound) {
+            return call.respond(error(removed.error()));
+        }
         all_.erase(id);
     }
     const auto respond = after_all(changed.size(), call.respond);
@@ -52,10 +44,10 @@ void HeldInstances::deregister(const FaceCall& call, ConnectionId connection) {
     const auto service = service_in(Parameters{call.request.query});
     const auto what = registration_in(call.request.query, Renewal::Connection);
     // After a restart of an agent, a client may deregister before it has registered again.
-    if (what && !all_.contains(what->id) && ids_of(connection, &service).empty()) {
-        const auto lease = lease_to_change(call, what->id);
-        if (!lease) return call.respond(error(lease.error()));
-        if (*lease && connected_health((*lease)->what)) return remove_instance(call, **lease);
+    const auto lease =
+        what && ids_of(connection, &service).empty() ? find_lease(call, *what) : std::nullopt;
+    if (lease && connected_health(lease->what) && !all_.contains(lease->what.id)) {
+        return remove_instance(call, *lease);
     }
     replace(call, connection, {});
 }
@@ -72,16 +64,19 @@ bool HeldInstances::renew(const FaceCall& call, ConnectionId connection) const {
     return has_all;
 }
 
-void HeldInstances::restore(const FaceCall& call, ConnectionId connection) const {
+void HeldInstances::restore(const FaceCall& call, ConnectionId connection) {
     for (const auto& id : ids_of(connection)) {
-        const auto lease = lease_to_change(call, id);
-        if (lease && !*lease) (void)add_instance(call, all_.at(id).what);
+        const auto& what = all_.at(id).what;
+        if (call.leases().find(id) != nullptr || find_lease(call, what)) continue;
+        const auto added = add_instance(call, what);
+        if (added) all_.insert_or_assign(*added, std::move(all_.extract(id).mapped()));
     }
 }
 
 void HeldInstances::release(const FaceCall& call, ConnectionId connection) const {
     for (const auto& id : ids_of(connection)) {
-        (void)remove_own_lease(call, id);  // Otherwise it expires.
+        if (call.leases().find(id) == nullptr) continue;
+        (void)services::remove(call.leases(), call.caller, id);  // Otherwise it expires.
     }
 }
 

@@ -23,7 +23,7 @@ public:
     // Returns false if this node no longer has all of the leases.
     [[nodiscard]] bool renew(const FaceCall& call, ConnectionId connection) const;
     // Registers those again that no node has, as a beat does over HTTP.
-    void restore(const FaceCall& call, ConnectionId connection) const;
+    void restore(const FaceCall& call, ConnectionId connection);
     // Removes the leases that this node has. The client may have moved the others.
     void release(const FaceCall& call, ConnectionId connection) const;
     void forget(ConnectionId connection);

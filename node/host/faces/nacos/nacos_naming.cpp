@@ -40,15 +40,6 @@ http::Response beat_response(const catalog::Registration& what, int code = kBeat
         {{"code", code}, {"clientBeatInterval", beat_interval(what)}, {"lightBeatEnabled", false}});
 }
 
-std::optional<catalog::Lease> find_lease(const FaceCall& call, const std::string& id) {
-    if (const auto* own = call.leases().find(id)) {
-        return catalog::Lease{call.cluster().self(), *own};
-    }
-    auto others = call.leases().elsewhere(id);
-    if (others.empty()) return std::nullopt;
-    return std::move(others.front());
-}
-
 OperationResult<std::string> store_instance(Leases& leases, const Caller& caller,
                                             const catalog::Registration& what) {
     auto id = services::add(leases, caller, what);
@@ -68,14 +59,16 @@ void hold_instance(const FaceCall& call, const catalog::Registration& what,
     answer_when_kept(call.node, *id, done, call.respond);
 }
 
-// Updates an instance that a connection to this node holds. It stays that client's instance.
-OperationResult<std::string> update_connected(Leases& leases, const Caller& caller,
-                                              const std::string& id,
-                                              const http::Fields& parameters) {
-    const auto sent = registration_in(parameters, Renewal::Connection);
-    if (!sent) return reject(sent.error());
+// Updates an instance of this node, which keeps its connection and its replica.
+OperationResult<std::string> update_in_place(Leases& leases, const Caller& caller,
+                                             const std::string& id,
+                                             const http::Fields& parameters) {
     const auto* known = leases.find(id);
-    if (known == nullptr || sent->id != id || !connected_health(*known)) {
+    const bool is_connected = known != nullptr && connected_health(*known);
+    const auto sent =
+        registration_in(parameters, is_connected ? Renewal::Connection : Renewal::Beats);
+    if (!sent) return reject(sent.error());
+    if (known == nullptr || sent->id != known->client_id()) {
         return reject(Errc::NotFound, "no such instance is registered through Nacos");
     }
     auto what = *known;
@@ -104,11 +97,16 @@ void relay(const FaceCall& call, const catalog::Lease& lease, const std::string&
 }
 
 // If the holder does not take the beat, this node continues its record, which has more than a beat.
+void continue_here(const FaceCall& call, const catalog::Registration& what) {
+    if (what.binding) return call.respond(beat_response(what, kInstanceUnknown));
+    hold_instance(call, what, beat_response(what));
+}
+
 void beat_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
     auto what = lease.what;
     what.health = catalog::Health::Passing;
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
-        return hold_instance(call, what, beat_response(what));
+        return continue_here(call, what);
     }
     relay(call, lease, "/health", {{"health", "passing"}},
           [what, request = call.request, &node = call.node, &features = call.features,
@@ -117,7 +115,7 @@ void beat_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
               // It has just been deregistered or moved, which this node learns before the next
               // beat.
               if (got && got->status == 404) return respond(beat_response(what, kInstanceUnknown));
-              hold_instance({request, node, features, caller, respond}, what, beat_response(what));
+              continue_here({request, node, features, caller, respond}, what);
           });
 }
 
@@ -212,16 +210,14 @@ json hosts_of(const catalog::Service& service, const HostQuery& query) {
     return out;
 }
 
-OperationResult<std::optional<catalog::Lease>> lease_to_change(const FaceCall& call,
-                                                               const std::string& id) {
-    return find_lease(call, id);
+std::optional<catalog::Lease> find_lease(const FaceCall& call, const catalog::Registration& what) {
+    return find_registration(call, what.client_id(), [](const auto& /*any*/) { return true; });
 }
 
 OperationResult<std::string> add_instance(const FaceCall& call, catalog::Registration what) {
-    const auto lease = lease_to_change(call, what.id);
-    if (!lease) return reject(lease.error());
+    const auto lease = find_lease(call, what);
     // A client that reconnects repeats its registration, which knows nothing of the update.
-    if (*lease && (*lease)->what.reason == kDisabledByUpdate && connected_health(what)) {
+    if (lease && lease->what.reason == kDisabledByUpdate && connected_health(what)) {
         what.maintenance = true;
         what.reason = kDisabledByUpdate;
     }
@@ -240,8 +236,8 @@ void apply_relayed_update(const Call& call) {
     std::string wrong;
     const auto parameters = FieldReader{call.body, wrong}.text_map("parameters");
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
-    const auto id = update_connected(call.features.get<ServicesFeature>().leases(), call.caller,
-                                     call.name, parameters);
+    const auto id = update_in_place(call.features.get<ServicesFeature>().leases(), call.caller,
+                                    call.name, parameters);
     if (!id) return call.respond(error(id.error()));
     answer_when_kept(call.node, *id, answer({{"id", *id}}), call.respond);
 }
@@ -255,14 +251,14 @@ void register_instance(const FaceCall& call) {
 void update_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    const auto found = lease_to_change(call, what->id);
-    if (!found) return call.respond(error(found.error()));
-    const auto& lease = *found;
+    const auto lease = find_lease(call, *what);
     if (!lease) {
         return call.respond(error(Errc::NotFound, "no such instance is registered through Nacos"));
     }
-    if (!connected_health(lease->what)) return hold_instance(call, *what, ok_response());
-    // Only the node that has the connection renews the lease, so it must stay there.
+    if (!connected_health(lease->what) && !lease->what.binding) {
+        return hold_instance(call, *what, ok_response());
+    }
+    // The lease must stay at the node that has its connection or its replica.
     if (lease->node != call.cluster().self()) {
         auto parameters = call.request.query;
         parameters.erase("accessToken");
@@ -270,7 +266,7 @@ void update_instance(const FaceCall& call) {
         return relay(call, *lease, "/nacos", {{"parameters", parameters}},
                      passing_on(call, *lease));
     }
-    const auto id = update_connected(call.leases(), call.caller, what->id, call.request.query);
+    const auto id = update_in_place(call.leases(), call.caller, lease->what.id, call.request.query);
     if (!id) return call.respond(error(id.error()));
     answer_when_kept(call.node, *id, ok_response(), call.respond);
 }
@@ -278,9 +274,7 @@ void update_instance(const FaceCall& call) {
 void deregister_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    const auto found = lease_to_change(call, what->id);
-    if (!found) return call.respond(error(found.error()));
-    const auto& lease = *found;
+    const auto lease = find_lease(call, *what);
     if (!lease) return deregister_unknown(call, *what);
     remove_instance(call, *lease);
 }
@@ -288,16 +282,14 @@ void deregister_instance(const FaceCall& call) {
 void take_beat(const FaceCall& call) {
     const auto what = registration_in_beat(call.request.query);
     if (!what) return call.respond(error(what.error()));
-    const auto found = lease_to_change(call, what->id);
-    if (!found) return call.respond(error(found.error()));
-    const auto& lease = *found;
+    const auto lease = find_lease(call, *what);
     if (!lease && !call.has("beat")) return call.respond(beat_response(*what, kInstanceUnknown));
     if (!lease) return hold_instance(call, *what, beat_response(*what));
     if (lease->node != call.cluster().self()) return beat_elsewhere(call, *lease);
-    const auto heard =
-        services::report_health(call.leases(), call.caller, what->id, {catalog::Health::Passing});
+    const auto heard = services::report_health(call.leases(), call.caller, lease->what.id,
+                                               {catalog::Health::Passing});
     if (!heard) return call.respond(error(heard.error()));
-    answer_when_kept(call.node, what->id, beat_response(lease->what), call.respond);
+    answer_when_kept(call.node, lease->what.id, beat_response(lease->what), call.respond);
 }
 
 void list_instances(const FaceCall& call) {

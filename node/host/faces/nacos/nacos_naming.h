@@ -26,9 +26,10 @@ struct HostQuery {
 // Like Nacos, it leaves out disabled instances.
 [[nodiscard]] nlohmann::json hosts_of(const catalog::Service& service, const HostQuery& query);
 
-// Finds the lease, on any node, that a client wants to change.
-[[nodiscard]] OperationResult<std::optional<catalog::Lease>> lease_to_change(const FaceCall& call,
-                                                                             const std::string& id);
+// Finds the lease of an instance on any node, unless the caller may not change it. The lease of a
+// replica has another ID than `what`.
+[[nodiscard]] std::optional<catalog::Lease> find_lease(const FaceCall& call,
+                                                       const catalog::Registration& what);
 // Registers the instance with this node, which takes it over from any other, and returns its ID.
 [[nodiscard]] OperationResult<std::string> add_instance(const FaceCall& call,
                                                         catalog::Registration what);
