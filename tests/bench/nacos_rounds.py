@@ -2,6 +2,7 @@
 
 Each connection has an instance, a subscription and a listener, and sends a health check every 5 seconds, as Java's do.
 """
+import gc
 import os
 import resource
 import statistics
@@ -52,6 +53,7 @@ class NacosRounds(GrpcTest):
         memory = memory_mib(pid, "Rss") - memory
         print(f"\n{CONNECTIONS} idle connections: {memory:.0f} MiB more, {percent:.1f} % of a core in all, "
               f"{len(os.listdir(f'/proc/{pid}/task'))} threads ({threads} before)")
+        gc.disable()  # Its pauses would count as delays of the agent.
         writer = self.client(b.nacos)
         seconds = [seconds_until_all_hear(clients, writer, number) for number in range(ROUNDS)]
         print(f"a change at another node reaches all in {statistics.median(seconds):.2f} s, at most {max(seconds):.2f}")

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Registrations with Consul, Eureka and Nacos follow the replicas that have made them."""
+import concurrent.futures
+import ctypes
 import json
 import os
 import signal
@@ -8,6 +10,7 @@ import unittest
 from typing import NamedTuple
 
 from harness import until
+from nacos_client import NacosClient
 from two_nodes import SERVER, TwoNodes
 
 
@@ -32,6 +35,15 @@ class Client(NamedTuple):
         return self.send(method, 8848, f"/nacos/v1/ns/instance?serviceName=by-nacos&ip={self.server}&port=8080"
                          "&metadata=%7B%22preserved.heart.beat.timeout%22:900000,"
                          "%22preserved.ip.delete.timeout%22:900000%7D")[0]
+
+    def connect_to_nacos(self):
+        def connect():
+            with open(f"/proc/{self.pid}/ns/net", "rb") as network:
+                assert ctypes.CDLL(None).setns(network.fileno(), 0) == 0
+            return NacosClient(8848, host=self.server).set_up()
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:  # Only its thread enters the network.
+            return pool.submit(connect).result()
 
     def register(self):
         consul = {"ID": "one", "Name": "by-consul", "Address": self.address, "Port": 9000,
@@ -117,6 +129,30 @@ class Registrations(TwoNodes):
         os.kill(client.pid, signal.SIGKILL)
         self.lists()
         self.assertEqual(self.outside.consul("service/deregister/printer"), 200)
+
+    def test_a_grpc_connection_holds_only_the_instance_of_its_replica(self):
+        def pushes(*weights):
+            self.eventually(lambda: [sorted(host["weight"] for host in push["serviceInfo"]["hosts"]) for push in
+                                     consumer.pushed("NotifySubscriberRequest")[-1:]] == [list(weights)], str(weights))
+
+        self.deploy(replicas=2)
+        one, other = self.clients(2)
+        far = self.outside._replace(server=self.second.host.address)
+        consumer, *providers = connections = [client.connect_to_nacos() for client in (far, one, other)]
+        for connection in connections:
+            self.addCleanup(connection.close)
+        consumer.ok("SubscribeServiceRequest", serviceName="rpc", subscribe=True)
+        for weight, provider in enumerate(providers, 1):
+            provider.ok("InstanceRequest", type="registerInstance", serviceName="rpc",
+                        instance={"ip": one.server, "port": 8080, "weight": weight})
+        pushes(1, 2)
+        providers[0].close()
+        pushes(2)
+        update = f"/nacos/v1/ns/instance?serviceName=rpc&ip={one.server}&port=8080&weight=3"
+        self.assertEqual([client.send("PUT", 8848, update)[0] for client in (one, far)], [404, 200])
+        pushes(3)
+        os.kill(other.pid, signal.SIGKILL)
+        pushes()
 
     def test_the_node_checks_the_host_name_of_the_container(self):
         self.deploy(hostname="api-{{.Task.Slot}}")

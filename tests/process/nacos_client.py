@@ -4,6 +4,7 @@ import contextlib
 import importlib
 import json
 import queue
+import selectors
 import socket
 import struct
 import sys
@@ -43,19 +44,30 @@ def message(kind, body, token=""):
     return framed(field(2, metadata) + field(3, field(2, text.encode())))
 
 
-class NacosClient:
-    """A thread collects the pushes, and acknowledges them unless `is_silent`. Messages have their type in "kind"."""
+def read_forever():
+    while True:
+        for key, _ in SELECTOR.select():
+            key.data()
 
-    def __init__(self, http_port, token=""):
+
+# One thread reads for all clients, because a thousand would distort the benchmark.
+SELECTOR = selectors.EpollSelector()
+threading.Thread(target=read_forever, daemon=True).start()
+
+
+class NacosClient:
+    """It collects the pushes, and acknowledges them unless `is_silent`. Messages have their type in "kind"."""
+
+    def __init__(self, http_port, token="", host="127.0.0.1"):
         self.token, self.stream, self.pushes, self.is_silent = token, None, [], False
-        self.socket = socket.create_connection(("127.0.0.1", http_port + 1000))
+        self.socket = socket.create_connection((host, http_port + 1000))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.lock = threading.Condition()
         self.buffers, self.results = collections.defaultdict(bytes), {}
         self.http2 = H2Connection()
         self.http2.initiate_connection()
-        self.reader = threading.Thread(target=self._read, daemon=True)
-        self.reader.start()
+        self.ended = threading.Event()
+        SELECTOR.register(self.socket, selectors.EVENT_READ, self._read)
 
     def set_up(self):
         until(lambda: self.call("ServerCheckRequest")["success"], "the node serves")
@@ -93,7 +105,7 @@ class NacosClient:
     def close(self):
         with contextlib.suppress(OSError):
             self.socket.shutdown(socket.SHUT_RDWR)
-        self.reader.join()
+        assert self.ended.wait(DEADLINE)
         self.socket.close()
 
     def _open(self, method):
@@ -111,17 +123,19 @@ class NacosClient:
             self.socket.sendall(self.http2.data_to_send())
 
     def _read(self):
-        with contextlib.suppress(OSError):
-            while data := self.socket.recv(65536):
-                with self.lock:
-                    for event in self.http2.receive_data(data):
-                        if isinstance(event, events.DataReceived):
-                            self.http2.acknowledge_received_data(event.flow_controlled_length, event.stream_id)
-                            self._receive(event.stream_id, event.data)
-                        elif isinstance(event, events.TrailersReceived):
-                            self.results[event.stream_id].put(int(dict(event.headers)[b"grpc-status"]))
-                    self.socket.sendall(self.http2.data_to_send())
-                    self.lock.notify_all()
+        with self.lock, contextlib.suppress(OSError):
+            if data := self.socket.recv(65536):
+                for event in self.http2.receive_data(data):
+                    if isinstance(event, events.DataReceived):
+                        self.http2.acknowledge_received_data(event.flow_controlled_length, event.stream_id)
+                        self._receive(event.stream_id, event.data)
+                    elif isinstance(event, events.TrailersReceived):
+                        self.results[event.stream_id].put(int(dict(event.headers)[b"grpc-status"]))
+                self.socket.sendall(self.http2.data_to_send())
+                self.lock.notify_all()
+                return
+        SELECTOR.unregister(self.socket)
+        self.ended.set()
 
     def _receive(self, stream, data):
         data = self.buffers[stream] + data

@@ -139,7 +139,7 @@ class Naming(GrpcTest):
         consumer, unused, silent = self.subscriber(a.nacos), self.connect(a.nacos), self.provider(a, 3)
         silent.is_silent = True
         silent.ok("SubscribeServiceRequest", subscribe=True, **SERVICE)
-        until(lambda: not silent.reader.is_alive() and not unused.reader.is_alive(), "both are closed", a)
+        until(lambda: silent.ended.is_set() and unused.ended.is_set(), "both are closed", a)
         self.hears(consumer, 1, 9100)
         self.assertEqual(self.ports(a), [1, 2, 9100])
         self.assertEqual({ports[0] for ports in pushed_ports(consumer)}, {1})
@@ -235,7 +235,7 @@ class Requests(GrpcTest):
             self.refused(client.call(kind + "Request", **body), code, text)
         self.assertEqual(self.hosts(a), [])
         self.assertEqual(a.cli("reset", "--yes").code, 0)
-        until(lambda: not client.reader.is_alive(), "the connection ends with the cluster", a)
+        until(lambda: client.ended.is_set(), "the connection ends with the cluster", a)
         self.refused(self.connect(a.nacos).call("ServerCheckRequest"), 300, "no cluster")
 
     def test_limits_and_a_taken_port(self):
