@@ -37,6 +37,8 @@ class Config(ProcessTest):
                 ("init: true\n", "1:1", "belongs on the command line"),
                 ("- port\n", "1:1", "'setting: value'"),
                 ("zone: [a\n", "2:1", "end of sequence"),
+                ("```yaml\nzone: a\n```\n", "1:1", "is Markdown"),
+                ("zone:\u00a0a\nname: b\n", "2:5", "in line 1 is the no-break space"),
                 ("? [a]\n: b\n", "1:3", "'setting: value'")):
             with self.subTest(text):
                 ran = self.print_config(text)

@@ -92,7 +92,8 @@ Result<void> apply_file(AgentOptions& options, const std::string& path) {
     } catch (const YAML::Exception& error) {
         const auto cause =
             api::yaml_cause(text, error.mark.line + 1, error.mark.column + 1, error.msg);
-        return fail(Errc::Malformed, place(path, error.mark) + cause);
+        const auto said = cause == error.msg ? cause : cause + " (" + error.msg + ")";
+        return fail(Errc::Malformed, place(path, error.mark) + said);
     }
 }
 
