@@ -12,7 +12,7 @@
 #include "node/api/encoding.h"
 #include "node/api/job_json.h"
 #include "node/api/limits.h"
-#include "node/api/marathon_app.h"
+#include "node/api/marathon_group.h"
 #include "node/base/ascii.h"
 #include "node/job/docker_socket.h"
 
@@ -20,6 +20,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
 namespace shoal::cli {
 namespace {
@@ -33,7 +34,8 @@ struct ApplyArguments {
 struct JobFile {
     std::string name{};
     std::string text{};
-    Json job{};
+    std::vector<Json> jobs{};
+    bool is_group = false;
 };
 
 // Marathon responds with {"app": DEFINITION}.
@@ -41,38 +43,69 @@ bool is_app_response(const Json& file) {
     return file.size() == 1 && member(file, "app").is_object();
 }
 
+bool is_app_group(const Json& file) {
+    if (file.is_array()) return !file.empty() && file.front().contains("id");
+    return (file.contains("apps") || file.contains("groups")) && !file.contains("container") &&
+           !file.contains("image");
+}
+
 bool is_app_file(const Json& file) {
     if (file.contains("runAs") || is_app_response(file)) return true;
     return !file.contains("image") && (file.contains("id") || file.contains("apps"));
 }
 
-// Replaces the app definition of Marathon or Swan in the file by its job.
-Outcome<JobFile> converted_app(Context& context, JobFile file, const std::string& wanted) {
-    const auto whole = nlohmann::json::parse(file.text, nullptr, false);
-    const bool is_response = is_app_response(file.job);
-    auto app = api::marathon::read_app(is_response ? whole.at("app") : whole);
-    const auto placed = [&](const std::string& note) {
-        return printable(with_place(file.name, file.text, is_response ? "app." + note : note));
-    };
-    for (auto& refusal : app.refusals) {
-        refusal = placed(refusal);
-    }
-    if (!app.refusals.empty()) {
-        return failed(
-            {Exit::Failed, wanted, join(app.refusals, "\n"), "see docs/guides/marathon.md"});
-    }
-    for (const auto& remark : app.remarks) {
-        warn(context, placed(remark));
-    }
+// As in the Marathon API, `requirePorts` changes no job that exists without published ports.
+api::marathon::App app_of(Context& context, const nlohmann::json& definition) {
+    auto app = api::marathon::read_app(definition);
+    if (!definition.contains("requirePorts") || !app.refusals.empty()) return app;
+    const auto there = fetch_job(context.client, app.spec.name, {});
+    if (!there || !there->ports.empty()) return app;
+    return api::marathon::read_app(definition, {.container = {.image = app.spec.container.image}});
+}
+
+Json job_of_app(Context& context, const job::Spec& spec) {
     // An older agent refuses the members that it does not know, even if they are empty.
     const auto defaults = api::to_json(job::Spec{}, {});
-    file.job = api::to_json(app.spec, {});
+    Json out = api::to_json(spec, {});
     for (auto at = defaults.begin(); at != defaults.end(); ++at) {
-        if (file.job[at.key()] == *at) file.job.erase(at.key());
+        if (out[at.key()] == *at) out.erase(at.key());
     }
-    if (std::ranges::any_of(app.spec.container.mounts, job::is_docker_socket)) {
-        const auto there = fetch_job(context.client, app.spec.name, wanted);
-        if (there) keep_host_docker_socket(context, file.job, {*there});
+    if (std::ranges::any_of(spec.container.mounts, job::is_docker_socket)) {
+        const auto there = fetch_job(context.client, spec.name, {});
+        if (there) keep_host_docker_socket(context, out, {*there});
+    }
+    return out;
+}
+
+// Adds a job for each app definition of Marathon or Swan in the file.
+Outcome<JobFile> converted_apps(Context& context, JobFile file, const Json& parsed,
+                                const std::string& wanted) {
+    const auto whole = nlohmann::json::parse(file.text, nullptr, false);
+    api::marathon::App notes;
+    std::vector<api::marathon::ListedApp> apps(1, {"", whole});
+    if (is_app_response(parsed)) apps.front() = {"app.", whole.at("app")};
+    file.is_group = is_app_group(parsed);
+    if (file.is_group) apps = api::marathon::apps_of(whole, notes);
+    std::set<std::string> names;
+    for (const auto& listed : apps) {
+        auto app = app_of(context, listed.definition);
+        if (app.refusals.empty() && !names.insert(app.spec.name).second)
+            app.refusals.push_back("id: an earlier app is also the job '" + app.spec.name + "'");
+        const auto with_path = [&](const std::string& note) { return listed.path + note; };
+        std::ranges::transform(app.refusals, std::back_inserter(notes.refusals), with_path);
+        std::ranges::transform(app.remarks, std::back_inserter(notes.remarks), with_path);
+        if (!notes.refusals.empty()) break;
+        file.jobs.push_back(job_of_app(context, app.spec));
+    }
+    for (auto& refusal : notes.refusals) {
+        refusal = printable(with_place(file.name, file.text, refusal));
+    }
+    if (!notes.refusals.empty()) {
+        return failed(
+            {Exit::Failed, wanted, join(notes.refusals, "\n"), "see docs/guides/marathon.md"});
+    }
+    for (const auto& remark : notes.remarks) {
+        warn(context, printable(with_place(file.name, file.text, remark)));
     }
     return file;
 }
@@ -85,45 +118,57 @@ Outcome<JobFile> read_job(Context& context, const std::string& file) {
     const auto text = api::plain_text(*read);
     const std::string name = file == "-" ? "standard input" : file;
     auto job = parse_json(text);
+    if (job && (is_app_group(*job) || is_app_file(*job)))
+        return converted_apps(context, {name, text}, *job, wanted);
     if (!job || !job->is_object()) {
         return failed(
             {Exit::Failed, wanted,
              job ? name + ": not a JSON object" : json_syntax_error(name, text),
              "see docs/reference/api.md, \"Jobs\"; a Compose file or manifest: shoal up " + file});
     }
-    if (is_app_file(*job)) return converted_app(context, {name, text, std::move(*job)}, wanted);
     if (text_at(*job, "name").empty()) {
         return failed({Exit::Failed, wanted, "the job has no \"name\"",
                        "see docs/reference/api.md, \"Jobs\""});
     }
-    return JobFile{name, text, std::move(*job)};
+    return JobFile{name, text, std::vector<Json>(1, *job)};
 }
 
 Outcome<Exit> apply(Context& context, const ApplyArguments& arguments) {
     auto file = read_job(context, arguments.file);
     if (!file) return failed(file.error());
-    const auto name = text_at(file->job, "name");
-    Request request{.wanted = "apply job '" + name + "'",
-                    .method = "PUT",
-                    .path = job_path(name),
-                    .body = std::move(file->job)};
-    if (arguments.if_absent) request.query.emplace_back("if_absent", "1");
-    const auto done = write(context, std::move(request));
-    if (!done) {
-        auto failure = done.error();
-        failure.happened = with_place(file->name, file->text, failure.happened);
-        return failed(std::move(failure));
+    std::vector<Awaited> accepted;
+    Json answers = Json::array();
+    std::vector<std::string> names;
+    std::string lines;
+    for (Json& job : file->jobs) {
+        const auto name = text_at(job, "name");
+        Request request{.wanted = "apply job '" + name + "'",
+                        .method = "PUT",
+                        .path = job_path(name),
+                        .body = std::move(job)};
+        if (arguments.if_absent) request.query.emplace_back("if_absent", "1");
+        const auto done = write(context, std::move(request));
+        if (!done) {
+            context.world.err << lines;  // These jobs stay.
+            auto failure = done.error();
+            failure.happened = with_place(file->name, file->text, failure.happened);
+            return failed(std::move(failure));
+        }
+        warn_of_unkept(context, *done, "add a volume under \"mounts\"");
+        accepted.push_back({name, count_at(*done, "generation")});
+        answers.push_back(*done);
+        names.push_back(name);
+        lines += fmt::format("job '{}' accepted: {}\n", printable(name), written(*done));
     }
-    warn_of_unkept(context, *done, "add a volume under \"mounts\"");
-    show_written(context, *done, name, "job '" + printable(name) + "' accepted");
+    print(View{file->is_group ? answers : answers.front(), names, lines, {}}, context.flags.shape,
+          context.world.out);
     if (arguments.wait) {
         context.world.out.flush();
-        return wait_until_settled(context, {{name, count_at(*done, "generation")}},
-                                  Ending::Remarks);
+        return wait_until_settled(context, accepted, Ending::Remarks);
     }
     if (context.talkative()) {
         context.world.out << fmt::format(
-            "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(name));
+            "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(names.front()));
     }
     return Exit::Ok;
 }

@@ -110,12 +110,18 @@ bool has_app_ports(std::vector<job::PortWish> ports, const std::vector<job::Port
     return ports == wanted;
 }
 
-NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, job::Template& container) {
+NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, bool may_require_ports,
+                      job::Template& container) {
     Ports ports;
     bool replaces = false;
     if (container.process.host_network) {
         replaces = !mappings.empty() || app.has("portDefinitions") || app.has("ports");
         ports = read_host_ports(app, mappings);
+    } else if (may_require_ports && mappings.empty() && app.value("requirePorts") == true) {
+        // Marathon's default is the host's network. Publishing the ports needs no privileges.
+        replaces = true;
+        ports = read_host_ports(app, mappings);
+        if (!ports.wishes.empty()) container.publish = job::Publish::Host;
     } else {
         app.ignore({"ports", "portDefinitions", "requirePorts"},
                    "without the host's network, only portMappings publishes ports");
@@ -240,6 +246,10 @@ NamedPorts read_container(Fields& app, job::Spec& spec) {
     auto& out = spec.container;
     auto container = app.object("container");
     auto docker = container.object("docker");
+    // Releases published nothing for `requirePorts`, and the jobs that they made stay unchanged.
+    const bool may_require_ports =
+        app.has("container") && !docker.has("network") && !app.has("networks") &&
+        (out.image.empty() || std::ranges::any_of(out.ports, is_app_port));
     if (app.has("container") || out.image.empty()) {
         out.image = docker.text("image");
         if (out.image.empty()) docker.refuse("image", "missing; shoal runs only container images");
@@ -257,7 +267,7 @@ NamedPorts read_container(Fields& app, job::Spec& spec) {
     }
     auto& owner = container.list("portMappings").empty() ? docker : container;
     docker.skip({"portMappings"});
-    auto ports = read_ports(app, owner.objects("portMappings"), out);
+    auto ports = read_ports(app, owner.objects("portMappings"), may_require_ports, out);
     docker.refuse_set({"parameters"},
                       "options of 'docker run' are not supported; use a Compose file");
     docker.refuse_set({"credential", "pullConfig"}, "log in to the registry with 'shoal login'");

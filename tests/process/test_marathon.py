@@ -155,6 +155,26 @@ class Marathon(FacesTest):
             self.assertIn(reason, " ".join(ran.err.split()))
             self.assertEqual((ran.code, "hidden" in ran.err), (1, False), ran)
 
+    def test_each_app_of_a_group_or_a_list_becomes_a_job(self):
+        a, = self.cluster("a")
+        app = {"id": "web", **container()}
+        for other, reason in (({**app, "id": "b", "gpus": 1}, "gpus: use"), (app, "id: an earlier app")):
+            ran = self.apply_file(a, {"id": "/shop", "apps": [app, other]})
+            self.assertRegex(ran.err, r"app.json:\d+:4: apps\[1\]\." + reason)
+            self.assertEqual((ran.code, self.job(a, "shop%2Fweb")), (1, None))
+        for file in ({"id": "/shop", "apps": [app], "groups": [{"id": "eu", "apps": [app, {**app, "id": "/b"}]}]},
+                     [app]):
+            self.assertEqual(self.apply_file(a, file).code, 0)
+        self.assertCountEqual(a.cli("ls", "-q").out.split(), ["shop/web", "shop/eu/web", "b", "web"])
+
+    def test_required_ports_are_published_unless_the_job_exists_without_them(self):
+        a, = self.cluster("a")
+        self.apply_file(a, {"id": "old", **container()})
+        for name, ports in (("new", ["8000:8000"]), ("new", ["8000:8000"]), ("old", [])):
+            ran = self.apply_file(a, {"id": name, "ports": [8000], "requirePorts": True, **container()})
+            self.assertEqual((ran.code, "ignored" in ran.err, self.job(a, name)["ports"]), (0, not ports, ports), ran)
+        self.assertEqual(self.job(a, "new")["publish"], "host")
+
     def test_a_deployment_lasts_while_an_app_cannot_start(self):
         a, = self.cluster("a")
         for name, image in (("broken", "fake/missing"), ("done", "fake/exit:0"), ("failed", "fake/exit:3")):
