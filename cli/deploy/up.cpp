@@ -46,11 +46,22 @@ bool is_done(Context& context, const std::vector<Step>& steps) {
     });
 }
 
+// Unchanged manifests add ports and their names to the `services` that shoal 0.3.0 has stored.
+bool only_adds_service_ports(const Step& step) {
+    if (step.differences.size() != 1 || step.differences.front().field != "services") return false;
+    const auto& change = step.differences.front();
+    if (change.replaces_containers || change.before.size() != change.after.size()) return false;
+    const auto patch = nlohmann::json::diff(change.before, change.after);
+    return std::all_of(patch.begin(), patch.end(),
+                       [](const auto& one) { return one.at("op") == "add"; });
+}
+
 // What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
     return std::ranges::any_of(steps, [](const Step& step) {
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
-        return changes && (is_global(step.there) || step.there.replicas > 0);
+        return changes && !only_adds_service_ports(step) &&
+               (is_global(step.there) || step.there.replicas > 0);
     });
 }
 
@@ -85,6 +96,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
     if (done) done = adapt_cron_jobs(context, file->project);
+    if (done) done = adapt_port_names(context, file->project);
     if (done) done = adapt_to_older_nodes(context, *file);
     if (done) done = check_time_zones(context, *file);
     if (done) done = check_gateway_ports(context, file->project);

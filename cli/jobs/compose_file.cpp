@@ -9,6 +9,7 @@
 #include "node/compose/hook_jobs.h"
 #include "node/compose/loader/paths.h"
 #include "node/compose/render.h"
+#include "node/compose/yaml/yaml.h"
 #include "node/job/stored_files.h"
 
 #include <fmt/format.h>
@@ -61,13 +62,13 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     const auto folder = full_path(place.folder);
     std::vector<compose::NamedText> texts;
     for (const auto& file : place.files) {
-        auto text = file == "-" ? read_all(context.world.in) : read_file(file);
+        auto text = file == "-" ? read_all(context.world.in, compose::kStreamMax)
+                                : read_file(file, compose::kStreamMax);
         if (!text) {
             return failed(
                 {Exit::Failed, "read " + file, text.error().detail,
                  "a file, a directory that contains a compose.yaml or manifests, or '-'"});
         }
-        text->shrink_to_fit();  // A directory may have hundreds of manifests.
         texts.push_back({shown_file(file), std::move(*text)});
     }
     auto env_files = words.env_files;  // of the command line, not of the Compose file's folder

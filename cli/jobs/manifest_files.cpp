@@ -42,7 +42,8 @@ manifests::Source as_manifests(const compose::Source& source) {
     out.files.insert(out.files.end(), source.overrides.begin(), source.overrides.end());
     out.project = source.project;
     out.directory = source.directory;
-    out.read = [](const std::string& path) { return read_file(path); };
+    out.read = [](const std::string& path) { return read_file(path, compose::kStreamMax); };
+    out.ignored = source.ignored;
     return out;
 }
 
@@ -82,7 +83,10 @@ std::vector<std::string> manifest_files(const std::string& directory) {
 bool is_manifest_file(const std::string& path) {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(path, ignored)) return false;
-    const auto text = read_file(path);
+    const auto text = read_file(path, compose::kStreamMax);
+    // Reading it as a manifest then reports its size.
+    if (!text && text.error().code == Errc::TooLarge)
+        return path.ends_with(".yaml") || path.ends_with(".yml");
     return text && is_manifest_text({path, *text});
 }
 

@@ -48,6 +48,26 @@ Outcome<void> adapt_cron_jobs(Context& context, compose::Project& project) {
     return {};
 }
 
+Outcome<void> adapt_port_names(Context& context, compose::Project& project) {
+    std::vector<std::string*> names;
+    for (auto& service : project.services) {
+        for (auto& declared : service.job.naming.services) {
+            for (auto& port : declared.ports) {
+                if (!port.name.empty()) names.push_back(&port.name);
+            }
+        }
+    }
+    if (names.empty()) return {};
+    const auto node = node_with_older_manifests(context);
+    if (!node) return failed(node.error());
+    if (node->empty()) return {};
+    std::ranges::for_each(names, [](std::string* name) { name->clear(); });
+    warn(context, fmt::format("node {} runs an older shoal, so the names of ports get no SRV "
+                              "records; upgrade it and run 'shoal up' again",
+                              *node));
+    return {};
+}
+
 Outcome<void> set_probe_redirects(Context& context, const std::string& project,
                                   std::vector<compose::Service>& services,
                                   const std::vector<Job>& existing) {

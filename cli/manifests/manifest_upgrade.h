@@ -13,6 +13,9 @@ namespace shoal::cli {
 // Beside an older node, makes CronJobs with the policy Replace queue their runs, with a warning.
 Outcome<void> adapt_cron_jobs(Context& context, compose::Project& project);
 
+// Beside an older node, removes the names of the ports of Services.
+Outcome<void> adapt_port_names(Context& context, compose::Project& project);
+
 // Makes the HTTP probes of workloads follow redirects if those of their jobs do so already, or if
 // they are a job's first probes and all nodes support that.
 Outcome<void> set_probe_redirects(Context& context, const std::string& project,

@@ -7,10 +7,13 @@
 namespace shoal::cli {
 
 Result<std::string> read_all(std::istream& in, std::size_t limit) {
-    std::string text(limit + 1, '\0');
-    in.read(text.data(), static_cast<std::streamsize>(text.size()));
+    std::string text;
+    std::string piece(1U << 16U, '\0');
+    while (in && text.size() <= limit) {
+        in.read(piece.data(), static_cast<std::streamsize>(piece.size()));
+        text.append(piece, 0, static_cast<std::size_t>(in.gcount()));
+    }
     if (in.bad()) return fail(Errc::Io, "cannot be read");
-    text.resize(static_cast<std::size_t>(in.gcount()));
     if (text.size() > limit) {
         return fail(Errc::TooLarge, "is larger than " + std::to_string(limit >> 20U) + " MiB");
     }

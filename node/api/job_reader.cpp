@@ -5,6 +5,7 @@
 #include "node/api/values.h"
 #include "node/base/no_words.h"
 #include "node/job/members.h"
+#include "node/job/platform.h"
 #include "node/job/shares.h"
 #include "node/job/stored_files.h"
 #include "node/job/text.h"
@@ -216,11 +217,22 @@ Result<void> read(form::Exposed /*ports*/, const Said& said, std::vector<job::Po
                      });
 }
 
+// Unlike a secret or an address, a job can also have "ATTRIBUTE in (A,B)".
+std::optional<job::Constraint> parse_job_constraint(std::string_view text) {
+    const auto at = text.find(" in (");
+    if (at >= text.find('=') || !text.ends_with(')')) return job::parse_constraint(text);
+    job::Constraint out{std::string{text.substr(0, at)}, job::Constraint::Op::In,
+                        std::string{text.substr(at + 5, text.size() - at - 6)}};
+    std::erase(out.value, ' ');
+    if (out.value.empty() || job::selects_architecture(out)) return std::nullopt;
+    return out;
+}
+
 Result<void> read(form::Constraints /*texts*/, const Said& said,
                   std::vector<job::Constraint>& out) {
     return read_each(said, "ATTRIBUTE == VALUE, ATTRIBUTE != VALUE or ATTRIBUTE alone",
                      [&](const std::string& text) {
-                         const auto constraint = job::parse_constraint(text);
+                         const auto constraint = parse_job_constraint(text);
                          if (constraint) out.push_back(*constraint);
                          return constraint.has_value();
                      });

@@ -297,7 +297,8 @@ std::string job_name_of(std::string_view id) {
 }
 
 bool is_app_constraint(const job::Constraint& constraint) {
-    return constraint.op != job::Constraint::Op::Exists && !job::selects_architecture(constraint);
+    return constraint.op != job::Constraint::Op::Exists &&
+           constraint.op != job::Constraint::Op::In && !job::selects_architecture(constraint);
 }
 
 bool has_shell_command(const job::Template& container) {

@@ -53,7 +53,12 @@ std::vector<Finding> judge_volumes(const Value& root, const std::vector<Path>& i
         const auto& options = at(volume.value, "driver_opts");
         if (options.members.empty() || !bound_folder(volume.value).empty()) continue;
         const Path path{"volumes", volume.key, "driver_opts"};
-        if (auto why = share_refusal(volume.value); !why.empty()) {
+        const auto& driver = at(volume.value, "driver").text;
+        const bool is_local = driver.empty() || driver == "local" || driver == "default";
+        if (is_local && options.members.size() == 1 && options.members.front().key == "size") {
+            out.push_back(
+                {path, options.mark, Treatment::Harmless, "shoal does not limit its size"});
+        } else if (auto why = share_refusal(volume.value); !why.empty()) {
             out.push_back({path, options.mark, Treatment::Refused, std::move(why)});
         } else if (auto finding = left_out_as_before(path, options.mark, ignored)) {
             out.push_back(std::move(*finding));

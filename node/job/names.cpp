@@ -41,6 +41,9 @@ std::string fault_of_service(const ServiceName& service) {
             return "needs a port and a target from 1 to 65535 in each item of its ports";
         }
         if (!seen.insert(port).second) return "lists port " + to_string(port) + " twice";
+        if (!one.name.empty() && !require_dns_label({}, one.name)) {
+            return "needs a DNS label, such as 'peer', as the name of port " + to_string(port);
+        }
         if (service.headless && one.port != one.target) {
             return "is headless, so port " + to_string(port) +
                    " cannot lead to another port; make port and target equal, or remove 'headless'";

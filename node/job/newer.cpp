@@ -77,6 +77,16 @@ void add_newer_probes_and_schedules(const Spec& spec, std::vector<std::string>& 
     }
 }
 
+void add_newer_names_and_constraints(const Spec& spec, std::vector<std::string>& out) {
+    const auto is_named = [](const ServicePort& port) { return !port.name.empty(); };
+    for (const ServiceName& service : spec.naming.services) {
+        if (std::ranges::any_of(service.ports, is_named)) out.emplace_back("services.ports.name");
+    }
+    if (std::ranges::count(spec.constraints, Constraint::Op::In, &Constraint::op) != 0) {
+        out.emplace_back("a constraint with several values");
+    }
+}
+
 }  // namespace
 
 std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
@@ -92,7 +102,10 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         if (said[i].level > level && said[i].value != kUsual[i].value) out.push_back(said[i].name);
     }
     if (level < kReservationLevel) add_newer_mounts(spec.container.mounts, out);
-    if (level < kProjectReleaseLevel) add_newer_probes_and_schedules(spec, out);
+    if (level < kProjectReleaseLevel) {
+        add_newer_probes_and_schedules(spec, out);
+        add_newer_names_and_constraints(spec, out);
+    }
     add_newer_routes(level, spec, out);
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {

@@ -16,6 +16,10 @@ namespace {
 constexpr std::string_view kDataElsewhere =
     "the volume would start empty; add a PersistentVolume with 'hostPath', 'local' or 'nfs' for it";
 
+constexpr const char* kStandbyOrShare =
+    "for a copy of a claim on another node, annotate the workload with x-shoal: '{standby: true}'; "
+    "for a share, give the pod a volume with nfs: {server: HOST, path: /EXPORT}";
+
 struct PersistentVolume {
     Field root;
     std::string storage_class;
@@ -88,8 +92,12 @@ PersistentVolume read_persistent_volume(const Object& object) {
     return out;
 }
 
-void read_claim_settings(const Field& spec) {
-    spec.ignore_keys("accessModes resources storageClassName volumeAttributesClassName",
+void read_claim_settings(const Field& spec, bool is_bound = false) {
+    spec.ignore_keys(
+        "storageClassName",
+        is_bound ? "the claim is bound to a PersistentVolume"
+                 : std::string{"the volume is a directory on one node; "} + kStandbyOrShare);
+    spec.ignore_keys("accessModes resources volumeAttributesClassName",
                      "a volume is a directory, without a class, an access mode or a size limit");
     spec.refuse_keys("volumeMode=Filesystem", "block volumes are not supported; use a file system");
     spec.refuse_keys("dataSource dataSourceRef",
@@ -165,8 +173,10 @@ std::optional<job::Mount> read_storage_source(const Field& volume) {
         "csi awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker "
         "gcePersistentDisk glusterfs iscsi photonPersistentDisk portworxVolume quobyte rbd scaleIO "
         "storageos vsphereVolume",
-        "shoal has no storage drivers, so the volume would start empty; mount it on the nodes, and "
-        "use 'hostPath'");
+        std::string{"shoal has no storage drivers, so the volume would start empty; mount it on "
+                    "the nodes, and "
+                    "use 'hostPath'; "} +
+            kStandbyOrShare);
     const Field host_path = volume["hostPath"];
     if (const Field nfs = volume["nfs"]) return read_nfs(nfs);
     return host_path ? read_host_path(host_path) : std::nullopt;
@@ -184,7 +194,6 @@ std::map<std::string, Storage> read_claims(const Objects& objects, const std::st
     for (const Object& object : objects.all) {
         if (object.kind != "PersistentVolumeClaim") continue;
         report_annotations(object.open());
-        read_claim_settings(object.root["spec"]);
         object.root["spec"].accept_keys("selector");
         claims.emplace_back(&object, volumes.bind_by_name(object));
     }
@@ -193,6 +202,7 @@ std::map<std::string, Storage> read_claims(const Objects& objects, const std::st
         if (volume == nullptr && claim->root["spec"]["volumeName"].is_empty()) {
             volume = volumes.bind_by_class(*claim);
         }
+        read_claim_settings(claim->root["spec"], volume != nullptr);
         const Storage own{{.source = project + "_" + claim->name, .shared = true, .copy = false}};
         out[claim->name] = volume == nullptr ? own : volume->storage.value_or(own);
     }

@@ -48,7 +48,7 @@ void Documents::add_file(const compose::NamedText& file) {
     if (is_new) report_.files.push_back(file.name);
     const int number = known->second;
     if (!report_.charge(kFileCost + file.text.size(), {.file = number})) return;
-    auto roots = compose::parse_yaml_documents(file.text, kDocumentsMax);
+    auto roots = compose::parse_yaml_stream(file.text, kDocumentsMax);
     if (!roots) {
         auto problem = roots.error();
         problem.mark.file = number;

@@ -1,6 +1,7 @@
 #include "node/manifests/field.h"
 
 #include "node/base/ascii.h"
+#include "node/compose/first_release.h"
 #include "node/compose/yaml/yaml.h"
 
 #include <algorithm>
@@ -251,6 +252,12 @@ void Field::remark(std::string_view what) const {
 void Field::add_finding(Treatment treatment, std::string_view why) const {
     if (!report_->reported_.insert(problem(why).what).second) return;
     report_->findings.push_back({path_, mark_, treatment, std::string{why}});
+}
+
+bool Field::is_left_out() const {
+    const auto finding = compose::left_out_as_before(path_, mark_, report_->ignored);
+    if (finding) warn(finding->why);
+    return finding.has_value();
 }
 
 void Field::report_keys(std::string_view keys, Treatment treatment, std::string_view why) const {

@@ -34,7 +34,8 @@ public:
     compose::Problems problems{};
     std::vector<compose::Finding> findings{};
     std::vector<compose::Problem> remarks{};
-    std::vector<std::string> files{};  // by the numbers in marks
+    std::vector<std::string> files{};      // by the numbers in marks
+    std::vector<compose::Path> ignored{};  // the paths of --allow-ignored
 
     // Accounts for memory or work that a small file can multiply. Once the budget is used up, it
     // reports that and returns false.
@@ -116,6 +117,10 @@ public:
     void warn(std::string_view why) const { add_finding(Treatment::Warned, why); }
 
     void refuse(std::string_view why) const { add_finding(Treatment::Refused, why); }
+
+    // For a field that a release did not support: whether --allow-ignored still leaves it out. If
+    // so, that is reported.
+    [[nodiscard]] bool is_left_out() const;
 
     // These report each of the space-separated keys unless it is empty or has its default value.
     // The default is false, or VALUE for an entry KEY=VALUE.

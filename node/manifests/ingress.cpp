@@ -28,10 +28,10 @@ public:
                   const std::map<std::string, Backends>& services)
         : inventory_(inventory),
           services_(services),
-          settings_(read_ingress_annotations(object.open()["annotations"])) {}
+          settings_(read_ingress_annotations(object.open()["annotations"], inventory)) {}
 
     void read(const Field& spec) {
-        report_ingress_class(spec["ingressClassName"]);
+        read_ingress_class(spec["ingressClassName"], settings_.route);
         for (const Field& entry : spec["tls"].items()) {
             certificates_.push_back(read_certificate(entry["secretName"]));
             auto hosts = entry["hosts"].texts();
@@ -156,14 +156,14 @@ private:
             if (!origin.report().charge(sizeof(route) + job::text_size(route), origin.mark()))
                 return;
             add_to_workload(route, origin, backend.workload->service);
+            add_secrets(settings_.secrets, origin, backend.workload->service);
             if (certificate != nullptr)
-                add_secrets(*certificate, origin, backend.workload->service);
+                add_secrets(certificate->secrets, origin, backend.workload->service);
         }
     }
 
-    static void add_secrets(const Certificate& certificate, const Field& origin,
-                            compose::Service& out) {
-        for (const auto& [name, content] : certificate.secrets) {
+    static void add_secrets(const TextMap& secrets, const Field& origin, compose::Service& out) {
+        for (const auto& [name, content] : secrets) {
             if (out.route_secrets.contains(name) ||
                 !origin.report().charge(content.size(), origin.mark()))
                 continue;

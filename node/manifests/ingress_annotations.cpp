@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
+#include "node/compose/routes.h"
 
 #include <algorithm>
 #include <string>
@@ -10,6 +11,7 @@ namespace shoal::manifests {
 namespace {
 
 constexpr std::string_view kNginxPrefixes = "nginx.ingress.kubernetes.io/* ingress.kubernetes.io/*";
+constexpr std::string_view kClassAnnotation = "kubernetes.io/ingress.class";
 constexpr std::string_view kOtherTools =
     "*cert-manager.io/* external-dns.* gethomepage.dev/* hajimari.io/* *.argoproj.io/* *helm.sh/* "
     "kubectl.kubernetes.io/* kompose.*";
@@ -43,6 +45,20 @@ std::uint32_t read_timeout_ms(const Field& annotation) {
     return static_cast<std::uint32_t>(1000 * std::min(seconds, kSecondsMax));
 }
 
+bool read_nginx_limit(const std::string& name, const Field& annotation, job::Route& route) {
+    if (!is_listed(name, "limit-rps limit-connections")) return false;
+    const auto limit = annotation.number();
+    if (limit != 0 && name == "limit-rps") {
+        route.rate = std::to_string(limit) + "/s";
+        annotation.remark("unlike ingress-nginx, the gateway allows no burst above this rate");
+    } else if (limit != 0) {
+        route.concurrent = limit;
+        annotation.remark(
+            "the limit counts the requests of all clients together, not of each address");
+    }
+    return true;
+}
+
 // Returns false for an annotation that the gateway has no setting for.
 bool read_nginx_annotation(const std::string& name, const Field& annotation, IngressSettings& out) {
     job::Route& route = out.route;
@@ -66,9 +82,41 @@ bool read_nginx_annotation(const std::string& name, const Field& annotation, Ing
     } else if (name == "use-regex") {
         out.uses_regex = annotation.flag();
     } else {
-        return false;
+        return read_nginx_limit(name, annotation, route);
     }
     return true;
+}
+
+void read_password_file(const Field& secret, const Inventory& inventory, IngressSettings& out) {
+    auto name = secret.text();
+    if (name.starts_with(inventory.name_space + "/")) name.erase(0, name.find('/') + 1);
+    const auto data = inventory.secrets.find(name);
+    const bool exists = data != inventory.secrets.end() && data->second.contains("auth");
+    const auto size = exists ? data->second.at("auth").size() : 0;
+    if (size == 0 || size > job::kSecretBytesMax) {
+        return secret.refuse("the manifests have no Secret " + shown(name) +
+                             " with a key 'auth' of up to 64 KiB; add it with another -f");
+    }
+    out.route.auth.basic = compose::route_secret_prefix(inventory.project) + name + ".auth";
+    out.secrets[out.route.auth.basic] = to_text(data->second.at("auth").view());
+}
+
+bool read_nginx_auth(const std::string& name, const Field& annotation, const Field& annotations,
+                     const Inventory& inventory, IngressSettings& out) {
+    if (!is_listed(name, "auth-type auth-secret auth-realm")) return false;
+    const auto prefix = annotation.key().substr(0, annotation.key().size() - name.size());
+    const Field type = annotations.peek(prefix + "auth-type");
+    if (type.text() != "basic" || !annotations.peek(prefix + "auth-secret")) return false;
+    if (name == "auth-realm") annotation.ignore("the realm is always 'shoal'");
+    if (name == "auth-secret") read_password_file(annotation, inventory, out);
+    return true;
+}
+
+// shoal 0.3.0 refused or ignored these.
+bool is_newer_annotation(const std::string& name, const Field& annotation) {
+    return is_listed(name,
+                     "limit-rps limit-connections auth-type auth-secret proxy-read-timeout") ||
+           (name == "backend-protocol" && is_listed(upper(annotation.text()), "HTTPS GRPCS"));
 }
 
 bool read_traefik_annotation(const std::string& name, const Field& annotation, job::Route& out) {
@@ -104,33 +152,44 @@ void report_ingress_annotation(const std::string& name, const Field& annotation)
 
 }  // namespace
 
-IngressSettings read_ingress_annotations(const Field& annotations) {
+IngressSettings read_ingress_annotations(const Field& annotations, const Inventory& inventory) {
     IngressSettings out;
     for (const Field& annotation : annotations.members()) {
         const auto& key = annotation.key();
         const auto name = key.substr(key.find('/') + 1);
         if (is_listed(key, "*cert-manager.io/* kubernetes.io/tls-acme"))
             out.issues_certificates = true;
+        if (key == kClassAnnotation) continue;
         const bool is_read =
-            (is_listed(key, kNginxPrefixes) && read_nginx_annotation(name, annotation, out)) ||
-            (key.starts_with("traefik.") && read_traefik_annotation(name, annotation, out.route));
-        if (key == "kubernetes.io/ingress.class") {
-            report_ingress_class(annotation);
-        } else if (!is_read) {
-            report_ingress_annotation(name, annotation);
-        }
+            is_listed(key, kNginxPrefixes)
+                ? (is_newer_annotation(name, annotation) && annotation.is_left_out()) ||
+                      read_nginx_annotation(name, annotation, out) ||
+                      read_nginx_auth(name, annotation, annotations, inventory, out)
+                : key.starts_with("traefik.") &&
+                      read_traefik_annotation(name, annotation, out.route);
+        if (!is_read) report_ingress_annotation(name, annotation);
     }
+    read_ingress_class(annotations.peek(kClassAnnotation), out.route);
     return out;
 }
 
-void report_ingress_class(const Field& name) {
-    if (is_listed(lower(name.text()),
-                  "*internal* *private* *tailscale* *vpn* lan *-lan local *-local")) {
+void read_ingress_class(const Field& name, job::Route& route) {
+    const auto text = lower(name.text());
+    const bool is_vpn = is_listed(text, "*tailscale* *vpn*");
+    const bool is_private =
+        is_vpn || is_listed(text, "*internal* *private* lan *-lan local *-local");
+    if (!is_private || !route.allow.empty()) {
+        if (!text.empty()) name.ignore("the gateway serves every Ingress");
+    } else if (is_vpn) {
         name.refuse(
             "this class seems to be private, but the gateway serves all who can reach a node; "
-            "remove it, and set nginx.ingress.kubernetes.io/allowlist-source-range");
-    } else if (!name.is_empty()) {
-        name.ignore("the gateway serves every Ingress");
+            "set nginx.ingress.kubernetes.io/allowlist-source-range to the range of the VPN");
+    } else if (!name.is_left_out()) {
+        route.allow = {"10.0.0.0/8",  "172.16.0.0/12", "192.168.0.0/16",
+                       "127.0.0.0/8", "fc00::/7",      "::1"};
+        name.warn(
+            "this class seems to be private, so its routes admit only private addresses; that "
+            "includes all clients of a load balancer, unless the gateway's 'trusted' lists it");
     }
 }
 

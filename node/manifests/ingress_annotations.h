@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/job/route.h"
-#include "node/manifests/field.h"
+#include "node/manifests/inventory.h"
 
 #include <optional>
 
@@ -14,11 +14,13 @@ struct IngressSettings {
     std::optional<Field> rewrite_target{};
     bool uses_regex = false;
     bool issues_certificates = false;  // A controller would create the TLS Secrets.
+    TextMap secrets{};  // the contents of the route's password file, by its stored name
 };
 
-[[nodiscard]] IngressSettings read_ingress_annotations(const Field& annotations);
+[[nodiscard]] IngressSettings read_ingress_annotations(const Field& annotations,
+                                                       const Inventory& inventory);
 
-// Refuses a class whose name suggests that its routes are not public.
-void report_ingress_class(const Field& name);
+// If the name of the class suggests a private network, a route without `allow` admits only that.
+void read_ingress_class(const Field& name, job::Route& route);
 
 }  // namespace shoal::manifests

@@ -21,9 +21,11 @@ struct KindRule {
 constexpr auto kKindRules = std::to_array<KindRule>({
     {"NetworkPolicy* AdminNetworkPolicy BaselineAdminNetworkPolicy *.cilium.io *.projectcalico.org "
      "*.security.istio.io *.policy.linkerd.io",
-     Treatment::Refused,
-     "shoal does not enforce it: all workloads of a project can reach one another; put those that "
-     "must be isolated into separate projects"},
+     Treatment::Refused, kPolicyNotEnforced},
+    {"VolumeSnapshot VolumeSnapshotClass RecurringJob.longhorn.io SnapshotSchedule.* "
+     "VolumeSnapshotSchedule.* ScheduledVolumeSnapshot.* Schedule.velero.io Schedule.k8up.io",
+     Treatment::Warned,
+     "no snapshots are made; for backups, annotate the workload with x-shoal: '{backup: true}'"},
     {"Namespace", Treatment::Harmless, "a project takes the place of a namespace"},
     {"ServiceAccount Role ClusterRole RoleBinding ClusterRoleBinding", Treatment::Harmless,
      "there is no Kubernetes API to grant access to"},
@@ -48,7 +50,7 @@ constexpr auto kKindRules = std::to_array<KindRule>({
 });
 
 constexpr std::string_view kSupportingKinds =
-    "ConfigMap Secret Service Ingress PersistentVolume PersistentVolumeClaim";
+    "ConfigMap Secret Service Ingress PersistentVolume PersistentVolumeClaim NetworkPolicy";
 
 constexpr std::string_view kSecretMakers =
     "SealedSecret.* ExternalSecret.* OnePasswordItem.* SopsSecret.* InfisicalSecret.* "
@@ -116,12 +118,34 @@ void note_subjects(const Field& binding, Inventory& out) {
     }
 }
 
+std::string role_key(const std::string& kind, const std::string& name, const Object& place) {
+    return join({kind, name, kind == "Role" ? place.name_space : ""}, "/");
+}
+
+// A role that the manifests define without rules grants nothing.
+void note_bindings(const Objects& objects, Inventory& out) {
+    std::map<std::string, bool> has_rules;
+    for (const Object& object : objects.all) {
+        if (!is_listed(object.kind, "Role ClusterRole")) continue;
+        has_rules[role_key(object.kind, object.name, object)] =
+            !object.root.peek("rules").is_empty() || object.root.peek("aggregationRule");
+    }
+    for (const Object& object : objects.all) {
+        if (!is_listed(object.kind, "RoleBinding ClusterRoleBinding")) continue;
+        const Value& role = at(object.root.value(), "roleRef");
+        const auto key = role_key(at(role, "kind").text, at(role, "name").text, object);
+        if (has_rules.contains(key) && !has_rules[key]) {
+            out.has_empty_role = true;
+        } else {
+            note_subjects(object.root, out);
+        }
+    }
+}
+
 // Takes what affects workloads from an object that is otherwise ignored.
 void note_effects(const Object& object, Inventory& out) {
     const Field& root = object.root;
-    if (is_listed(object.kind, "RoleBinding ClusterRoleBinding")) {
-        note_subjects(root, out);
-    } else if (object.kind == "ServiceAccount") {
+    if (object.kind == "ServiceAccount") {
         if (!root.peek("automountServiceAccountToken").flag(true)) {
             out.accounts_without_token.insert(object.name);
         }
@@ -208,6 +232,7 @@ Inventory read_inventory(const Objects& objects, const std::string& project) {
         note_effects(object, out);
         report_other(object, out);
     }
+    note_bindings(objects, out);
     return out;
 }
 

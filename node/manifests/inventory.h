@@ -12,6 +12,10 @@
 
 namespace shoal::manifests {
 
+inline constexpr std::string_view kPolicyNotEnforced =
+    "shoal does not enforce it: all workloads of a project can reach one another; put those that "
+    "must be isolated into separate projects";
+
 using Data = std::map<std::string, Blob>;
 
 enum class DataKind : std::uint8_t { ConfigMap, Secret };
@@ -27,6 +31,7 @@ struct Inventory {
     std::set<std::string> issued_secrets{};               // that cert-manager would create
     std::map<std::string, std::uint32_t> min_replicas{};  // of autoscalers, by "KIND/NAME"
     std::set<std::string> helm_secrets{};                 // the Secrets that Helm manages
+    bool has_empty_role = false;
 
     // Returns null if the object is missing. That is refused unless it is optional.
     [[nodiscard]] const Data* find_data(DataKind kind, const Field& name, bool optional) const;
@@ -36,7 +41,7 @@ struct Inventory {
                                          bool optional) const;
 };
 
-// Reads or reports every object except workloads, Services and Ingresses.
+// Reads or reports every object except workloads, Services, Ingresses and NetworkPolicies.
 [[nodiscard]] Inventory read_inventory(const Objects& objects, const std::string& project);
 
 }  // namespace shoal::manifests

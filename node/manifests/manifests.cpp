@@ -7,6 +7,7 @@
 #include "node/job/stored_files.h"
 #include "node/manifests/helm.h"
 #include "node/manifests/ingress.h"
+#include "node/manifests/network_policy.h"
 #include "node/manifests/scheduling.h"
 
 #include <algorithm>
@@ -62,12 +63,22 @@ compose::Named name_project(const Source& source, const std::string& name_space,
 std::vector<Workload> read_workloads(const Objects& objects, const Inventory& inventory) {
     std::vector<Workload> out;
     std::map<std::string, const Object*> jobs;
+    std::set<std::string> controllers;
+    for (const Object& object : objects.all) {
+        if (is_listed(object.kind, "Deployment StatefulSet DaemonSet"))
+            controllers.insert(object.name);
+    }
     for (const Object& object : objects.all) {
         if (!is_listed(object.kind, kWorkloadKinds)) continue;
         out.push_back(read_workload(object, inventory));
         read_helm_hook(out.back());
+        auto& name = out.back().service.name;
+        if (is_listed(object.kind, "Pod Job CronJob") && controllers.contains(name)) {
+            name.append("-").append(lower(object.kind));
+            object.root.remark("another workload has its name, so its job is " + shown(name));
+        }
         const auto [other, is_new] =
-            jobs.try_emplace(compose::job_name(inventory.project, object.name), &object);
+            jobs.try_emplace(compose::job_name(inventory.project, name), &object);
         if (is_new) continue;
         object.root.error("it would be the same job as the " + other->second->kind + " " +
                           shown(other->second->name) + "; rename one of them");
@@ -121,7 +132,7 @@ void add_report(Report& report, compose::Project& out) {
 bool is_manifest(std::string_view text) {
     const auto plain = api::plain_text(text);
     if (plain.find("apiVersion") == std::string::npos) return false;
-    const auto roots = compose::parse_yaml_documents(plain, kDocumentsMax);
+    const auto roots = compose::parse_yaml_stream(plain, kDocumentsMax);
     if (!roots) return has_top_level_key(plain, "apiVersion") && has_top_level_key(plain, "kind");
     return std::ranges::any_of(*roots, [](const Value& root) {
         return is_said(at(root, "apiVersion")) && is_said(at(root, "kind"));
@@ -130,6 +141,7 @@ bool is_manifest(std::string_view text) {
 
 tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source& source) {
     Report report;
+    report.ignored = source.ignored;
     const Documents documents{source, report};
     const Objects objects = read_objects(documents, report);
     if (!report.problems.empty()) return problems_of(report);
@@ -148,6 +160,7 @@ tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source&
     const auto services = read_services(objects, named.name, index, workloads);
     for (const Object& object : objects.all) {
         if (object.kind == "Ingress") read_ingress(object, inventory, services);
+        if (object.kind == "NetworkPolicy") report_network_policy(object, index, workloads);
     }
     report.report_unknown_keys();
     if (workloads.empty()) report_no_workload(objects, report);

@@ -94,6 +94,7 @@ std::string namespace_of(const std::vector<Object>& objects) {
 }
 
 const char* why_annotations_are_ignored(const Field& annotations) {
+    if (annotations.peek("x-shoal")) return "shoal does not act on annotations besides 'x-shoal'";
     return annotations.peek("helm.sh/hook")
                ? "shoal acts only on the events and the weight of a Helm hook"
                : "shoal does not act on annotations";
@@ -161,7 +162,7 @@ void accept_metadata(const Field& metadata) {
         "deletionGracePeriodSeconds");
 }
 
-void report_annotations(const Field& metadata) {
+void report_annotations(const Field& metadata, bool is_of_workload) {
     const Field annotations = metadata["annotations"];
     const char* why = why_annotations_are_ignored(annotations);
     for (const Field& annotation : annotations.members()) {
@@ -173,8 +174,10 @@ void report_annotations(const Field& metadata) {
                 annotation.refuse("it is not applied; set the profile in 'securityContext'");
         } else if (is_listed(key, "*/inject */agent-inject */connect-inject *.cni.cncf.io/*")) {
             if (!is_off) annotation.refuse("shoal injects no sidecars or networks; remove it");
-        } else {
+        } else if (key != "x-shoal") {
             annotations.ignore(why);
+        } else if (!is_of_workload) {
+            annotation.warn("it applies only to a workload or its pod template; move it there");
         }
     }
 }

@@ -43,7 +43,7 @@ struct Objects {
 void accept_metadata(const Field& metadata);
 
 // Reports the annotations of metadata as ignored, and refuses those that may isolate or guard.
-void report_annotations(const Field& metadata);
+void report_annotations(const Field& metadata, bool is_of_workload = false);
 
 // Whether the text is a valid name of a Service, a container or a namespace.
 [[nodiscard]] bool is_dns_label(std::string_view text);

@@ -159,6 +159,8 @@ void report_account(const Inventory& inventory, const Field& spec) {
                     "without the API, set 'automountServiceAccountToken: false'");
     } else if (account != "default") {
         name.ignore("there is no Kubernetes API, and the pod gets no token");
+    } else if (inventory.has_empty_role) {
+        (void)name.is_left_out();  // Scripts may still name the field.
     }
 }
 

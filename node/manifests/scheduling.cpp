@@ -1,5 +1,6 @@
 #include "node/manifests/scheduling.h"
 
+#include "node/base/ascii.h"
 #include "node/job/platform.h"
 #include "node/manifests/selector.h"
 
@@ -56,10 +57,13 @@ void add_constraints(Requirement requirement, const Field& origin,
             if (!origin.report().charge(attribute.size() + value.size(), origin.mark())) return;
             out.push_back({attribute, requirement.op == "In" ? Op::Equals : Op::NotEquals, value});
         }
-    } else {
+    } else if (requirement.op != "In" || requirement.values.empty()) {
         origin.refuse(
-            "only Exists, NotIn, and In with one value are supported; give the nodes a common "
+            "only Exists, NotIn, and In with values are supported; give the nodes a common "
             "label, and select that");
+    } else if (!origin.is_left_out()) {
+        const auto& values = requirement.values;
+        out.push_back({attribute, Op::In, join({values.begin(), values.end()}, ",")});
     }
 }
 

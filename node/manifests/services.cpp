@@ -60,6 +60,26 @@ std::uint16_t target_in(const Workload& workload, const DeclaredPort& port) {
     return named->second.protocol == port.port.protocol ? named->second.number : 0;
 }
 
+// The names of ports, and all ports of a headless Service, only make SRV records. shoal 0.3.0 did
+// not list them, so they are left out where they could restart the job or make it invalid.
+void add_port(const DeclaredPort& declared, std::uint16_t target, const job::Spec& spec,
+              job::ServiceName& out) {
+    job::ServicePort port{out.headless ? target : declared.port.number, target,
+                          declared.port.protocol};
+    const auto is_same = [&](const job::ServicePort& other) {
+        return other.port == port.port && other.protocol == port.protocol;
+    };
+    if (out.headless &&
+        (spec.container.process.host_network || std::ranges::any_of(out.ports, is_same))) {
+        return declared.field.remark(
+            "with 'hostNetwork' or a repeated target, it gets no SRV record");
+    }
+    const bool is_server = spec.restart == job::RestartPolicy::Always;
+    const auto& name = declared.field["name"].value().text;
+    if (is_server && is_dns_label(name)) port.name = name;
+    if (is_server || !out.headless) out.ports.push_back(std::move(port));
+}
+
 void report_service_settings(const Field& metadata, const Field& spec, bool is_published) {
     report_annotations(metadata);
     spec.accept_keys("clusterIPs loadBalancerSourceRanges loadBalancerClass");
@@ -178,8 +198,7 @@ private:
             const auto target = target_in(workload, port);
             if (target == 0) continue;
             has_port = true;
-            if (!name.headless)
-                name.ports.push_back({port.port.number, target, port.port.protocol});
+            add_port(port, target, wanted, name);
             wanted.container.ports.push_back({.container_port = target,
                                               .protocol = port.port.protocol,
                                               .reach = job::PortReach::Exposed});
@@ -286,6 +305,10 @@ std::map<std::string, Backends> read_services(const Objects& objects, const std:
     reader.publish_ports();
     for (Workload& workload : workloads) {
         simplify_ports(workload.service.job.container);
+        if (job::validate(workload.service.job.naming)) continue;
+        for (job::ServiceName& name : workload.service.job.naming.services) {
+            if (name.headless) name.ports.clear();  // They may exceed the limit; see add_port().
+        }
     }
     return out;
 }

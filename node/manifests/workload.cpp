@@ -229,14 +229,14 @@ Field pod_template_of(const Object& object) {
 }  // namespace
 
 Workload read_workload(const Object& object, const Inventory& inventory) {
-    report_annotations(object.open());
+    report_annotations(object.open(), true);
     if (!std::ranges::all_of(split(object.name, '.'), is_dns_label)) {
         object.root["metadata"]["name"].expected(kDnsLabelRule);
     }
     const Field pod_template = pod_template_of(object);
     Workload out{&object, pod_template["metadata"], pod_template["spec"]};
     accept_metadata(out.metadata);
-    report_annotations(out.metadata);
+    report_annotations(out.metadata, true);
     out.labels = out.metadata["labels"].text_map();
     out.service.name = object.name;
     out.service.kind = object.kind;
@@ -255,6 +255,7 @@ Workload read_workload(const Object& object, const Inventory& inventory) {
         out.pod.refuse_keys("activeDeadlineSeconds", "only a batch has a time limit; use a Job");
     }
     read_pod(inventory, out);
+    read_protection_annotation(out);
     return out;
 }
 

@@ -25,4 +25,7 @@ struct Workload {
 
 [[nodiscard]] Workload read_workload(const Object& object, const Inventory& inventory);
 
+// Reads standbys and backups, once the workload has its mounts.
+void read_protection_annotation(Workload& workload);
+
 }  // namespace shoal::manifests

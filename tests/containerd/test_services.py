@@ -91,7 +91,8 @@ class Services(Wired):
         self.put("data/client", self.first)
         self.put("data/db", replicas=2, max_replicas_per_node=1, templates=True, probes=READINESS, ports=["8081:81"],
                  process={"hostname": "db-{{.Task.Slot}}", "domainname": "db" + LONG},
-                 services=[{**mapped("db", (ECHO, ECHO)), "headless": True}, mapped("sql", (80, HIDDEN)),
+                 services=[{"name": "db", "ports": [{"name": "peer", "port": ECHO, "target": ECHO}], "headless": True},
+                           {"name": "sql", "ports": [{"name": "http", "port": 80, "target": HIDDEN}]},
                            {"name": "peers", "headless": True, "publish_not_ready": True}])
         client, one, two = self.replica("data/client"), self.replica("data/db"), self.replica("data/db", 1)
         self.resolves(client, "peers" + LONG, one.address, two.address)
@@ -110,6 +111,8 @@ class Services(Wired):
         self.set_ready(two, True)
         self.resolves(client, "db", two.address)
         self.assertEqual(self.dig(client, "db.prod.svc", "SRV"), [f"0 1 {ECHO} db-2.db{LONG}."])
+        self.assertEqual(self.dig(client, "_peer._tcp.db" + LONG, "SRV"), [f"0 1 {ECHO} db-2.db{LONG}."])
+        self.assertEqual(self.dig(client, "_http._tcp.sql", "SRV"), [f"0 1 80 sql{LONG}."])
         musl = os.path.join(tempfile.mkdtemp(prefix="n-"), "resolve")
         source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "resolve.c")
         subprocess.run(["musl-gcc", "-static", "-o", musl, source], check=True)

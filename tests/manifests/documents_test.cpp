@@ -77,7 +77,7 @@ TEST(Documents, ALaterObjectReplacesAnEarlierOne) {
     const auto text = workload({}) + workload({.spec = "replicas: 3,"});
     EXPECT_EQ(first_job(text).replicas, 3U);
     EXPECT_THAT(warned(text), ElementsAre("Deployment/web"));
-    EXPECT_THAT(errors_of(workload({}) + workload({.kind = "Job"})),
+    EXPECT_THAT(errors_of(workload({}) + workload({.kind = "DaemonSet"})),
                 ElementsAre(HasSubstr("the same job")));
 }
 

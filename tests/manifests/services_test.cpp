@@ -29,11 +29,13 @@ TEST(Service, NamesEveryWorkloadThatItSelects) {
                 ElementsAre(job::PortWish{.container_port = 81, .reach = job::PortReach::Exposed}));
 }
 
-TEST(Service, AHeadlessNameMapsNoPorts) {
-    const auto spec =
-        first_job(workload({}) + web_service("clusterIP: None, publishNotReadyAddresses: true, "
-                                             "ports: [{port: 80, targetPort: 81}]"));
-    EXPECT_THAT(spec.naming.services, ElementsAre(job::ServiceName{"front", {}, true, true}));
+TEST(Service, AHeadlessNameListsItsTargets) {
+    const auto spec = first_job(
+        workload({}) + web_service("clusterIP: None, publishNotReadyAddresses: true, "
+                                   "ports: [{name: peer, port: 80, targetPort: 81}, {port: 81}]"));
+    EXPECT_THAT(
+        spec.naming.services,
+        ElementsAre(job::ServiceName{"front", {{81, 81, job::Protocol::Tcp, "peer"}}, true, true}));
 }
 
 TEST(Service, PublishesPorts) {
@@ -119,11 +121,42 @@ TEST(Ingress, AnAnnotationThatMayGuardAppliesOrIsRefused) {
           "nginx.ingress.kubernetes.io/whitelist-source-rang: a",
           "traefik.ingress.kubernetes.io/router.middlewares: a",
           "traefik.ingress.kubernetes.io/router.entrypoints: lan",
-          "kubernetes.io/ingress.class: internal", "konghq.com/plugins: a"}) {
+          "kubernetes.io/ingress.class: tailscale", "nginx.ingress.kubernetes.io/auth-type: basic",
+          "konghq.com/plugins: a"}) {
         EXPECT_THAT(refused(ingress_with(annotation, "path: /")),
                     ElementsAre(HasSubstr("annotations")))
             << annotation;
     }
+}
+
+TEST(Ingress, APrivateClassAdmitsPrivateAddresses) {
+    const std::string internal = "kubernetes.io/ingress.class: internal,";
+    EXPECT_THAT(first_job(ingress_with(internal, "path: /")).routes.at(0).allow,
+                Contains("192.168.0.0/16"));
+    const auto listed = ingress_with(
+        internal + "nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8", "path: /");
+    EXPECT_THAT(refused(listed), IsEmpty());
+    EXPECT_THAT(first_job(listed).routes.at(0).allow, ElementsAre("10.0.0.0/8"));
+}
+
+TEST(Ingress, LimitsAndPasswordsApplyUnlessTheyAreLeftOut) {
+    std::string annotations = "kubernetes.io/ingress.class: internal";
+    for (const char* one :
+         {"limit-rps: '5'", "limit-connections: '9'", "auth-type: basic",
+          "auth-secret: default/users", "auth-realm: a", "proxy-read-timeout: '9'"}) {
+        annotations.append(", nginx.ingress.kubernetes.io/").append(one);
+    }
+    const auto text = ingress_with(annotations, "path: /");
+    EXPECT_THAT(refused(text), ElementsAre(HasSubstr("auth-secret")));
+    auto source = source_of(text + object("Secret", "users", "stringData: {auth: 'a:b'}"));
+    const auto service = loaded(source).services.at(0);
+    EXPECT_EQ(service.job.routes.at(0).rate, "5/s");
+    EXPECT_EQ(service.job.routes.at(0).concurrent, 9U);
+    EXPECT_THAT(service.route_secrets,
+                ElementsAre(Pair(service.job.routes.at(0).auth.basic, "a:b")));
+    source.ignored = {{"Ingress/in", "metadata", "annotations"}};
+    EXPECT_EQ(loaded(source).services.at(0).job.routes,
+              first_job(ingress_with("", "path: /")).routes);
 }
 
 TEST(Services, ANodePortRequiresItsType) {

@@ -35,6 +35,10 @@ PROBED = """{apiVersion: v1, kind: Pod, metadata: {name: web},
 {apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "@yearly", concurrencyPolicy: Replace,
   jobTemplate: {spec: {template: {spec: {containers: [{name: app, image: example/report}]}}}}}}
 """
+NAMED_PORTS = """---
+{apiVersion: v1, kind: Service, metadata: {name: peers},
+  spec: {clusterIP: None, selector: {app: web}, ports: [{name: peer, port: 80, targetPort: 81}]}}
+"""
 
 
 def web(name="web", version=1, extra=""):
@@ -103,6 +107,46 @@ class Manifests(ProcessTest):
         self.assertEqual(up("shop"), (None, "replace"))
         self.assertEqual([up("blog"), up("blog")], [(True, "replace")] * 2)
         self.shoal(*"run -d --name tidy --cron @yearly --concurrency replace example/tidy".split())
+
+    def test_ports_get_their_names_after_an_upgrade_without_a_restart(self):
+        self.write({"shop/k8s/web.yaml": web() + NAMED_PORTS})
+        program, released = self.a.program, releases.unpack("0.3.0", self.root)
+        self.a.program = released
+        self.a.start()
+        self.shoal("init")
+        self.assertEqual(self.a.cli("up", "-y", "k8s", program=released).code, 0)
+        before = self.job(self.a, "shop%2Fweb")
+        self.a.program = program
+        self.assertIn("no SRV records", self.shoal("up", "-d", "k8s").err)
+        self.a.kill()
+        self.a.start()
+        until(lambda: self.a.api("GET", "/v1/nodes")[1][0].get("level", 0) >= 5, "the level is known", self.a)
+        self.shoal("up", "k8s")
+        after = self.job(self.a, "shop%2Fweb")
+        self.assertEqual(after["services"][0]["ports"], [{"name": "peer", "port": 81, "target": 81, "protocol": "tcp"}])
+        self.assertEqual(*([slot["epoch"] for slot in job["slots"]] for job in (before, after)))
+
+    def test_a_node_affinity_with_several_values_places_replicas(self):
+        self.joined(self.a, self.node("b"))
+        affinity = ("affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: "
+                    "[{matchFields: [{key: metadata.name, operator: In, values: [aa, b]}]}]}}}")
+        self.write({"shop/k8s/web.yaml": web(extra=affinity)})
+        self.shoal("up", "-y", "k8s")
+        self.assertEqual({slot["node"] for slot in self.job(self.a, "shop%2Fweb")["slots"]}, {"b"})
+        self.assertIn("is up to date", self.shoal("up", "-y", "k8s").out)
+
+    def test_the_size_limit_applies_to_each_document(self):
+        def stream(*sizes):
+            padding = "".join("---\n#" + "x" * size + "\n" for size in sizes)
+            return "apiVersion: v1\nkind: List\nitems: []\n---\n" + PROBED + padding
+        self.assertIn("web", self.jobs("-f", "-", stdin=stream(600_000, 600_000)))
+        for size, message in ((1 << 20, "all.yaml:10:1: this document is larger than 1 MiB"), (8 << 20, "than 8 MiB")):
+            self.write({"shop/large/all.yaml": stream(size)})
+            self.assertIn(message, self.shoal("config", "-f", "large", code=1).err)
+
+    def test_the_size_of_a_volume_is_ignored_in_a_compose_file_too(self):
+        text = "{services: {a: {image: a, volumes: ['d:/d']}}, volumes: {d: {driver_opts: {size: 1}}}}"
+        self.assertIn("ignored: volumes.d.driver_opts", self.shoal("config", "-f", "-", stdin=text).err)
 
     def test_config_prints_the_same_jobs_for_all_forms_of_input(self):
         jobs = self.jobs("k8s")

@@ -16,7 +16,8 @@ inline constexpr std::string_view kBuildPrivileges =
     "a build has only the privileges that the build tool grants by default";
 inline constexpr std::string_view kPlainVolumes =
     "there are no volume plugins; to survive the loss of a node, use 'x-shoal: {standby: true}' or "
-    "an NFS share";
+    "an NFS share: "
+    "'driver_opts: {type: nfs, device: \":/EXPORT\", o: addr=HOST}'";
 inline constexpr std::string_view kHandedOver =
     "the content is read on this machine and sent with the job";
 inline constexpr std::string_view kOfCoolify = "a Coolify extension";

@@ -271,6 +271,17 @@ private:
     std::size_t spent_ = 0;
 };
 
+// Returns the first line of a document that exceeds kFileMax, or 0.
+int line_of_large_document(std::string_view text) {
+    for (std::size_t start = 0, at = 0; at < text.size(); ++at) {
+        if (text[at] == '\n' && is_one_of(text.substr(at + 1, 4), {"---\n", "---\r", "--- "}))
+            start = at + 1;
+        if (at < start + kFileMax) continue;
+        return 1 + static_cast<int>(std::ranges::count(text.substr(0, start), '\n'));
+    }
+    return 0;
+}
+
 std::vector<Value> parse(const std::string& text, std::size_t documents_max) {
     std::istringstream in{text};
     YAML::Parser parser{in};
@@ -305,10 +316,16 @@ Value::Kind kind_of_plain(std::string_view text) {
     return Value::Kind::Text;
 }
 
-Checked<std::vector<Value>> parse_yaml_documents(const std::string& file,
-                                                 std::size_t documents_max) {
+Checked<std::vector<Value>> parse_yaml_documents(const std::string& file) {
     if (file.size() > kFileMax) return refuse({}, "larger than 1 MiB");
+    return parse_yaml_stream(file, 256);
+}
+
+Checked<std::vector<Value>> parse_yaml_stream(const std::string& file, std::size_t documents_max) {
+    if (file.size() > kStreamMax) return refuse({}, "larger than 8 MiB");
     const auto text = api::plain_text(file);
+    if (const int line = file.size() > kFileMax ? line_of_large_document(text) : 0; line != 0)
+        return refuse({line, 1}, "this document is larger than 1 MiB");
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text; save it as UTF-8");
     if (text.find('\0') != std::string::npos)
         return refuse({}, "not a text file: it contains a NUL byte");

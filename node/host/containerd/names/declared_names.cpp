@@ -32,6 +32,20 @@ void add_places(const std::string& host, const job::ServiceName& declared,
     }
 }
 
+// Adds "_PORT._PROTOCOL.NAME" for each named port.
+void add_named_places(const std::string& name, const std::string& host,
+                      const job::ServiceName& declared, catalog::Zone& zone) {
+    for (const job::ServicePort& port : declared.ports) {
+        if (port.name.empty()) continue;
+        const char* protocol = port.protocol == job::Protocol::Udp ? "._udp." : "._tcp.";
+        auto& places =
+            zone[std::string{"_"}.append(port.name).append(protocol).append(name)].places;
+        const catalog::PlaceRecord place{
+            .port = port.port, .host = host, .container_port = port.port};
+        if (places.empty() || places.back() != place) places.push_back(place);
+    }
+}
+
 }  // namespace
 
 void DeclaredNames::add(const std::string& service, const ServiceParts& parts) {
@@ -46,6 +60,9 @@ void DeclaredNames::add(const std::string& service, const ServiceParts& parts) {
             add_headless(name, parts, *address);
         } else {
             out_.services.push_back({name, *address});
+            for (const ServicePart* part : parts) {
+                add_named_places(name, forms.front(), part->declared, out_.tasks);
+            }
         }
         add_hosts(name, parts);
     }
@@ -112,6 +129,7 @@ void DeclaredNames::add_headless(const std::string& name, const ServiceParts& pa
         for (const NamedHost& host : part->hosts) {
             if (!host.replica || !address_of(host)) continue;
             add_places(host.name + domain, part->declared, records.places);
+            add_named_places(name, host.name + domain, part->declared, out_.tasks);
         }
     }
     out_.tasks[name] = std::move(records);

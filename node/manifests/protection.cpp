@@ -1,0 +1,52 @@
+// The annotation `x-shoal`, which holds the keys for standbys and backups of a Compose service.
+#include "node/compose/protection.h"
+
+#include "node/compose/yaml/yaml.h"
+#include "node/manifests/workload.h"
+
+#include <algorithm>
+
+namespace shoal::manifests {
+namespace {
+
+void read_protection_settings(const Value& settings, compose::Service& out, Report& report) {
+    const Field field{report, settings, {"its value"}, {}};
+    field.accept_keys("standby backup");
+    const auto policy = field["on_volume_node_loss"].choice("wait recreate standby");
+    if (policy == "recreate") out.job.on_volume_loss = job::OnVolumeLoss::Recreate;
+    if (policy == "standby") out.job.on_volume_loss = job::OnVolumeLoss::Standby;
+    report.report_unknown_keys();
+    if (!report.problems.empty()) return;
+    compose::check_keys(settings, {"services", out.name, "x-shoal"}, report.problems);
+    Value keys{Value::Kind::Map, {}};
+    keys.members.push_back({"x-shoal", {}, settings});
+    compose::read_protection({}, keys, out, report.problems, report.remarks);
+}
+
+}  // namespace
+
+void read_protection_annotation(Workload& workload) {
+    const Field outer = workload.object->root["metadata"]["annotations"].peek("x-shoal");
+    const Field inner = workload.metadata["annotations"].peek("x-shoal");
+    const Field& annotation = inner ? inner : outer;
+    if (!annotation) return;
+    if (outer && !say_the_same(outer.value(), annotation.value())) {
+        return outer.error("the pod template has another value; remove one of them");
+    }
+    // Kubernetes requires a string, but the hints of shoal's commands show a map.
+    const Value& value = annotation.value();
+    const auto settings = value.is_scalar() ? compose::parse_yaml(value.text) : value;
+    if (!settings) return annotation.error(settings.error().what);
+    if (!annotation.report().charge(cost_of(*settings), annotation.mark())) return;
+    Report own;  // Its places are within the string.
+    read_protection_settings(*settings, workload.service, own);
+    for (const auto& problem : own.problems.take()) {
+        annotation.error(problem.what);
+    }
+    const auto& mounts = workload.service.job.container.mounts;
+    if (std::ranges::count(mounts, job::MountKind::Volume, &job::Mount::kind) == 0) {
+        annotation.warn("the pod mounts no claim whose data shoal stores");
+    }
+}
+
+}  // namespace shoal::manifests
