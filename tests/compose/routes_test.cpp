@@ -33,6 +33,43 @@ std::string file_with_labels(const std::vector<std::string>& labels) {
         .dump();
 }
 
+std::string file_with_redirect(const std::string& regex, const std::string& replacement,
+                               const std::string& rule = "Host(`a.test`)") {
+    const std::string router = "traefik.http.routers.r.";
+    const std::string option = "traefik.http.middlewares.m.redirectregex.";
+    return file_with_labels({router + "rule=" + rule, router + "tls=true", router + "middlewares=m",
+                             option + "regex=" + regex, option + "replacement=" + replacement,
+                             option + "permanent=true"});
+}
+
+TEST(Routes, ARegexRedirectOfTraefikBecomesRoutes) {
+    const auto routes = [](const auto&... parts) {
+        return routes_of(loaded(file_with_redirect(parts...)).services.at(0));
+    };
+    const char* plain = "{'host':'a.test'}";
+    EXPECT_THAT(routes("^https://a.test/old", "https://b.test/new"),
+                ElementsAre("{'host':'a.test','path':'/"
+                            "old','prefix':true,'strip_path':true,'redirect':'https://b.test/new'}",
+                            plain));
+    EXPECT_THAT(
+        routes("https://(.*)/.well-known/(?:card|cal)dav", "https://$${1}/dav/"),
+        ElementsAre(HasSubstr("/.well-known/carddav"), HasSubstr("'https://a.test/dav/'"), plain));
+    EXPECT_THAT(routes(R"(^https?://(?:www\.)?(.+))", "https://$$1",
+                       "Host(`www.a.test`) || Host(`a.test`)"),
+                ElementsAre("{'host':'www.a.test','redirect':'https://a.test'}", plain));
+    EXPECT_THAT(
+        routes("^(https?://[^/]+/[a-z0-9_]+)$$", "$${1}/", "Host(`a.test`) && PathPrefix(`/app`)")
+            .at(0),
+        HasSubstr("'/app','exact':true,'strip_path':true,'redirect':'https://a.test/app/'"));
+    EXPECT_THAT(routes("^https://b.test/(.*)", "https://c.test/$$1"), ElementsAre(plain));
+    for (const char* regex : {"(.*).php$$", "^https://a.test/(.*)/edit", "^https://a.test/[0-9]+",
+                              "/admin", "^https://a.test/a.*", "(", "a)", "[", "a{2}", "\\"}) {
+        EXPECT_THAT(complaints(file_with_redirect(regex, "https://b.test/")),
+                    HasSubstr("only a fixed path"))
+            << regex;
+    }
+}
+
 TEST(Routes, AreReadWithTheirSecretsAndAreNotGivenToHooks) {
     const auto project = loaded(R"(
 services:

@@ -39,6 +39,11 @@ void apply_middleware(const std::string& reference, const TraefikContext& contex
                       Translation& out);
 
 inline constexpr const char* kRedirectsToHttps = "x-redirects";
+inline constexpr const char* kRegexRedirects = "x-regex-redirects";
+
+// Returns routes for the redirects that middlewares have listed in kRegexRedirects, and the route
+// itself unless all its requests are redirected.
+[[nodiscard]] std::vector<Json> with_redirects(Json route, Translation& out);
 
 // Returns the routes that together match a rule of Traefik, with `host`, `path`, `exact` and
 // `prefix`.

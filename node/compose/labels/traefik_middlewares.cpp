@@ -32,6 +32,7 @@ public:
     std::vector<std::string> read() {
         if (options_.empty()) refuse("", "this middleware is not defined by a label of this file");
         if (take("redirectscheme.scheme") == "https") route_[kRedirectsToHttps] = true;
+        read_redirect();
         read_prefixes();
         read_basic_auth();
         read_forward_auth();
@@ -74,6 +75,18 @@ private:
                            "', which a route has only once");
         }
         route_[key] = std::move(value);
+    }
+
+    void read_redirect() {
+        if (!options_.contains("redirectregex.regex") ||
+            !options_.contains("redirectregex.replacement"))
+            return;
+        if (route_.contains("strip_path")) refuse(".redirectregex", "it follows 'stripprefix'");
+        route_[kRegexRedirects].push_back(
+            {{"name", name_},
+             {"regex", take("redirectregex.regex")},
+             {"replacement", take("redirectregex.replacement")},
+             {"permanent", is_enabled(take("redirectregex.permanent"))}});
     }
 
     void read_prefixes() {

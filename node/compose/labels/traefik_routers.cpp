@@ -84,8 +84,10 @@ private:
             if (!has_tls && !redirects) route["tls"] = "off";
             route = with_middlewares(std::move(route), entry.middlewares, out_);
             route.erase(kRedirectsToHttps);
-            matches_.push_back(
-                {std::move(route), router, priority.value_or(rule.size()), priority.has_value()});
+            for (Json& one : with_redirects(std::move(route), out_)) {
+                matches_.push_back(
+                    {std::move(one), router, priority.value_or(rule.size()), priority.has_value()});
+            }
         }
     }
 
