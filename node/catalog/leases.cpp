@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace shoal::catalog {
@@ -37,12 +38,31 @@ bool is_lost(Instant now, const placement::View& view, const NodeId& node) {
     return peer != view.peers.end() && now - peer->second.since >= kTakenOverAfter;
 }
 
-// Some clients call even critical instances, so a container is listed only while its host responds.
-bool is_hidden(const placement::View& view, const Lease& lease) {
-    const auto peer = view.peers.find(lease.node);
-    const bool is_unreachable =
-        peer != view.peers.end() && peer->second.standing == Standing::Unreachable;
-    return trust_in(view, lease.node) == Trust::None || (lease.what.binding && is_unreachable);
+bool has_shut_down(const placement::View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() &&
+           facts->second.availability.departure == placement::Departure::Finished;
+}
+
+// Some clients call even critical instances. So the container of an absent node is listed only
+// while nothing but its agent is away, and until a replacement has registered.
+void hide_lost_containers(const placement::View& view, std::vector<const Lease*>& leases) {
+    const auto slot_of = [](const Registration& what) {
+        return std::tie(what.name, what.binding->job, what.binding->index);
+    };
+    std::set<decltype(slot_of({}))> served;
+    for (const Lease* lease : leases) {
+        const auto& what = lease->what;
+        if (what.binding && what.is_well() && view.is_present(lease->node))
+            served.insert(slot_of(what));
+    }
+    std::erase_if(leases, [&](const Lease* lease) {
+        const auto peer = view.peers.find(lease->node);
+        if (!lease->what.binding || peer == view.peers.end() || present(peer->second.standing))
+            return false;
+        return peer->second.standing != Standing::AgentDown || has_shut_down(view, lease->node) ||
+               served.contains(slot_of(lease->what));
+    });
 }
 
 // Of all that are there and can keep the whole registration, this node is the one that everybody
@@ -107,8 +127,9 @@ std::vector<const Lease*> current(const placement::View& view, const std::vector
                 const auto trust_b = trust_in(view, b->node);
                 return trust_a != trust_b ? trust_a > trust_b : comes_before(*a, *b);
             });
-        if (!is_hidden(view, **best)) out.push_back(*best);
+        if (trust_in(view, (*best)->node) != Trust::None) out.push_back(*best);
     }
+    hide_lost_containers(view, out);
     return out;
 }
 

@@ -42,6 +42,18 @@ TEST(Leases, OfAContainerStayWithItsNodeAndAreHiddenWithoutItsHost) {
     EXPECT_THAT(current(view_of(kOne, Standing::Unreachable), all), IsEmpty());
 }
 
+TEST(Leases, OfAContainerWithoutItsAgentAreHiddenAfterAShutdownOrAReplacement) {
+    std::vector<Lease> all{{kLost, api()}};
+    all[0].what.binding = Binding{.api = "consul", .job = "shop/api"};
+    auto view = view_of(kOne, Standing::AgentDown);
+    view.facts[kLost].availability.departure = placement::Departure::Finished;
+    EXPECT_THAT(current(view, all), IsEmpty());
+    all.push_back({kTwo, all[0].what});
+    all[1].what.id = "b2";
+    all[1].what.health = Health::Passing;
+    EXPECT_THAT(current(view_of(kOne, Standing::AgentDown), all), ElementsAre(&all[1]));
+}
+
 TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
     const std::vector<Lease> all{{kLost, api()}};
     std::size_t takers = 0;
