@@ -51,6 +51,14 @@ void describe_node(const Sources& sources, const NodeId& node, Instance& out) {
     if (facts != sources.view.facts.end()) out.zone = facts->second.zone;
 }
 
+// A container keeps serving while its agent restarts, and callers would avoid it for much longer.
+Trust trust_in_lease(const placement::View& view, const Lease& lease) {
+    const auto peer = view.peers.find(lease.node);
+    const bool restarts = peer != view.peers.end() && peer->second.announced &&
+                          peer->second.standing == Standing::AgentDown;
+    return restarts && lease.what.binding ? Trust::Full : trust_in(view, lease.node);
+}
+
 Registration as_listed(Registration what) {
     if (what.has_unhealthy_replica()) {
         const auto checks = what.checks();
@@ -80,7 +88,7 @@ std::vector<Instance> instances_of(const Sources& sources,
     auto needed = Trust::None;
     for (const Lease* lease : leases) {
         if (!lease->what.is_well() || lease->what.has_unhealthy_replica()) continue;
-        needed = std::min(needed, trust_in(sources.view, lease->node));
+        needed = std::min(needed, trust_in_lease(sources.view, *lease));
     }
     std::vector<Instance> out;
     for (const Lease* lease : leases) {
@@ -89,7 +97,7 @@ std::vector<Instance> instances_of(const Sources& sources,
         Instance instance{
             .slot = what.client_id(),
             .address = what.address,
-            .answers = what.is_well() && trust_in(sources.view, lease->node) == needed,
+            .answers = what.is_well() && trust_in_lease(sources.view, *lease) == needed,
             .state = what.maintenance ? kInMaintenance : std::string{to_string(what.health)},
             .since = what.since,
             .detail = what.output,

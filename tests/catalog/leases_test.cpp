@@ -1,6 +1,8 @@
 // Who goes on with what was registered with a node that is lost.
 #include "node/catalog/leases.h"
 
+#include "node/catalog/services.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -52,6 +54,19 @@ TEST(Leases, OfAContainerWithoutItsAgentAreHiddenAfterAShutdownOrAReplacement) {
     all[1].what.id = "b2";
     all[1].what.health = Health::Passing;
     EXPECT_THAT(current(view_of(kOne, Standing::AgentDown), all), ElementsAre(&all[1]));
+}
+
+TEST(Leases, OfAContainerStayHealthyWhileItsAgentRestarts) {
+    std::vector<Lease> all{{kLost, api()}, {kTwo, api()}};
+    all[0].what.binding = Binding{.api = "eureka", .job = "shop/api"};
+    all[1].what.id = "b2";
+    all[0].what.health = all[1].what.health = Health::Passing;
+    auto view = view_of(kOne, Standing::AgentDown);
+    for (const bool announced : {false, true}) {
+        view.peers.at(kLost).announced = announced;
+        EXPECT_EQ(registered({.view = view, .leases = all}).at(0).instances.at(0).answers,
+                  announced);
+    }
 }
 
 TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
