@@ -189,6 +189,37 @@ bool may_have_lost(store::StoreView store, const placement::View& view, const jo
     });
 }
 
+// The release of the project before the job's releases began to fail; 0 if none has failed since
+// its last good one. Only then is a record decoded.
+std::uint64_t release_before_failures(store::StoreView store, const job::Spec& spec) {
+    if (!spec.before) return 0;
+    const auto good = spec.before->release.number;
+    bool has_failures = false;
+    for (const StoredRecord& stored : current_records_of(store, spec.name)) {
+        has_failures |= good < stored.number && stored.number < spec.release.number;
+        if (!has_failures || stored.number != good) continue;
+        const auto record = placement::decode_release_record(stored.version->body.view());
+        if (record && record->until > good) return record->until - 1;
+    }
+    return 0;
+}
+
+// The numbers of the job's records that a rollback needs because other jobs of its project fail.
+std::set<std::uint64_t> needed_by_project(store::StoreView store, const placement::View& view,
+                                          const std::string& name,
+                                          const std::vector<StoredRecord>& records) {
+    std::set<std::uint64_t> out;
+    const std::string project{job::project_of(name)};
+    if (project.empty()) return out;
+    for (const auto& other : released_jobs(view, project)) {
+        const auto target = release_before_failures(store, *view.stored(other));
+        const auto found = std::ranges::find_if(
+            records, [&](const StoredRecord& record) { return record.number <= target; });
+        if (found != records.end()) out.insert(found->number);
+    }
+    return out;
+}
+
 }  // namespace
 
 job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish) {
@@ -298,20 +329,21 @@ Blob job_body(const placement::View& view, job::Spec stored) {
     return Blob{job::encode(stored)};
 }
 
-std::vector<store::Write> surplus_records(store::StoreView store, const placement::View& /*view*/,
+std::vector<store::Write> surplus_records(store::StoreView store, const placement::View& view,
                                           const std::string& name, WallTime wall) {
     std::vector<store::Write> out;
     const auto records = all_records_of(store, name);
     const store::Version* version = store.find(job::key_of(name));
     if (records.empty() || version == nullptr) return out;  // The job may still be on its way.
     const auto deleted = last_deletion_of(store, name);
-    std::uint64_t last_good = 0;
+    std::set<std::uint64_t> last_good;
     if (records.size() > kRecordsKept && !version->tombstone) {
         const auto spec = job::decode(version->body.view());
-        if (spec && spec->before) last_good = spec->before->release.number;
+        last_good = needed_by_project(store, view, name, records);
+        if (spec && spec->before) last_good.insert(spec->before->release.number);
     }
     for (std::size_t i = 0; i < records.size(); ++i) {
-        const bool is_wanted = i < kRecordsKept || records[i].number == last_good;
+        const bool is_wanted = i < kRecordsKept || last_good.contains(records[i].number);
         if (is_wanted && records[i].generation > deleted) continue;
         out.push_back(record_deletion(records[i], wall));
     }

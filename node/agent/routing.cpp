@@ -444,7 +444,8 @@ void Agent::tell_of_job(const store::EntryChanged& changed) {
         const auto key = std::string{kPermitPrefix} + job.job;
         errands_.push_back(store::Input{store::Publish{{{key, std::nullopt}}}});
     }
-    if (changed.winner.author == self_) {
+    // While the store is being loaded, the view lacks the other jobs that may need a record.
+    if (changed.winner.author == self_ && (!job.spec || placement_.view().jobs.contains(job.job))) {
         for (auto& deletion : surplus_records(store_, placement_.view(), job.job, wall_.time)) {
             errands_.push_back(store::Input{std::move(deletion)});
         }

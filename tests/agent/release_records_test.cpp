@@ -18,7 +18,12 @@ using ::testing::HasSubstr;
 
 // The jobs have no replicas and no restart policy, so their releases get no verdicts.
 struct RecordedReleases : testing::Test {
-    RecordedReleases() { (void)lone.starts(); }
+    RecordedReleases() {
+        auto facts = our_facts();
+        facts.level = kLevel;
+        (void)lone.synced(lone.step(Start{{"10.0.0.100", 7373}, false, facts, {1000}}));
+        (void)lone.synced(lone.step(RuntimeListed{}));
+    }
 
     static job::Spec service(const std::string& name, const std::string& image) {
         job::Spec out{.name = "shop/" + name, .replicas = 0, .restart = job::RestartPolicy::Never};
@@ -88,6 +93,31 @@ TEST_F(RecordedReleases, AreLimitedAndAMissingOneRefusesTheRollback) {
     const auto refused = plan(1);
     ASSERT_FALSE(refused);
     EXPECT_THAT(refused.error().detail, HasSubstr("shop/web had in release 1"));
+}
+
+TEST_F(RecordedReleases, KeepTheLastGoodReleaseOfTheProjectWhileOneJobFails) {
+    deploy({service("web", "good"), service("tick", "1")});
+    deploy({service("tick", "2")});
+    const job::Spec good = *lone.view().wish("shop/web");
+    deploy({service("web", "3"), service("tick", "3")});
+    // This node runs no replica, so the test names the last good version.
+    job::Spec failing = *lone.view().wish("shop/web");
+    failing.before = job::Before{.container = good.container,
+                                 .template_gen = good.template_gen,
+                                 .template_hash = good.template_hash,
+                                 .release = good.release};
+    (void)lone.synced(lone.step(ClientWrite{
+        .key = job::key_of("shop/web"), .body = Blob{job::encode(failing)}, .submission = {3, 3}}));
+    for (int version = 4; version <= 10; ++version) {
+        auto web = service("web", std::to_string(version));
+        web.restart = job::RestartPolicy::Always;
+        web.replicas = 1;
+        deploy({service("tick", std::to_string(version)), web});
+    }
+    EXPECT_THAT(numbers("web"), ElementsAre(10U, 9U, 8U, 7U, 6U, 5U, 1U));
+    lone.boots_again();
+    EXPECT_THAT(numbers("tick"), ElementsAre(10U, 9U, 8U, 7U, 6U, 5U, 2U));
+    EXPECT_EQ(plan().value().to.number, 2U);
 }
 
 TEST_F(RecordedReleases, BeginWithTheVersionThatAnOlderNodeAccepted) {
