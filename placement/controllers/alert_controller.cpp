@@ -253,6 +253,7 @@ void AlertController::raise_incidents(const job::Spec& spec, Effects& out) {
 }
 
 void AlertController::record(const std::string& note, Alert alert, Effects& out) {
+    if (!is_alert_sender(notes_, note, alert.kind)) return;
     Note addition;
     addition.alerts.push_back(std::move(alert));
     notes_.add(note, addition, out);

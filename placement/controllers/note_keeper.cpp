@@ -13,7 +13,6 @@ Instant NoteKeeper::synced_at() const {
 
 bool NoteKeeper::is_author(const std::string& job, Rank& rank, std::uint32_t level) const {
     rank.refresh(view_, job);
-    if (address_of_note(job)) level = kAddressLevel;
     return std::all_of(rank.above().begin(), rank.above().end(),
                        [&](const NodeId& node) { return view_.is_below(node, level); });
 }

@@ -47,8 +47,14 @@ bool is_disproved_run_alert(const Note& note, const Alert& alert) {
 
 }  // namespace
 
+bool is_alert_sender(const NoteKeeper& notes, const std::string& note, AlertKind kind) {
+    Rank rank;
+    const auto level = kind <= AlertKind::CertificateOk ? kAlertLevel : kProjectReleaseLevel;
+    return notes.is_author(note, rank, level) || SHOAL_MUTANT(EveryRankTells);
+}
+
 bool is_alert_sender(const NoteKeeper& notes, const std::string& note, Rank& rank) {
-    return notes.is_author(note, rank) || SHOAL_MUTANT(EveryRankTells);
+    return notes.is_author(note, rank, kLevel) || SHOAL_MUTANT(EveryRankTells);
 }
 
 const WebhookStatus* webhook_failure(const View& view, const std::string& name) {
@@ -62,7 +68,10 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
                                              std::optional<AlertKind> repeat, WallTime wall) const {
     const Webhook& webhook = view_.webhooks.at(name);
     if (const auto owner = webhook_of_note(note)) {
-        if (*owner != name || !repeat || webhook.heartbeat_ms == 0) return std::nullopt;
+        if (*owner != name || !repeat || webhook.heartbeat_ms == 0 ||
+            !is_alert_sender(notes_, note, AlertKind::Heartbeat)) {
+            return std::nullopt;
+        }
         Alert heartbeat = new_alert(view_, AlertKind::Heartbeat, "the cluster is running", wall);
         heartbeat.number = static_cast<std::uint64_t>(wall.ms);
         return heartbeat;
@@ -74,7 +83,8 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
         if (!lists_webhook(alert.webhooks, webhook.id) || !webhook.subscribes(alert.kind)) continue;
         const bool is_due = !lists_webhook(alert.told, webhook.id) ||
                             (renews && alert.kind >= *repeat && is_lasting_outage(latest, alert));
-        if (is_due && !is_outdated_outage(view_, alert) && !is_disproved_run_alert(latest, alert)) {
+        if (is_due && !is_outdated_outage(view_, alert) && !is_disproved_run_alert(latest, alert) &&
+            is_alert_sender(notes_, note, alert.kind)) {
             return alert;
         }
     }
@@ -117,8 +127,7 @@ void AlertOutbox::send_next(const std::string& name, Queue& queue, Instant now, 
     for (; !queue.order.empty(); queue.order.pop_front()) {
         const std::string& note = queue.order.front();
         const auto alert = next_alert(name, note, queue.items.at(note).repeat, wall);
-        Rank rank;
-        if (!alert || !is_alert_sender(notes_, note, rank)) {
+        if (!alert) {
             queue.items.erase(note);
             continue;
         }
