@@ -94,8 +94,10 @@ void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved) {
         if (!copy.linked) record.path.clear();
         forget_directory(record);
         const VolumeRecord* current = holder_record(step.view, id);
-        record.expires = current == nullptr ? WallTime{} : current->expires;
+        // A standby's expiry is as recent as its data. That of another copy may be long past.
+        if (copy.state != CopyState::Standby) record.expires = {};
         if (current == nullptr) continue;
+        record.expires = current->expires;
         record.job = current->job;
         if (copy.state == CopyState::Standby) record.opened_by = current->opened_by;
     }

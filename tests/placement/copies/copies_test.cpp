@@ -288,5 +288,19 @@ TEST_F(CopyGroups, AShortageOfStandbysIsExplained) {
     EXPECT_EQ(group.shortage, "node runs an older version of shoal; node runs no containers");
 }
 
+TEST_F(CopyRequests, AStandbyKeepsTheExpiryOfAHolderWhoseRecordsAreGone) {
+    auto spec = job_with_standby("preview", {"scratch"});
+    job::set_ttl(spec, 3'600'000, WallTime{1000});
+    world.submits(spec);
+    world.runs(minutes{1});
+    data = {"scratch", 0};
+    const std::size_t lost = world[0].view().holder(data) == world.id(0) ? 0 : 1;
+    const auto copy = standby().id;
+    world.dies(lost, Standing::Unreachable);
+    world.sees(1 - lost, VolumeSeen{world.id(lost), data, std::nullopt});
+    ASSERT_EQ(ask(1 - lost, {.action = CopyAction::Use, .copy = copy}), CopyStatus::Accepted);
+    EXPECT_EQ(world[1 - lost].view().volumes.at(data).at(world.id(1 - lost)).expires, spec.expires);
+}
+
 }  // namespace
 }  // namespace shoal::placement
