@@ -14,13 +14,27 @@ using std::chrono::seconds;
 constexpr Duration kTwinWindow = seconds{60};
 constexpr Duration kShowElsewhereEvery = seconds{5};
 
+// Whether the message may come from a suspect that does not hear this node, while no other member
+// can reach it instead. Such a suspect keeps sending pings and greetings.
+bool may_be_one_way(const Roster& roster, const Receive& receive) {
+    const Entry* sender = roster.find(receive.from);
+    return sender != nullptr && sender->claim->health == Health::Suspect &&
+           (std::holds_alternative<Ping>(receive.message) ||
+            std::holds_alternative<Join>(receive.message)) &&
+           std::ranges::none_of(roster.entries(), [&](const Entry& other) {
+               return &other != sender && is_present(other);
+           });
+}
+
 }  // namespace
 
 void Membership::on(Instant now, const Receive& receive, Effects& out) {
     if (!speaking_) return;
     if (receive.from != self()) {
-        if (hears_nobody()) believe_again(now);
-        unanswered_ = 0;
+        if (!may_be_one_way(roster_, receive)) {
+            if (hears_nobody()) believe_again(now);
+            unanswered_ = 0;
+        }
         std::visit([&](const auto& message) { hear(now, receive, message, out); }, receive.message);
         proof_of_life(now, receive, out);
         return;
@@ -72,7 +86,12 @@ void Membership::proof_of_life(Instant now, const Receive& from, Effects& out) {
         return;
     }
     entry->heard = Moment{now};
-    alive_again(now, *entry, out);
+    if (!may_be_one_way(roster_, from)) {
+        alive_again(now, *entry, out);
+    } else {
+        out.push_back(
+            Send{from.from, entry->claim->endpoint, Gossip{{without_proof(*entry->claim)}}});
+    }
     // The member speaks from another address than it has announced. Either it moved, and the news
     // is on its way, or a twin runs there, which nobody else would tell that it is one.
     if (from.source == entry->claim->endpoint || entry->claim->health != Health::Alive) return;

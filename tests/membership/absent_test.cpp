@@ -93,5 +93,18 @@ TEST_F(Absent, AreFoundBackByAConnectionAlone) {
     EXPECT_FALSE(told.empty());
 }
 
+TEST_F(AmongOthers, TheOnlyPeerIsUnreachableWhileItSpeaksButDoesNotHear) {
+    meet({kAnn});
+    for (Sequence second = 1; second < 30; ++second) {
+        (void)lone.waits(seconds{1});
+        const auto effects = lone.hears(kAnn, Ping{second});
+        if (second < 10) continue;
+        ASSERT_EQ(lone.standing(kAnn), Standing::Unreachable);
+        EXPECT_EQ(sent<Gossip>(effects).size(), 1U);
+    }
+    (void)lone.meets(kAnn, 2);
+    EXPECT_EQ(lone.standing(kAnn), Standing::Alive);
+}
+
 }  // namespace
 }  // namespace shoal::membership
