@@ -60,7 +60,8 @@ void AddressMachine::assess(const AddressStep& step) {
     const bool yields_at_once = !problem.empty();
     if (problem.empty()) {
         problem = step.host.is_settled ? step.host.gateway_fault
-                                       : "has not received the cluster state yet";
+                                       : "has not received the cluster state yet, and waits for it "
+                                         "up to 60 seconds after its start";
     }
     if (problem.empty()) served_at_ = step.now;
     state_.yields = yields_at_once || step.now >= served_at_ + kAddressYieldsAfter;

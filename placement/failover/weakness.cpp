@@ -131,10 +131,15 @@ Weakness without_witness(const View& view) {
 std::vector<Weakness> lost_addresses(const View& view, const NodeId& node) {
     std::vector<Weakness> out;
     for (const auto& [name, address] : view.addresses) {
-        if (!address.spec || survives_loss_of(view, address, node)) continue;
+        if (!address.spec) continue;
+        auto status = address_status(view, address);
+        if (status.holders.size() > 1 && std::ranges::count(status.holders, node) != 0) {
+            out.push_back({"address-split", name + ": " + address_conflict(view, status),
+                           "check the network between these nodes"});
+        }
+        if (survives_loss_of(view, address, node)) continue;
         auto weakness =
             too_few_nodes("address-lost", "no other node is ready to take " + name, view);
-        auto status = address_status(view, address);
         std::erase(status.fit, node);
         if (!status.fit.empty() && status.foreign.empty()) {
             weakness.detail += " without a majority";

@@ -81,6 +81,12 @@ std::string address_conflict(const View& view, const AddressStatus& status) {
 bool survives_loss_of(const View& view, const FloatingAddress& address, const NodeId& node) {
     const auto status = address_status(view, address);
     if (status.holder && *status.holder != node) return true;
+    // A drained node is not fit, but takes an address that nobody else answers for.
+    for (const auto& [other, state] : address.nodes) {
+        const bool is_spare = other != node && state.candidate && view.is_present(other) &&
+                              view.drained.contains(other);
+        if (is_spare && address.spec.value().uses_arp()) return status.foreign.empty();
+    }
     const std::size_t remaining = view.present_peers + (view.is_present(node) ? 0 : 1);
     return has_other_fit_node(status, node) &&
            (!needs_majority(address.spec.value()) || 2 * remaining > view.members());

@@ -25,7 +25,7 @@ struct AddressStatus {
 // A sentence about a foreign user or about several holders; empty if there is neither.
 [[nodiscard]] std::string address_conflict(const View& view, const AddressStatus& status);
 
-// Whether a fit node has or takes the address after that node has lost power.
+// Whether another node has or takes the address after that node has lost power.
 [[nodiscard]] bool survives_loss_of(const View& view, const FloatingAddress& address,
                                     const NodeId& node);
 

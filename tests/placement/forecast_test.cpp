@@ -162,5 +162,25 @@ TEST(Forecast, TheThirdLossOfTenWithinAMinuteIsBraked) {
     EXPECT_EQ(delay(), seconds{125});
 }
 
+TEST(Forecast, ADrainedNodeTakesAnAddressAndTwoHoldersAreAWeakness) {
+    View view{.self = kSelf};
+    view.see(kMorning, PeerChanged{kAnn});
+    auto& address = view.addresses["192.0.2.1"];
+    address = {AddressSpec{}, {{kSelf, {.fit = true, .holds = true}}, {kAnn, {.candidate = true}}}};
+    EXPECT_EQ(lost_addresses(view, kSelf).size(), 1U);
+    view.drained.insert(kAnn);
+    EXPECT_EQ(lost_addresses(view, kSelf).size(), 0U);
+    address.nodes[kAnn].holds = true;
+    EXPECT_EQ(lost_addresses(view, kSelf).at(0).code, "address-split");
+}
+
+TEST(Forecast, AdvisesToForgetARevokedNode) {
+    View view{.self = kSelf};
+    view.see(kMorning, PeerChanged{kAnn, Standing::Dead});
+    EXPECT_TRUE(too_few_nodes("", "", view).fix.starts_with("bring "));
+    view.see(kMorning, PeerChanged{.peer = kAnn, .standing = Standing::Dead, .revoked = true});
+    EXPECT_EQ(too_few_nodes("", "", view).fix, "shoal node forget " + to_short(kAnn));
+}
+
 }  // namespace
 }  // namespace shoal::placement

@@ -19,7 +19,8 @@ export function useForecast(where: string | undefined): Failover | undefined {
     void (async () => {
       while (where && !stop.signal.aborted) {
         await whileHidden();
-        setForecast(await request<Failover>({ path: where, signal: stop.signal }).catch(() => undefined));
+        const next = await request<Failover>({ path: where, signal: stop.signal }).catch(() => undefined);
+        if (!stop.signal.aborted) setForecast(next);
         await pause(FORECAST_INTERVAL_MS);
       }
     })();
@@ -32,7 +33,7 @@ export function Fixes({ weaknesses }: { weaknesses: Weakness[] }) {
   return (
     <>
       {weaknesses.map(({ job, detail, fix }) => (
-        <p key={`${job} ${detail}`} class="fix">
+        <p key={`${job} ${detail} ${fix}`} class="fix">
           {job ?? "Address"}: {detail}. Fix: <code>{fix}</code>
         </p>
       ))}
@@ -43,7 +44,7 @@ export function Fixes({ weaknesses }: { weaknesses: Weakness[] }) {
 function Summary({ forecast: { jobs, weaknesses } }: { forecast: NodeFailover }) {
   const down = jobs.filter((job) => TONES[job.outcome] === "bad").length;
   if (down > 0) return <State tone="wait" is={`${counted(down, "service")} would be down`} />;
-  if (weaknesses.length > 0) return <State tone="wait" is="data or an address would be lost" />;
+  if (weaknesses.length > 0) return <State tone="wait" is="data or an address is at risk" />;
   const gap = Math.max(0, ...jobs.filter((job) => job.outcome !== "continues").map((job) => job.after_ms ?? 0));
   return <>{gap > 0 ? `all services restart within about ${gap / 1000}s` : "no service stops"}</>;
 }
@@ -55,7 +56,7 @@ export function NodeForecast({ node, all }: { node: string; all: Failover }) {
   const forecast = (own ?? all).nodes.find((one) => one.node === node);
   if (!forecast && !isOmitted) return null;
   return (
-    <details class="forecast" onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details class="forecast" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         If it fails{forecast && ": "}
         {forecast && <Summary forecast={forecast} />}
