@@ -18,6 +18,23 @@ Result<EntryBody> verified_entry(const std::string& key, ByteView value, const S
     return entry;
 }
 
+Result<EntryBody> unverified_entry(ByteView value) {
+    const auto outer = decode_signed(value);
+    if (!outer) return fail(outer.error());
+    return decode_entry(outer->body.view());
+}
+
+Result<ValidEntry> unless_ended(const MemberList& list, EntryBody entry, const Signer& signer) {
+    const NodeId author = signer.id_of(entry.by);
+    if (list.exclusion_of(author) != Exclusion::None) {
+        return fail(Errc::Denied, "the node that signed the entry is not a member");
+    }
+    if (!list.covers_revocations(entry.after) && !SHOAL_MUTANT(TokenOutlivesEpoch)) {
+        return fail(Errc::Denied, "the entry was signed without knowledge of every revocation");
+    }
+    return ValidEntry{author, std::move(entry.payload)};
+}
+
 }  // namespace
 
 Result<Bytes> sign_entry(const MemberList& list, const std::string& key, Blob payload,
@@ -36,22 +53,24 @@ Result<ValidEntry> open_entry(const MemberList& list, const std::string& key, By
                               const Signer& signer) {
     auto entry = verified_entry(key, value, signer);
     if (!entry) return fail(entry.error());
-    const NodeId author = signer.id_of(entry->by);
-    if (list.exclusion_of(author) != Exclusion::None) {
-        return fail(Errc::Denied, "the node that signed the entry is not a member");
-    }
-    if (!list.covers_revocations(entry->after) && !SHOAL_MUTANT(TokenOutlivesEpoch)) {
-        return fail(Errc::Denied, "the entry was signed without knowledge of every revocation");
-    }
-    return ValidEntry{author, std::move(entry->payload)};
+    return unless_ended(list, std::move(*entry), signer);
+}
+
+std::optional<Blob> unverified_payload(const MemberList& list, ByteView value,
+                                       const Signer& signer) {
+    auto entry = unverified_entry(value);
+    if (!entry) return std::nullopt;
+    auto valid = unless_ended(list, std::move(*entry), signer);
+    if (!valid) return std::nullopt;
+    return std::move(valid->payload);
 }
 
 std::optional<EndedEntry> open_ended_entry(const MemberList& list, const std::string& key,
                                            ByteView value, const Signer& signer) {
-    auto entry = verified_entry(key, value, signer);
+    auto entry = unverified_entry(value);
     if (!entry) return std::nullopt;
     const auto ended = list.first_revocation_after(entry->after);
-    if (!ended) return std::nullopt;
+    if (!ended || !verified_entry(key, value, signer)) return std::nullopt;
     return EndedEntry{std::move(entry->payload), *ended};
 }
 

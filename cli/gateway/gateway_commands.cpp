@@ -38,16 +38,17 @@ Outcome<Exit> write_gateway_api(Context& context, Request request, const std::st
 Outcome<View> gateway_settings(Context& context) {
     const auto gateway = read_gateway_api(context, "show the gateway", "/v1/gateway");
     if (!gateway) return failed(gateway.error());
+    const auto state = text_at(*gateway, "state");
     const auto error = text_at(*gateway, "error");
     Table table;
-    table.row({{"state"}, {text_at(*gateway, "state") + (error.empty() ? "" : ": " + error)}});
+    table.row({{"state"}, {state + (error.empty() ? "" : ": " + error)}});
     const Json& settings = member(*gateway, "settings");
     for (const auto& setting : settings.items()) {
         const auto value = text_at(settings, setting.key().c_str());
         table.row(
             {{setting.key()}, {setting.key() == "acme-ca" && !value.empty() ? "(set)" : value}});
     }
-    return View{*gateway, {text_at(*gateway, "state")}, context.printed(table), {}};
+    return View{*gateway, {state}, context.printed(table), {}};
 }
 
 Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& words) {
@@ -69,8 +70,13 @@ Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& 
         settings[name] = *value;
     }
     request.body.emplace(Json{{"settings", std::move(settings)}});
-    return write_gateway_api(context, std::move(request), "settings",
-                             "the settings of the gateway are saved");
+    const auto answer = write(context, std::move(request));
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    for (const auto& warning : texts_at(*answer, "warnings")) {
+        warn(context, warning);
+    }
+    show_written(context, *answer, "settings", "the settings of the gateway are saved");
+    return Exit::Ok;
 }
 
 Outcome<View> certificate_list(Context& context) {

@@ -29,7 +29,8 @@ class ProviderSettings(BackupTest):
         for value in ("a.example", "a.example:../sh", "*.a.example:p", "a.example:p:", "a.example:p,A.example:q"):
             self.fails(a, "expected ZONE:PROVIDER", "gateway", "set", "acme-dns=" + value)
         self.fails(a, "private name", "gateway", "set", "acme-dns=shop.lan:p")
-        self.ok(a, "gateway", "set", "acme-dns=hop.example:p")
+        self.assertIn("warning: on a, the provider 'p' is not installed",
+                      self.ok(a, "gateway", "set", "acme-dns=hop.example:p"))
         self.fails(a, "acme-dns=ZONE:PROVIDER", *WILDCARD)
         self.set_zones(a)
         self.ok(a, *WILDCARD)

@@ -70,5 +70,15 @@ TEST(SignedEntries, HaveALimitedSize) {
     EXPECT_FALSE(sign_entry(MemberList{}, "access/ci", large, any_signer()).has_value());
 }
 
+TEST(SignedEntries, CanBeCountedWithoutTheirSignatureUntilTheyEnd) {
+    MemberList list = list_of_three();
+    Bytes value = entry_by(kBob, list);
+    value.back() = 1;
+    EXPECT_EQ(unverified_payload(list, value, any_signer()), to_blob("deploy"));
+    (void)offer(list, revocation_after(list.heads()));
+    EXPECT_FALSE(unverified_payload(list, value, any_signer()).has_value());
+    EXPECT_FALSE(open_ended_entry(list, "access/ci", value, any_signer()).has_value());
+}
+
 }  // namespace
 }  // namespace shoal::trust

@@ -6,9 +6,9 @@
 #include "node/base/ascii.h"
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/required_level.h"
 #include "node/host/http/admission.h"
 #include "node/host/sys/lowered_limit.h"
-#include "placement/model/level.h"
 #include "trust/signed_entry.h"
 
 #include <sodium.h>
@@ -68,6 +68,19 @@ std::uint32_t level_of_grant(const access::Grant& grant) {
     return access::has_project_pattern(grant) ? kProjectReleaseLevel : kAccessLevel;
 }
 
+// Only for counting and removing tokens. A thousand signatures would block the loop.
+std::vector<access::TokenRecord> unverified_access_tokens(const Member& member) {
+    std::vector<access::TokenRecord> out;
+    for (const auto& name : stored_token_names(member, access_token_key(""))) {
+        const Blob& body = member.cluster().store().find(access_token_key(name))->body;
+        const auto payload = trust::unverified_payload(member.cluster().trust().list(), body.view(),
+                                                       member.signer());
+        auto record = payload ? token_record_in(*payload, name) : std::nullopt;
+        if (record) out.push_back(std::move(*record));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::vector<std::string> stored_token_names(const Member& member, const std::string& prefix) {
@@ -121,10 +134,7 @@ std::size_t access_token_limit() {
 }
 
 std::size_t count_access_tokens(const Member& member) {
-    // Reading a token verifies its signature, which is too slow for every status request.
-    const auto stored = stored_token_names(member, access_token_key("")).size();
-    if (stored < access_token_limit() / 2) return stored;
-    auto tokens = all_access_tokens(member);
+    auto tokens = unverified_access_tokens(member);
     std::erase_if(tokens, [&](const auto& one) { return one.has_expired(member.clock().wall()); });
     return tokens.size();
 }
@@ -147,26 +157,23 @@ void remove_ended_tokens(Member& member, const std::string& prefix) {
 void remove_expired_access_tokens(Member& member) {
     remove_ended_tokens(member, access_token_key(""));
     const WallTime yesterday{member.clock().wall().ms - kEndedTokenKeptMs};
-    for (const auto& name : stored_token_names(member, access_token_key(""))) {
-        // This saves verifying the signatures of recent tokens.
-        if (member.cluster().store().find(access_token_key(name))->wall > yesterday) continue;
-        const auto token = find_access_token(member, name);
-        if (!token || !token->has_expired(yesterday)) continue;
-        write_access_token(member, name, std::nullopt, {}, [](const auto& /*written*/) {});
+    for (const auto& token : unverified_access_tokens(member)) {
+        if (!token.has_expired(yesterday)) continue;
+        write_access_token(member, token.grant.name, std::nullopt, {},
+                           [](const auto& /*written*/) {});
     }
 }
 
 OperationResult<void> check_new_access_token(const Member& member, const access::Grant& grant) {
     const auto& name = grant.name;
-    const auto common = placement::common_level(member.cluster().view(), member.clock().now());
-    if (common.held_by && common.level < level_of_grant(grant)) {
-        const auto node = display_name(member.cluster(), *common.held_by);
-        return reject(
-            Errc::Conflict,
-            "node " + node + " runs an older shoal, which does not support access tokens" +
-                (common.level < kAccessLevel ? "" : " for a prefix or for over 16 projects"),
-            "upgrade " + node + " first");
+    const Instant now = member.clock().now();
+    const std::string lack = "does not support access tokens";
+    auto supported = require_level(member.cluster(), now, kAccessLevel, lack);
+    if (supported) {
+        supported = require_level(member.cluster(), now, level_of_grant(grant),
+                                  lack + " for a prefix or for over 16 projects");
     }
+    if (!supported) return supported;
     if (find_access_token(member, name)) {
         return reject(Errc::Conflict, "the access token '" + name + "' exists already",
                       "to replace it, remove it first: shoal access rm " + name);

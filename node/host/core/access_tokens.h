@@ -36,7 +36,7 @@ struct IssuedToken {
 [[nodiscard]] OperationResult<void> check_new_access_token(const Member& member,
                                                            const access::Grant& grant);
 
-// The tokens that have not expired. Below half of the limit, it may count some more.
+// The tokens that have not expired.
 [[nodiscard]] std::size_t count_access_tokens(const Member& member);
 [[nodiscard]] std::size_t access_token_limit();
 

@@ -105,10 +105,9 @@ void remove_access_token(const Call& call) {
         return call.respond(
             not_found("there is no access token '" + call.name + "'", "shoal access ls"));
     }
-    for (const auto& token : all_access_tokens(call.member())) {
-        if (!access::is_session_of(token.grant.name, call.name)) continue;
-        write_access_token(call.member(), token.grant.name, std::nullopt, {},
-                           [](const auto& /*written*/) {});
+    for (const auto& name : stored_token_names(call.member(), access_token_key(""))) {
+        if (!access::is_session_of(name, call.name)) continue;
+        write_access_token(call.member(), name, std::nullopt, {}, [](const auto& /*written*/) {});
     }
     write_access_token(call.member(), call.name, std::nullopt, *options,
                        answering(call, "name", call.name));

@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/required_level.h"
 #include "node/host/features/addresses/feature.h"
 #include "node/host/network/rules/ipv4.h"
 #include "node/host/router/answers.h"
@@ -10,7 +11,6 @@
 #include "node/job/provider_name.h"
 #include "node/job/text.h"
 #include "node/job/words.h"
-#include "placement/model/level.h"
 #include "placement/rules/address_status.h"
 #include "placement/rules/slots.h"
 
@@ -141,14 +141,9 @@ Result<AddressSpec> requested_spec(const Call& call) {
 
 OperationResult<void> check_new_address(const Call& call) {
     const auto& cluster = call.member().cluster();
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (common.held_by && common.level < placement::kAddressLevel) {
-        const auto name = display_name(cluster, *common.held_by);
-        return reject(
-            Errc::Conflict,
-            "node " + name + " runs an older shoal, which does not support floating addresses",
-            "upgrade " + name + " first");
-    }
+    auto supported = require_level(cluster, call.clock().now(), placement::kAddressLevel,
+                                   "does not support floating addresses");
+    if (!supported) return supported;
     for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left || member.claim.endpoint.ip != call.name) continue;
         return reject(Errc::Conflict,

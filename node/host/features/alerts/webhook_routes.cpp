@@ -2,7 +2,7 @@
 
 #include "node/base/alert_names.h"
 #include "node/base/ascii.h"
-#include "node/host/core/node_names.h"
+#include "node/host/core/required_level.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/alerts/webhook_url.h"
 #include "node/host/router/answers.h"
@@ -10,7 +10,6 @@
 #include "node/host/router/requests.h"
 #include "placement/controllers/alert_conditions.h"
 #include "placement/controllers/outbox.h"
-#include "placement/model/level.h"
 
 #include <fmt/format.h>
 
@@ -120,13 +119,9 @@ Result<Webhook> webhook_of_call(const Call& call) {
 
 OperationResult<void> check_new_webhook(const Call& call) {
     const auto& cluster = call.member().cluster();
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (common.held_by && common.level < placement::kAlertLevel) {
-        const auto name = display_name(cluster, *common.held_by);
-        return reject(Errc::Conflict,
-                      "node " + name + " runs an older shoal, which does not support webhooks",
-                      "upgrade " + name + " first");
-    }
+    auto supported = require_level(cluster, call.clock().now(), placement::kAlertLevel,
+                                   "does not support webhooks");
+    if (!supported) return supported;
     if (cluster.view().webhooks.size() < placement::kWebhooksMax) return {};
     return reject(Errc::Conflict,
                   fmt::format("a cluster has at most {} webhooks", placement::kWebhooksMax),

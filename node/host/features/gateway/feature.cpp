@@ -33,7 +33,7 @@ constexpr auto kGatewayRoutes = std::to_array<Route>({
     {"GET", "/v1/certificates/ca", Who::Member, "", "", "pem:text", "returns the certificate of the cluster's CA", gateway::show_ca},
     {"POST", "/v1/certificates/{host}/renew", Who::Member, kOfWrite, "{}", "Written host:text", "requests a new certificate from the ACME CA", gateway::renew_certificate},
     {"GET", "/v1/gateway", Who::Member, "", "", "state:text error:text settings:{text}", "returns the settings of the gateway, and its state on this node", gateway::show_gateway},
-    {"PUT", "/v1/gateway", Who::Member, kOfWrite, "settings:{text}", "Written name:text", "changes settings of the gateway; an empty value restores the default", gateway::put_settings},
+    {"PUT", "/v1/gateway", Who::Member, kOfWrite, "settings:{text}", "Written name:text warnings?:[text]", "changes settings of the gateway; an empty value restores the default", gateway::put_settings},
 });
 
 // clang-format on

@@ -1,15 +1,16 @@
 #include "node/gateway/admission.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/required_level.h"
 #include "node/host/features/gateway/handlers.h"
 #include "node/host/features/gateway/snapshot.h"
 #include "node/host/features/gateway/stored.h"
+#include "node/host/providers/provider.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/lowered_limit.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
-#include "placement/model/level.h"
 
 namespace shoal::host::gateway {
 namespace {
@@ -65,6 +66,17 @@ http::Response bad_range(const std::string& text) {
                                       "' is not an address or a range, such as 203.0.113.0/24");
 }
 
+// These are no errors, because other nodes may have the providers.
+std::set<std::string> provider_warnings(const Member& member, const Settings& settings) {
+    std::set<std::string> out;
+    const auto node = "on " + display_name(member.cluster(), member.cluster().self()) + ", ";
+    for (const auto& zone : settings.acme_dns) {
+        const auto program = providers::find_program({zone.provider, member.birth().provider_dir});
+        if (!program) out.insert(node + program.error().detail);
+    }
+    return out;
+}
+
 // Writes both entries of the settings, one after the other.
 void write_with_dns_zones(const Call& call, const Settings& settings) {
     const auto options = write_options_of(call.request);
@@ -79,9 +91,14 @@ void write_with_dns_zones(const Call& call, const Settings& settings) {
                      completing(member.cluster(), id, "settings", std::move(done)));
     };
     const auto zones = to_blob(shoal::gateway::setting_texts(settings).at("acme-dns"));
+    const WriteCallback respond =
+        [send = call.respond,
+         warnings = provider_warnings(call.member(), settings)](const auto& written) {
+            send(answer_write(written, "name", "settings", {{"warnings", warnings}}));
+        };
     write(kSettingsKey, encode_settings(settings), options->submission,
-          [write, zones, id = options->submission, respond = answering(call, "name", "settings")](
-              const OperationResult<WriteReceipt>& written) {
+          [write, zones, id = options->submission,
+           respond](const OperationResult<WriteReceipt>& written) {
               if (!written) return respond(written);
               write(kDnsZonesKey, zones, id, respond);
           });
@@ -91,19 +108,14 @@ void write_with_dns_zones(const Call& call, const Settings& settings) {
 OperationResult<void> check_levels(const Call& call, const Settings& settings,
                                    const Settings& changes) {
     const ClusterView& cluster = call.member().cluster();
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (!common.held_by) return {};
-    const auto name = display_name(cluster, *common.held_by);
     // An older node would store the keys of the certificates without encryption.
-    if (!settings.ui.empty() && common.level < kGatewayLevel) {
-        return reject(Errc::Conflict, "node " + name + " runs an older shoal, which has no gateway",
-                      "upgrade " + name + " first");
-    }
+    auto supported = require_level(cluster, call.clock().now(), kGatewayLevel, "has no gateway");
+    if (!settings.ui.empty() && !supported) return supported;
     const auto newer = shoal::gateway::newer_setting(changes);
-    if (newer.empty() || common.level >= kProjectReleaseLevel) return {};
-    return reject(Errc::Conflict,
-                  newer + ": node " + name + " runs an older shoal, which ignores it",
-                  "upgrade " + name + " first");
+    if (newer.empty()) return {};
+    supported = require_level(cluster, call.clock().now(), kProjectReleaseLevel, "ignores it");
+    if (!supported) supported.error().detail = newer + ": " + supported.error().detail;
+    return supported;
 }
 
 }  // namespace

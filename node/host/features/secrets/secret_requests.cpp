@@ -5,11 +5,10 @@
 #include "node/api/content.h"
 #include "node/base/ascii.h"
 #include "node/host/core/member.h"
-#include "node/host/core/node_names.h"
+#include "node/host/core/required_level.h"
 #include "node/host/identity/limited_secret.h"
 #include "node/host/router/field_reader.h"
 #include "node/job/text.h"
-#include "placement/model/level.h"
 #include "placement/rules/slots.h"
 
 namespace shoal::host {
@@ -77,12 +76,8 @@ OperationResult<void> check_new_secret(const Call& call) {
     if (!owned) return reject(owned.error());
     // An older node would store the entry without encryption, and could not run the jobs that use
     // it.
-    const auto common = placement::common_level(cluster.view(), call.clock().now());
-    if (!common.held_by || common.level >= placement::kSecretLevel) return {};
-    const auto name = display_name(cluster, *common.held_by);
-    return reject(Errc::Conflict,
-                  "node " + name + " runs an older shoal, which does not support secrets",
-                  "upgrade " + name + " first");
+    return require_level(cluster, call.clock().now(), placement::kSecretLevel,
+                         "does not support secrets");
 }
 
 // The members that match, present or not, so that a node keeps a secret that is rotated while it
