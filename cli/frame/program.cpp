@@ -185,6 +185,7 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
         const auto selected =
             select_target(world_, {words_.context, traits.this_machine && !asks_cluster}, settings);
         if (!selected) return failed(selected.error());
+        if (!traits.this_machine && !traits.this_node) defer_stalled_addresses(settings);
     }
     Context context{world_, *flags, Client{std::move(settings)}, tail_};
     warn_of_unencrypted_token(context);

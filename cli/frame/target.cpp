@@ -98,4 +98,23 @@ Outcome<void> select_target(const World& world, const TargetRequest& request,
     return target_context(world, *name, settings);
 }
 
+void defer_stalled_addresses(Client::Settings& settings) {
+    const auto patience = std::min(settings.timeout, std::chrono::milliseconds{3000});
+    auto& all = settings.addresses;
+    auto next = all.begin();
+    // A login with ssh may be waiting for a person.
+    for (auto left = all.size(); left > 1 && !std::holds_alternative<SshAddress>(*next); --left) {
+        Connection connection{*next, settings.bearer_for(*next), settings.ca_file};
+        const auto began = std::chrono::steady_clock::now();
+        if (connection.exchange({.target = "/v1/status", .timeout = patience})) return;
+        if (std::chrono::steady_clock::now() - began < patience / 2) {
+            ++next;  // The client reports a refusal itself.
+        } else {
+            settings.notice(to_string(*next) +
+                            ": no answer in time; trying the other addresses first");
+            std::rotate(next, next + 1, all.end());
+        }
+    }
+}
+
 }  // namespace shoal::cli

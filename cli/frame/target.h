@@ -24,4 +24,8 @@ struct TargetRequest {
 [[nodiscard]] Outcome<void> select_target(const World& world, const TargetRequest& request,
                                           Client::Settings& settings);
 
+// Moves the leading addresses that do not answer promptly to the end of the list. No request of the
+// command has been sent to them, so none can take effect twice.
+void defer_stalled_addresses(Client::Settings& settings);
+
 }  // namespace shoal::cli

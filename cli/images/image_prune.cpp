@@ -55,11 +55,14 @@ void add_pruned(View& view, const std::string& node, const Pruned& pruned) {
 }
 
 // The answering node comes first, so that it removes the names before older nodes are asked.
-std::vector<ClusterNode> nodes_to_prune(const Context& context, std::vector<ClusterNode> nodes,
+std::vector<ClusterNode> nodes_to_prune(Context& context, std::vector<ClusterNode> nodes,
                                         bool all) {
     std::erase_if(nodes, [&](const ClusterNode& node) {
         // With --node, that node itself has answered, by whichever of its names it was called.
-        return node.standing != "alive" || (!context.flags.node.empty() && !node.self);
+        if (node.standing == "left" || (!context.flags.node.empty() && !node.self)) return true;
+        if (node.standing == "alive") return false;
+        warn(context, node.name + " is " + node.standing + ", so its images are not removed");
+        return true;
     });
     const auto self = std::ranges::find_if(nodes, &api::Node::self);
     if (all && self != nodes.end()) std::iter_swap(nodes.begin(), self);

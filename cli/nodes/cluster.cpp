@@ -187,14 +187,14 @@ void add_cluster_commands(Program& program) {
     auto secure = std::make_shared<bool>(false);
     program
         .command(root, "init", "create a new cluster on this node",
-                 [secure](Context& context) { return init(context, *secure); })
+                 [secure](Context& context) { return init(context, *secure); }, {.this_node = true})
         .add_flag("--secure", *secure,
                   "keep a member list, so that nodes and join tokens can be revoked; releases "
                   "0.1.0 and 0.2.0 cannot join");
     auto arguments = std::make_shared<LeaveArguments>();
-    auto leaving =
-        program.command(root, "leave", "remove this node from its cluster permanently",
-                        [arguments](Context& context) { return leave(context, *arguments); });
+    auto leaving = program.command(
+        root, "leave", "remove this node from its cluster permanently",
+        [arguments](Context& context) { return leave(context, *arguments); }, {.this_node = true});
     leaving.add_flag("--now", arguments->now,
                      "kill containers instead of moving and stopping them gracefully");
     leaving
@@ -204,7 +204,8 @@ void add_cluster_commands(Program& program) {
                     "30s)")
         .type_name("DURATION");
     program.command(root, "reset",
-                    "delete this node's cluster state so that it can join another cluster", reset);
+                    "delete this node's cluster state so that it can join another cluster", reset,
+                    {.this_node = true});
 }
 
 }  // namespace shoal::cli

@@ -8,6 +8,7 @@
 #include "cli/nodes/programs.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/responses/hosts.h"
 
 #include <fmt/format.h>
 
@@ -108,6 +109,26 @@ Outcome<Answer> local_status(Context& context) {
                                 .timeout = context.flags.timeout.value_or(kDoctorPatience)});
 }
 
+// Volumes and images may have disks of their own, which the agent measures.
+void add_filling_disks(Context& context, std::vector<Check>& checks) {
+    const auto answer =
+        context.client.call({.path = "/v1/stats",
+                             .query = {{"hosts", "true"}},
+                             .timeout = context.flags.timeout.value_or(kDoctorPatience)});
+    if (!answer) return;
+    for (const auto& host : api::read_response<api::HostStats>(answer->body).hosts) {
+        for (const auto& disk : host.disks) {
+            if (disk.use == "data" || (!disk.low_space && !disk.low_inodes)) continue;
+            checks.push_back({disk.use + "-disk", Check::State::Warning,
+                              fmt::format("only {} free under {}",
+                                          disk.low_space ? human_size(disk.free_bytes)
+                                                         : counted(disk.free_inodes, "inode"),
+                                          disk.path),
+                              "remove files there, or enlarge the disk"});
+        }
+    }
+}
+
 Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     if (arguments.failover) return forecast_failover(context, arguments.node);
     if (!arguments.node.empty()) {
@@ -138,6 +159,7 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     if (!patient.silence) {
         const auto writers = docker_writer_checks(context);
         checks.insert(checks.end(), writers.begin(), writers.end());
+        add_filling_disks(context, checks);
     }
     print(view_of(context, checks), context.flags.shape, context.world.out);
     const bool sick = std::ranges::any_of(

@@ -227,9 +227,10 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
 
 void add_join_command(Program& program) {
     auto arguments = std::make_shared<JoinArguments>();
-    auto command = program.command(
-        program.root(), "join", "join this node to an existing cluster",
-        [arguments](Context& context) { return join_cluster(context, *arguments); });
+    auto command =
+        program.command(program.root(), "join", "join this node to an existing cluster",
+                        [arguments](Context& context) { return join_cluster(context, *arguments); },
+                        {.this_node = true});
     command
         .add_option(
             "ADDR", arguments->seeds,

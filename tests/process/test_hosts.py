@@ -1,5 +1,6 @@
 """The disks, memory, load and address of a node's host. The agents have mounts or a network of their own."""
 import os
+import signal
 import subprocess
 from pathlib import Path
 
@@ -61,6 +62,34 @@ class Disks(FacesTest):
             (disk / str(number)).unlink()
         until(lambda: ops.alerts("disk.ok", 200) and not warnings(a, "disk-filling"), "the problem ends", a, b)
         self.assertEqual(team.requests, [])
+
+    def test_a_restart_between_the_two_thresholds_keeps_the_warning(self):
+        a = self.node("a")
+        size = Path(a.dir, "filled")
+        mount = 'mount -t tmpfs -o size=1000k none "$0" && fallocate -l $(cat "$1") "$0/f" && shift && exec "$@"'
+        self.joined(a)
+        os.makedirs(f"{a.data}/volumes", exist_ok=True)
+        a.inside = [*UNSHARE, "--mount", "sh", "-c", mount, f"{a.data}/volumes", str(size)]
+        for filled in ("950k", "888k"):
+            a.terminate()
+            size.write_text(filled)
+            a.start()
+            self.shows(a, ("status",), "node a is running out of disk space for volumes")
+
+
+class AbsentAgents(FacesTest):
+    def test_a_stalled_agent_is_asked_last_and_a_prune_names_it(self):
+        a, b = self.cluster("a", "b")
+        both = {"SHOAL_ADDR": f"unix://{a.socket},unix://{b.socket}"}
+        a.signal(signal.SIGSTOP)
+        ran = b.cli("node", "ls", env=both)
+        self.assertIn("b*", ran.out, ran)
+        self.assertIn("trying the other addresses first", ran.err)
+        self.assertEqual(b.cli("leave", "-y", "--timeout", "300ms", env=both).code, 5)
+        self.assertEqual(status(b)["state"], "member")
+        a.kill()
+        self.shows(b, ("node", "ls"), "agent-down")
+        self.assertIn("so its images are not removed", b.cli("image", "prune", "--all", "-y").err)
 
 
 class Addresses(FacesTest):

@@ -39,6 +39,14 @@ void announce_release(const std::string& name, const ClusterView& cluster, Conta
     }
 }
 
+std::string stored_disk_warning(store::StoreView store) {
+    const auto& records = store.own_log().records();
+    const auto found = records.find(agent::kSelfFact);
+    if (found == records.end()) return {};
+    const auto facts = placement::decode_facts(found->second.record.value.view());
+    return facts ? facts->disk_warning : std::string{};
+}
+
 }  // namespace
 
 Member::Member(const Dependencies& dependencies, Birth birth, Events events)
@@ -119,6 +127,7 @@ Result<void> Member::open(const Secret& key) {
     if (birth_.returns) {
         if (auto listening = peers_->start(); !listening) return listening;
     }
+    space_->resume(stored_disk_warning(cluster().store()));
     reporter_.set_remembering(true);
     const auto found = volumes::list(birth_.volume_path);
     machine_->feed(agent::Start{

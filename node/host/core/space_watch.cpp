@@ -60,6 +60,13 @@ double percent_free(const api::DiskUsage& disk) {
     return percent_free(disk.free_bytes, std::min(disk.size_bytes, kCountedBytesMax));
 }
 
+// The reverse of filling_warning(), for one disk.
+api::DiskUsage shortages_in(const std::string& warning, const std::string& use) {
+    const auto inodes = warning.find("inodes");
+    return {.low_space = warning.find(use) < inodes,
+            .low_inodes = warning.find(use, inodes) != std::string::npos};
+}
+
 }  // namespace
 
 void mark_shortages(api::DiskUsage& disk, const api::DiskUsage& previous) {
@@ -123,7 +130,10 @@ void SpaceWatch::ask(const WatchedFolder& folder, Moment now) {
                 [this, &known](const Measured& measured) {
                     const auto previous =
                         std::exchange(known.usage, measured.value_or(std::nullopt));
-                    if (known.usage) mark_shortages(*known.usage, api::or_empty(previous));
+                    if (known.usage) {
+                        mark_shortages(*known.usage,
+                                       previous.value_or(shortages_in(resumed_, known.usage->use)));
+                    }
                     known.asked.reset();
                     judge(std::chrono::steady_clock::now());
                 });

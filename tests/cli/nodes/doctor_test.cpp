@@ -369,5 +369,14 @@ TEST_F(Doctor, AndStatusTellOfTheNetwork) {
                 HasSubstr("10.200.3.0/24, tunnel at 7374/udp by wireguard-go, which is slow\n"));
 }
 
+TEST_F(Doctor, WarnsOfAFillingDiskOfVolumes) {
+    node_.answers("GET /v1/status", good_status().dump());
+    node_.answers("GET /v1/stats", R"({"hosts": [{"disks": [{"use": "images"},
+        {"use": "volumes", "path": "/v", "low_space": true}]}]})");
+    EXPECT_THAT(run({"doctor"}).out,
+                AllOf(HasSubstr("volumes-disk   warning   only 0 B free under /v"),
+                      testing::Not(HasSubstr("images-disk"))));
+}
+
 }  // namespace
 }  // namespace shoal::cli
