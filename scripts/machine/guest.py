@@ -115,7 +115,10 @@ class Guest:
 
     def logs(self) -> str:
         """The ends of the daemons' journal and of the console."""
-        journal = self.run("journalctl -b -n 60 --no-pager -u shoal -u second -u containerd", check=False)
+        try:
+            journal = self.run("journalctl -b -n 60 --no-pager -u shoal -u second -u containerd", check=False)
+        except subprocess.TimeoutExpired:
+            journal = "the machine does not answer"
         with open(self.console, encoding="utf-8", errors="replace") as file:
             return f"{journal}\n{file.read()[-3000:]}"
 

@@ -92,6 +92,7 @@ def needrestart(work: Workload) -> str:
 def reboot(work: Workload) -> str:
     guest = work.guest
     state, rows = work.state(), int(guest.run(f"rm -f {LOG}/stops; wc -l < {DATA}/rows"))
+    guest.run(f"cd {DATA} && echo kept > marker")  # The writer would soon make up for lost rows.
     down = shutdown.shut_down(guest)
     guest.booted()
     work.check()
@@ -99,6 +100,7 @@ def reboot(work: Workload) -> str:
     expect("the writer's record of its stop signal", guest.run(f"cat {LOG}/stops"), "stopped")
     expect("the cluster state", work.state(), state)
     guest.run(f"test -d {cgroups.PLACE}/shoal/{work.container('writer')[0]}")
+    expect("the file from before the reboot", guest.run(f"cat {DATA}/marker"), "kept")
     if freeze.sync(work) <= rows:
         raise Failed(f"the volume has lost some of its {rows} rows")
     beside = "beside" if neighbours.DOCKER_PORT in work.pages else "without"

@@ -17,6 +17,8 @@ from order import NAMES, SERVERS
 from orders import Orders
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+RFC2136 = os.path.join(HERE, "../../cmake/package/providers/rfc2136")
+PROVIDERS = "/run/providers"  # The playground has a /run of its own.
 
 
 def start(count: int, folder: str, run_id: str) -> list[Member]:
@@ -24,6 +26,10 @@ def start(count: int, folder: str, run_id: str) -> list[Member]:
     containerd.start()
     hosts = lab.make(run_id, [f"n{number}" for number in range(1, count + 1)])
     members = [Member(host, containerd, folder, run_id) for host in hosts]
+    subprocess.run(["install", "-D", "-t", PROVIDERS, RFC2136], check=True)
+    for member in members:
+        # Earlier releases would refuse the flag.
+        member.agent.inside += ["env", f"SHOAL_PROVIDER_DIR={PROVIDERS}"]
     Cluster(members).boot()
     # A playground never asks a public CA. This is where the ACME server pebble listens by default.
     members[0].shoal("gateway", "set", "acme-directory=https://localhost:14000/dir")

@@ -29,6 +29,7 @@ stands() {
     echo "$1 is not $2:"; shoal node ls; exit 9
 }
 set -e
+if shoal gateway set acme-dns=shop.example:rfc2136 2>&1 | grep provider; then exit 9; fi
 shoal run -q --name web --publish 8080:8000 --constraint node.name==n2 test/busybox:1 httpd -f -p 8000 -h /etc
 busybox wget -q -O - http://n2:8080/group | grep fish
 kill-node n2; stands n2 agent-down
