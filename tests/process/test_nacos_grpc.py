@@ -116,7 +116,8 @@ class Naming(GrpcTest):
         self.provider(b, 4)
         self.hears(consumers[1], 1, 2, 3, 4)
         a.start()
-        self.refused(self.connect(a.nacos).call("HealthCheckRequest"), 301)
+        for kind, code in (("ServiceQueryRequest", 301), ("HealthCheckRequest", 500)):
+            self.refused(self.connect(a.nacos).call(kind), code, "not been set up")
         consumers.append(self.subscriber(a.nacos))
         self.hears(consumers[2], 1, 2, 3, 4)
         self.assertEqual({tuple(ports[:3]) for one in consumers for ports in pushed_ports(one)}, {(1, 2, 3)})

@@ -166,9 +166,13 @@ void Connection::on_call(StreamId id, const Payload& payload, const json& body) 
                      answer({{"connectionId", std::to_string(client_->id)}}));
     }
     // gRPC reconnects by itself after a restart, and the client must learn to register again.
-    if (!is_accepted_) return refuse(kUnknownConnection, "this connection has not been set up");
-    if (payload.type == "HealthCheckRequest")
-        return reply(id, "HealthCheckResponse", {.body = "{}"});
+    // Python's client takes a health check for passed if its error code is from 300 to 399.
+    const bool is_health_check = payload.type == "HealthCheckRequest";
+    if (!is_accepted_) {
+        return refuse(is_health_check ? 500 : kUnknownConnection,
+                      "this connection has not been set up");
+    }
+    if (is_health_check) return reply(id, "HealthCheckResponse", {.body = "{}"});
     const auto* type = find_request_type(payload.type);
     if (type == nullptr)
         return refuse(kUnknownType, in_one_line(payload.type) + " is not supported");

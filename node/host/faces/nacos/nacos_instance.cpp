@@ -100,6 +100,17 @@ void read_times(Parameters& from, const Labels& metadata, catalog::Registration&
     if (interval != kBeatMs) fields["interval"] = interval;
 }
 
+void tie_to_connection(catalog::Registration& out, json& fields) {
+    // A restarted agent grants twice this time. Python's client needs up to 40 s to register again.
+    constexpr std::uint32_t kLeaseMs = 22'000;
+    constexpr std::uint32_t kUnhealthyKeptMs = 3'600'000;  // Its renewals leave it critical.
+    const bool is_healthy = out.health == catalog::Health::Passing;
+    out.check = {.kind = catalog::Check::Kind::Ttl,
+                 .every_ms = kLeaseMs,
+                 .drop_after_ms = is_healthy ? 3 * kBeatMs : kUnhealthyKeptMs};
+    fields["grpc"] = is_healthy ? "up" : "down";
+}
+
 void read_weight_and_health(Parameters& from, catalog::Registration& out, json& fields) {
     constexpr double kWeightMax = 10'000;
     auto weight = parse_number<double>(from.text("weight", "1")).value_or(-1);
@@ -191,12 +202,10 @@ Result<catalog::Registration> registration_in(const http::Fields& parameters, Re
     read_weight_and_health(from, out, fields);
     const auto metadata = metadata_in(from);
     store_metadata(metadata, out, fields);
-    read_times(from, renewal == Renewal::Beats ? metadata : Labels{}, out, fields);
     if (renewal == Renewal::Connection) {
-        constexpr std::uint32_t kUnhealthyKeptMs = 3'600'000;  // Its renewals leave it critical.
-        const bool is_healthy = out.health == catalog::Health::Passing;
-        fields["grpc"] = is_healthy ? "up" : "down";
-        if (!is_healthy) out.check.drop_after_ms = kUnhealthyKeptMs;
+        tie_to_connection(out, fields);
+    } else {
+        read_times(from, metadata, out, fields);
     }
     if (!from.error().empty()) return fail(Errc::Malformed, from.error());
     if (!fields.empty()) out.nacos = fields.dump();
