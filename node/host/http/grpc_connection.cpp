@@ -48,8 +48,9 @@ struct GrpcConnection::Callbacks {
     static int on_frame(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
         const auto& head = frame->hd;
         if (head.type != NGHTTP2_HEADERS && head.type != NGHTTP2_DATA) return 0;
-        if ((head.flags & NGHTTP2_FLAG_END_STREAM) != 0)
+        if ((head.flags & NGHTTP2_FLAG_END_STREAM) != 0) {
             self(user).ended_.push_back(head.stream_id);
+        }
         if (head.type == NGHTTP2_DATA || frame->headers.cat != NGHTTP2_HCAT_REQUEST) return 0;
         const std::array fields{http2_field(":status", "200"),
                                 http2_field("content-type", "application/grpc")};

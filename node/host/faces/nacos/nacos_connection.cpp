@@ -74,8 +74,9 @@ void Connection::start(std::shared_ptr<Pipe> pipe, std::function<void()> closed)
     http::GrpcConnection::Events events{.message = std::bind_front(&Connection::on_message, this)};
     events.ended = [this](StreamId id) {
         if (id == stream_) return grpc_->close();
-        if (!calls_.contains(id))
+        if (!calls_.contains(id)) {
             grpc_->finish(id, GrpcStatus::InvalidArgument, "expected a request");
+        }
     };
     events.closed = [this, closed = std::move(closed)] {
         if (client_->has_registered) {
@@ -174,8 +175,9 @@ void Connection::on_call(StreamId id, const Payload& payload, const json& body) 
     }
     if (is_health_check) return reply(id, "HealthCheckResponse", {.body = "{}"});
     const auto* type = find_request_type(payload.type);
-    if (type == nullptr)
+    if (type == nullptr) {
         return refuse(kUnknownType, in_one_line(payload.type) + " is not supported");
+    }
     run_call(id, *type, payload.token, body);
 }
 

@@ -46,8 +46,9 @@ OperationResult<std::string> store_instance(Leases& leases, const Caller& caller
     if (!id) return id;
     // The catalog keeps the state of an instance that registers again, but Nacos replaces it.
     auto changed = services::report_health(leases, caller, *id, {what.health});
-    if (changed)
+    if (changed) {
         changed = services::set_maintenance(leases, caller, *id, what.maintenance, what.reason);
+    }
     if (!changed) return reject(changed.error());
     return id;
 }
@@ -195,8 +196,9 @@ bool is_in_clusters(const std::string& cluster, const std::string& clusters) {
 json hosts_of(const catalog::Service& service, const HostQuery& query) {
     json out = json::array();
     for (const auto* instance : listed_instances(service)) {
-        if (!is_in_group(service, *instance, query.name) || instance->registration->maintenance)
+        if (!is_in_group(service, *instance, query.name) || instance->registration->maintenance) {
             continue;
+        }
         auto host = host_json(service, *instance, query.name);
         if (query.restarting.contains(instance->node) &&
             instance->state == to_string(catalog::Health::Passing)) {
