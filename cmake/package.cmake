@@ -96,7 +96,7 @@ install(FILES ${parts}/needrestart.conf DESTINATION /etc/needrestart/conf.d RENA
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
 install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz
     DESTINATION /usr/share/doc/shoal)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/examples DESTINATION /usr/share/doc/shoal)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/examples DESTINATION /usr/share/doc/shoal PATTERN target EXCLUDE)
 install(FILES ${parts}/lintian-overrides DESTINATION /usr/share/lintian/overrides RENAME shoal)
 install(FILES ${made}/bash DESTINATION /usr/share/bash-completion/completions RENAME shoal)
 install(FILES ${made}/zsh DESTINATION /usr/share/zsh/vendor-completions RENAME _shoal)

@@ -1,0 +1,5 @@
+package example;
+
+public interface Orders {
+    String order();
+}
