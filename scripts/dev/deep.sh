@@ -5,7 +5,7 @@
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
     released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates)
-asked_parts=(released tidy consul docker compose openapi s3 arm64) # never in the gate
+asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -319,4 +319,19 @@ deep_compose() {
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin SHOAL_SOURCE_DIR=$root \
         PYTHONPATH=$root/tests/containerd python3 -B tests/process/compose_differential.py
+}
+
+# Spring Cloud, Dubbo and Nacos' Python SDK. They come from Maven Central and PyPI, so only by hand.
+# java_cases selects cases, and SHOAL another program.
+deep_java() {
+    local program=${SHOAL:-$root/build/release/cli/shoal} cases command
+    [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
+    hash mvn jlink || die 'the examples need Maven and Java 17 or later: install maven and default-jdk-headless first'
+    read -ra cases <<<"${java_cases:-}"
+    command=(env SHOAL="$program" XDG_CACHE_HOME="${kept%/*}" PYTHONPATH="$root/tests/images"
+        python3 -B "$root/tests/java/run_cases.py" "${cases[@]}")
+    "${command[@]}" --prepare
+    [ -n "${SHOAL:-}" ] || compile release shoal >&2
+    [[ -f $program && -x $program ]] || usage "SHOAL names no program: $program"
+    as_root 'running real containers' "${command[@]}"
 }

@@ -167,6 +167,20 @@ class Bridge(ProcessTest):
         self.apply(self.agent, name="env", image="test/busybox:1", command=["busybox", "env"])
         self.shows(self.agent, ("logs", "env"), "eureka.client.serviceUrl.defaultZone=http://host.shoal.internal:8761/")
 
+    def test_variables_name_each_api_and_override_no_setting(self):
+        for face in ("consul=0.0.0.0:8501", "eureka=0.0.0.0:8761", "nacos=0.0.0.0:8848", "spring-config=0.0.0.0:8888"):
+            self.agent.flags += ["--face", face]
+        self.begin()
+        ran = self.agent.cli("run", "-d", "--name", "env", "-e", "CONSUL_HTTP_ADDR=own:1", "test/busybox:1",
+                             "sh", "-c", "env; echo complete; sleep 1000")
+        self.assertEqual(ran.code, 0, ran)
+        self.shows(self.agent, ("logs", "env"), "complete", "CONSUL_HTTP_ADDR=own:1", "EUREKA_CLIENT_DISABLEDELTA=true",
+                   "SHOAL_CONSUL_HOST=host.shoal.internal\n", "SHOAL_CONSUL_PORT=8501",
+                   "SHOAL_NACOS_ADDR=host.shoal.internal:8848",
+                   "SHOAL_SPRING_CONFIG_URI=http://host.shoal.internal:8888")
+        # Such variables would take precedence over an image's application.yml.
+        self.assertNotRegex(self.agent.cli("logs", "env").out, r"\b(SPRING|DUBBO|NACOS)_")
+
     def test_a_device_that_no_node_has_is_named(self):
         self.agent.flags += ["--allow-privileged"]
         self.begin()

@@ -43,7 +43,7 @@ class Plan(Checkout):
             self.write(".ci/landing", f"counter {counter}\n")
             met.add(self.part().split()[-1])
         self.assertEqual(set(listed) - met,
-                         {"released", "tidy", "consul", "docker", "compose", "openapi", "s3", "arm64"})
+                         {"released", "tidy", "consul", "docker", "compose", "openapi", "s3", "java", "arm64"})
 
     def test_stages_are_skipped_if_nothing_that_they_cover_has_changed(self):
         for path in ("docs/reference/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/test_api.py"):
