@@ -325,7 +325,8 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
     static const json kDefaults = comparable_json(job::Spec{});
     std::vector<FieldChange> out;
     for (const auto& field : kCompared) {
-        if (!after.contains(field.name)) continue;
+        // A field without a default is missing when it is unset.
+        if (!after.contains(field.name) && kDefaults.contains(field.name)) continue;
         const auto& stated = member(before, field.name);
         const auto& old_value = stated.is_null() ? member(kDefaults, field.name) : stated;
         const auto& new_value = member(after, field.name);

@@ -49,8 +49,8 @@ class Client(NamedTuple):
         consul = {"ID": "one", "Name": "by-consul", "Address": self.address, "Port": 9000,
                   "Check": {"TTL": "15m", "Status": "passing"}}
         eureka = {"instance": {"instanceId": "two", "ipAddr": self.address, "leaseInfo": {"durationInSecs": 900}}}
-        statuses = (self.consul("service/register", consul), self.send("POST", 8761, "/eureka/apps/BY-EUREKA", eureka)[0],
-                    self.nacos("POST"))
+        statuses = (self.consul("service/register", consul),
+                    self.send("POST", 8761, "/eureka/apps/BY-EUREKA", eureka)[0], self.nacos("POST"))
         assert statuses == (200, 204, 200), statuses
 
     def beat(self):
@@ -84,9 +84,12 @@ class Registrations(TwoNodes):
         def pids():
             return [pid for name, pid in (member or self.first).containers().items() if f"{project}-api" in name]
 
+        def address_of(pid):
+            line = self.inside(pid, "/bin/busybox", "ip", "-o", "-4", "addr", "show", "eth0").stdout
+            return line.split()[3].split("/")[0]
+
         self.eventually(lambda: len(pids()) == count, f"{count} containers run")
-        return [Client(pid, self.first.host.address, self.inside(pid, "/bin/busybox", "ip", "-o", "-4", "addr", "show", "eth0")
-                       .stdout.split()[3].split("/")[0]) for pid in pids()]
+        return [Client(pid, self.first.host.address, address_of(pid)) for pid in pids()]
 
     def instances(self, name):
         services = self.second.agent.api("GET", "/v1/services")[1]["services"]
@@ -214,6 +217,8 @@ class Registrations(TwoNodes):
         self.deploy(environment={"EDITION": "2"}, **{"x-shoal": {"linger": "0s"}})
         self.assertEqual(self.clients(1), [new])
         self.lists(new)
+        self.deploy(environment={"EDITION": "2"})
+        self.assertNotIn("linger_ms", self.first.agent.api("GET", "/v1/jobs/shop/api")[1])
 
 
 if __name__ == "__main__":

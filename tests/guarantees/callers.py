@@ -53,11 +53,11 @@ class Callers:
         self.up(self.fleet.members[0])
         self.fleet.recording_job("shop/caller", CALLER, mode="global", stop_grace_ms=0)
 
-    def up(self, node, *flags):
+    def up(self, node):
         billing = {"image": make_image.NAME, "restart": "always", "command": ["sh", "-c", PROVIDER.replace("$", "$$")],
                    "environment": {"EDITION": str(self.edition)}, "deploy": {"replicas": self.replicas},
                    "x-shoal": {"linger": "15s"}}
-        node.shoal("up", "-y", *flags, "-", stdin=json.dumps({"name": "shop", "services": {"billing": billing}}).encode())
+        node.shoal("up", "-y", "-", stdin=json.dumps({"name": "shop", "services": {"billing": billing}}).encode())
 
     def providers(self, node):
         return [pid for name, pid in node.containers().items() if "billing" in name]
@@ -70,7 +70,7 @@ class Callers:
             listed = sorted(one["address"] for service in get(member, "/v1/services")["services"]
                             if service["name"] == "billing" for one in service["instances"])
             assert listed == running, f"Registrations: {running} run, and {member.name} lists {listed}"
-        assert sum(len(self.providers(member)) for member in members) == self.replicas, "a replica is surplus or missing"
+        assert sum(len(self.providers(member)) for member in members) == self.replicas, "the containers are not those"
         return running
 
     def check_calls(self, members, since):
@@ -125,9 +125,9 @@ class Callers:
         os.kill(self.providers(node)[0], signal.SIGKILL)
         self.fleet.eventually(check)
 
-    def release(self, node, *flags):
+    def release(self, node):
         self.edition += 1
-        self.up(node, *flags)
+        self.up(node)
 
     def rollback(self, node):
         self.release(node)
