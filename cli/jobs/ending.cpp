@@ -84,7 +84,9 @@ private:
     [[nodiscard]] std::vector<Progress::Line> lines() const {
         std::vector<Progress::Line> out;
         for (const auto& slot : running_) {
-            out.push_back({name_of(slot), "draining", "stops on " + slot.node});
+            const bool lingers = slot.detail.code.cause == Cause::Lingering;
+            out.push_back(
+                {name_of(slot), "draining", (lingers ? "lingers on " : "stops on ") + slot.node});
         }
         return out;
     }

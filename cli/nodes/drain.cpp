@@ -29,6 +29,7 @@ constexpr milliseconds kDrainPollEvery{200};
 constexpr milliseconds kDrainExplainEvery{30'000};
 // How long a drain waits for a replica that no node takes, and for one that no node has room for.
 constexpr milliseconds kPendingPatience{10'000};
+constexpr milliseconds kAgentRestartPatience{30'000};
 constexpr milliseconds kNoPlacePatience{2'000};
 // An agent that hangs must not hold up the shutdown for much longer than its drain could.
 constexpr milliseconds kShutdownSlack{5'000};
@@ -89,6 +90,26 @@ bool is_drain_over(const Drain& status, milliseconds idle) {
     if (api::any_in_state(status.replicas, {"moving", "stopping", "running"})) return false;
     if (api::any_in_state(status.replicas, {"pending"})) return idle >= kPendingPatience;
     return api::any_in_state(status.replicas, {"no-place"}) && idle >= kNoPlacePatience;
+}
+
+Outcome<Drain> await_drain(Context& context, const std::string& wanted, const api::Node& node) {
+    Drain before;
+    for (const api::NodeReplica& replica : node.slots) {
+        before.replicas.push_back({replica});
+    }
+    auto last_progress = context.world.now();
+    auto restart_ends = last_progress;
+    return await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& status) {
+        print_drain_changes(context, std::exchange(before, status), status);
+        const auto now = context.world.now();
+        if (!is_node_absent(status)) restart_ends = now + kAgentRestartPatience;
+        if (!status.applied || api::any_in_state(status.replicas, {"moving", "stopping"})) {
+            last_progress = now;
+            // The containers run on while their agent restarts.
+            if (status.standing == "agent-down" && now < restart_ends) return false;
+        }
+        return is_drain_over(status, now - last_progress);
+    });
 }
 
 Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const Drain& status) {
@@ -216,19 +237,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         if (auto moved = move_volumes_after_runs(context, wanted, *node); !moved)
             return failed(moved.error());
     }
-    Drain before;
-    for (const api::NodeReplica& replica : node->slots) {
-        before.replicas.push_back({replica});
-    }
-    auto last_progress = context.world.now();
-    const auto status =
-        await_node(context, wanted, node->id, context.flags.timeout, [&](const Drain& now) {
-            print_drain_changes(context, std::exchange(before, now), now);
-            if (!now.applied || api::any_in_state(now.replicas, {"moving", "stopping"})) {
-                last_progress = context.world.now();
-            }
-            return is_drain_over(now, context.world.now() - last_progress);
-        });
+    const auto status = await_drain(context, wanted, *node);
     warn_of_failed_stop_hooks(context, *node, events);
     if (!status) return failed(status.error());
     if (auto running = await_moved_volumes(context, wanted, node->id, *volumes); !running)

@@ -1,6 +1,7 @@
 #include "node/access/shared_names.h"
 
 #include "node/job/served_names.h"
+#include "placement/rules/registered_names.h"
 
 #include <algorithm>
 #include <optional>
@@ -53,6 +54,22 @@ bool is_foreign_default(const Grant& grant, const placement::View& view, const j
            (project_exists(view, project) || view.jobs.contains(job));
 }
 
+// Whether the job's label `shoal.name` would hide what a replica of another project has registered.
+// No registration keeps a job from its default name.
+bool hides_foreign_registration(const Grant& grant, const placement::View& view,
+                                const job::Spec& spec, const job::ServedName& served) {
+    const auto name = job::plain_name_of(spec.name, spec.container.labels);
+    if (served.kind != NameKind::Service || lower(name) != served.name ||
+        name == job::plain_name_of(spec.name, {}))
+        return false;
+    for (const auto& [slot, claims] : view.claims) {
+        for (const auto& [owner, claim] : claims) {
+            if (has_registered_name(claim, served.name) && !grant.covers_job(slot.job)) return true;
+        }
+    }
+    return false;
+}
+
 // Pages of one host share its cookies, so a host stays with the projects that have it.
 Result<void> check_added_name(const Grant& grant, const placement::View& view,
                               const job::Spec& spec, const job::ServedName& served) {
@@ -66,7 +83,8 @@ Result<void> check_added_name(const Grant& grant, const placement::View& view,
         return deny(grant, "add a route for the wildcard '" + served.name + "'");
     }
     if (std::ranges::all_of(view.names.overlapping(served), is_covered) &&
-        !is_foreign_default(grant, view, spec, served)) {
+        !is_foreign_default(grant, view, spec, served) &&
+        !hides_foreign_registration(grant, view, spec, served)) {
         return {};
     }
     const std::string prefix = served.kind == NameKind::ReplicaHosts ? "N." : "";

@@ -1,7 +1,7 @@
 #include "node/catalog/binding.h"
 
 #include "node/base/mutant.h"
-#include "node/base/rendezvous.h"
+#include "placement/rules/registered_names.h"
 
 #include <algorithm>
 #include <tuple>
@@ -43,7 +43,11 @@ BoundState bound_state(const Binding& binding, const std::optional<placement::Cl
 
 void add_bound(const Registration& what, placement::SelfRegistrations& all) {
     auto& replica = all.replicas[container_of(*what.binding)];
-    bool& passes = replica.names[static_cast<std::uint32_t>(rendezvous_score(what.name, {}))];
+    std::string scope;
+    for (const char* label : {"nacos.namespace", "nacos.group"}) {
+        if (what.labels.contains(label)) scope.append(label).append(what.labels.at(label));
+    }
+    bool& passes = replica.names[placement::registered_key(what.client_name(), scope)];
     passes = passes || what.health != Health::Critical;
     replica.linger_ms =
         std::max(replica.linger_ms, what.binding->api == "eureka" ? kEurekaLingerMs : kLingerMs);

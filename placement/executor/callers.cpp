@@ -24,7 +24,48 @@ constexpr Duration kLingerPoll = std::chrono::milliseconds{500};
 bool allows_linger(StopReason reason) {
     using enum StopReason;
     return reason == Superseded || reason == Replaced || reason == Cancelled ||
-           reason == LostToWinner || reason == ScaledDown || reason == ConstraintBroken;
+           reason == LostToWinner || reason == ScaledDown || reason == ConstraintBroken ||
+           reason == JobDeleted;
+}
+
+std::string_view image_repository(const job::Spec& spec) {
+    std::string_view image = spec.container.image;
+    image = image.substr(0, image.find('@'));
+    return image.substr(0, image.find(':', image.rfind('/') + 1));
+}
+
+// A release renames a service if it removes one job, and adds another with the same image.
+std::vector<std::string> former_names_of(const View& view, const std::string& name) {
+    const job::Spec* own = view.marked(name);
+    if (own == nullptr || own->marks->role != job::MemberRole::Added) return {};
+    auto out = view.jobs_of(job::project_of(name));
+    std::erase_if(out, [&](const std::string& candidate) {
+        const job::Spec* other = view.marked(candidate);
+        return other == nullptr || other->marks->role != job::MemberRole::Removed ||
+               other->marks->release.id != own->marks->release.id ||
+               image_repository(*other) != image_repository(*own);
+    });
+    return out;
+}
+
+// The job, also if a release has removed it and no successor waits for its end. Otherwise null.
+const job::Spec* job_with_callers(const View& view, const std::string& name) {
+    if (!view.is_retired(name)) return view.spec(name);
+    return view.marked(name)->marks->rivals.empty() ? view.marked(name) : nullptr;
+}
+
+void add_registered_names(const Claim& claim, SelfRegistration::Names& out) {
+    for (const auto& [name, passes] : claim.registered.names) {
+        out[name] |= passes;
+    }
+}
+
+void add_registered_names(const View& view, const std::string& name, SelfRegistration::Names& out) {
+    for (const auto& [slot, claims] : view.claims_of_job(name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_live(claim.state)) add_registered_names(claim, out);
+        }
+    }
 }
 
 StatusText linger_text(StopReason reason, std::uint32_t ms) {
@@ -63,8 +104,9 @@ Executor::Callers::Callers(Executor& executor, Instant now, const ContainerId& i
       state_(run_.handover->callers) {}
 
 void Executor::Callers::awarded() {
-    state_.must_register = promise_.replaces && promise_.replaces->kind == ReplaceKind::Moved &&
-                           !SHOAL_MUTANT(ReplaceUnregistered);
+    const auto& replaces = promise_.replaces;
+    state_.must_register = (!replaces || replaces->kind == ReplaceKind::Moved) &&
+                           !job::is_batch(promise_.spec) && !SHOAL_MUTANT(ReplaceUnregistered);
     read_predecessor();
 }
 
@@ -99,11 +141,20 @@ void Executor::Callers::read_predecessor() {
     for (const auto& [owner, claim] : view_.claims_at(id_.slot)) {
         // If releases overlap, the replica that serves is the predecessor's predecessor.
         const bool serves = claim.epoch < id_.epoch && is_live(claim.state);
-        if (!serves && !has_moved(promise_.replaces, owner.first, claim.epoch)) continue;
-        for (const auto& [name, passes] : claim.registered.names) {
-            state_.expected[name] |= passes;
-        }
+        if (serves || has_moved(promise_.replaces, owner.first, claim.epoch))
+            add_registered_names(claim, state_.expected);
     }
+    for (const auto& former : former_names_of(view_, id_.slot.job)) {
+        add_registered_names(view_, former, state_.expected);
+    }
+}
+
+// Whether the replica has a client, whose registration is worse than the predecessor's.
+bool Executor::Callers::is_registered_as_failing() const {
+    return std::ranges::any_of(state_.registered.names, [&](const auto& own) {
+        const auto expected = state_.expected.find(own.first);
+        return expected != state_.expected.end() && expected->second && !own.second;
+    });
 }
 
 bool Executor::Callers::has_registered() const {
@@ -131,6 +182,12 @@ void Executor::Callers::registered(const SelfRegistration& what) {
 
 void Executor::Callers::end_trial_if_due() {
     if (state_.trial_ends > now_) return;
+    if (is_registered_as_failing()) {
+        state_.trial_ends = now_ + kRegistrationPatience;
+        run_.detail = own_words("waits until its registration is healthy; see 'shoal service ls'",
+                                Cause::Registering);
+        return executor_.say(id_, out_);
+    }
     state_.trial_ends = kNever;
     StatusText remark;
     if (!has_registered()) {
@@ -148,7 +205,7 @@ void Executor::Callers::end_trial_if_due() {
 
 std::uint32_t Executor::Callers::linger_ms(StopReason reason) const {
     if (!allows_linger(reason) || must_stop_now(reason)) return 0;
-    const job::Spec& spec = *view_.spec(id_.slot.job);
+    const job::Spec& spec = *job_with_callers(view_, id_.slot.job);
     const bool is_exclusive = reason == StopReason::Replaced || pace_of(view_, spec).stop_first ||
                               !job::volumes_of(promise_.spec.container.mounts, 0).empty();
     // A duplicate must not go on writing, and a successor waits only if the job asks for that.
@@ -157,18 +214,28 @@ std::uint32_t Executor::Callers::linger_ms(StopReason reason) const {
 }
 
 bool Executor::Callers::must_stop_now(StopReason reason) const {
-    const job::Spec* spec = view_.spec(id_.slot.job);
+    const job::Spec* spec = job_with_callers(view_, id_.slot.job);
     if (spec == nullptr || spec->replicas == 0 || spec->linger_ms == 0 || job::is_batch(*spec))
         return true;
     const bool is_in_the_way =
         reason != StopReason::Replaced && executor_.ledger_.successor(id_) != nullptr;
-    return is_in_the_way || executor_.stop_all_ || view_.is_deleted(promise_.spec) ||
-           view_.is_expired(*spec) || is_evicted(executor_.facts_.availability, *spec) ||
+    return is_in_the_way || executor_.stop_all_ || view_.is_expired(*spec) ||
+           is_evicted(executor_.facts_.availability, *spec) ||
            mounts_locked_volume(view_, promise_.spec, id_.slot.index);
+}
+
+bool Executor::Callers::is_listed_by_another_job() const {
+    SelfRegistration::Names listed;
+    for (const auto& other : view_.jobs_of(job::project_of(id_.slot.job))) {
+        if (!view_.is_retired(other)) add_registered_names(view_, other, listed);
+    }
+    return std::ranges::any_of(state_.registered.names,
+                               [&](const auto& own) { return listed.contains(own.first); });
 }
 
 // Whether callers will find another replica in their next list.
 bool Executor::Callers::has_alternative() const {
+    if (view_.is_retired(id_.slot.job)) return is_listed_by_another_job();
     const job::Spec& spec = *view_.spec(id_.slot.job);
     for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {

@@ -40,8 +40,10 @@ private:
     void restore_linger(const Claim& told);
     void read_predecessor();
     [[nodiscard]] bool has_registered() const;
+    [[nodiscard]] bool is_registered_as_failing() const;
     [[nodiscard]] std::uint32_t linger_ms(StopReason reason) const;
     [[nodiscard]] bool must_stop_now(StopReason reason) const;
+    [[nodiscard]] bool is_listed_by_another_job() const;
     [[nodiscard]] bool has_alternative() const;
 
     Executor& executor_;

@@ -2,6 +2,7 @@
 #include "node/access/policy.h"
 
 #include "node/access/shared_names.h"
+#include "placement/rules/registered_names.h"
 #include "tests/support/codec.h"
 
 #include <gtest/gtest.h>
@@ -202,6 +203,20 @@ TEST_F(Policy, KeepsAJobOutOfTheNetworksAndNamesOfOthers) {
     auto impostor = named("shop/other");
     impostor.container.labels["shoal.name"] = "edge-proxy";
     EXPECT_FALSE(may_write(impostor));
+}
+
+TEST_F(Policy, LetsNoJobHideWhatAnotherProjectsReplicaHasRegistered) {
+    placement::Claim claim{.slot = {"bank/api", 0}, .epoch = 1};
+    for (const char* name : {"pay", "shop-web"}) {
+        claim.registered.names[placement::registered_key(name, "test")] = true;
+    }
+    view_.see(placement::ClaimSeen{NodeId{1, 1}, claim.slot, claim.epoch, claim});
+    auto web = named("shop/web");
+    EXPECT_TRUE(may_write(web));
+    web.container.labels["shoal.name"] = "cart";
+    EXPECT_TRUE(may_write(web));
+    web.container.labels["shoal.name"] = "pay";
+    EXPECT_FALSE(may_write(web));
 }
 
 TEST_F(Policy, GivesAnImageNameToTheProjectThatLoadedIt) {

@@ -1,6 +1,7 @@
 // Who goes on with what was registered with a node that is lost.
 #include "node/catalog/leases.h"
 
+#include "node/catalog/binding.h"
 #include "node/catalog/services.h"
 
 #include <gmock/gmock.h>
@@ -67,6 +68,16 @@ TEST(Leases, OfAContainerStayHealthyWhileItsAgentRestarts) {
         EXPECT_EQ(registered({.view = view, .leases = all}).at(0).instances.at(0).answers,
                   announced);
     }
+}
+
+TEST(Leases, InAnotherNamespaceAreAnotherServiceForPlacement) {
+    auto what = api();
+    what.binding = Binding{.api = "nacos", .job = "shop/api"};
+    placement::SelfRegistrations all;
+    add_bound(what, all);
+    what.labels["nacos.namespace"] = "test";
+    add_bound(what, all);
+    EXPECT_THAT(all.replicas.at(container_of(*what.binding)).names, SizeIs(2));
 }
 
 TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {

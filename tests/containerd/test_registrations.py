@@ -68,13 +68,13 @@ class Registrations(TwoNodes):
     def setUp(self):
         self.outside = Client(os.getpid(), self.first.host.address)
 
-    def deploy(self, project="shop", replicas=1, node="n1", wait=False, **settings):
+    def deploy(self, project="shop", replicas=1, node="n1", wait=False, name="api", **settings):
         api = {"image": "test/busybox:1", "command": ["sh", "-c", SERVER], "restart": "always",
                "stop_grace_period": "0s", "ports": ["8080:9000"] if project == "shop" else [], **settings,
                "deploy": {"replicas": replicas, "placement": {"constraints": [f"node.name=={node}"]},
                           "update_config": {"delay": "0s", "monitor": "0s"}}}
         self.first.shoal("up", "-y", *([] if wait else ["-d"]), "-",
-                         stdin=json.dumps({"name": project, "services": {"api": api}}).encode())
+                         stdin=json.dumps({"name": project, "services": {name: api}}).encode())
         self.addCleanup(self.first.agent.cli, "down", "-y", "-p", project)
 
     def eventually(self, condition, what):
@@ -191,6 +191,22 @@ class Registrations(TwoNodes):
             self.assertEqual(stranger.consul("service/register", {"ID": listed_id, "Name": "by-consul"}), 409)
         self.assertEqual(near.nacos("DELETE"), 409)
         self.lists(*owners)
+
+    def test_a_renamed_service_is_replaced_in_the_same_order(self):
+        settings = {"ports": [], "x-shoal": {"linger": "1h"}}
+        body = {"Name": "renamed"}
+        self.deploy(wait=True, **settings)
+        old, = self.clients(1)
+        old.consul("service/register", {**body, "Address": old.address})
+        self.eventually(lambda: self.instances("renamed"), "the old name is listed")
+        self.deploy(name="api2", **settings)
+        new, = set(self.clients(2)) - {old}
+        self.eventually(lambda: "waits until it is registered" in self.first.shoal("ps", "shop").out, "it waits")
+        new.consul("service/register", {**body, "Address": new.address})
+        self.eventually(lambda: "lingers" in str(self.first.agent.api("GET", "/v1/slots?ending=1")), "it lingers")
+        self.eventually(lambda: [one["address"] for one in self.instances("renamed")] == [new.address], "it has left")
+        self.first.shoal("down", "-y", "-p", "shop")
+        self.clients(0)
 
     def test_a_replacement_registers_and_the_old_replica_lingers(self):
         long = {"x-shoal": {"linger": "1h"}}

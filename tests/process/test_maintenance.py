@@ -210,6 +210,15 @@ class Maintenance(ProcessTest):
         self.succeeds(a, "leave", "-y")
         self.assertEqual(a.process.wait(DEADLINE), 0)
 
+    def test_a_drain_is_not_over_when_the_agent_of_a_lingering_replica_goes_down(self):
+        a, b = self.cluster("a", "b")
+        self.start_on(b, name="web", linger_ms="1h")
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            drain = pool.submit(a.cli, "node", "drain", "b", "--timeout", "6s")
+            self.shows(a, ("ps",), "lingers on b")
+            b.terminate()
+        self.assertNotEqual(drain.result().code, 0, drain.result())
+
 
 if __name__ == "__main__":
     main()

@@ -60,6 +60,12 @@ TEST_F(ReplicaCallers, AVersionWithoutAClientGoesOnWithARemark) {
     EXPECT_EQ(late.detail_code.cause, Cause::Unregistered);
 }
 
+TEST_F(ReplicaCallers, OneThatRegistersAsFailingReplacesNothing) {
+    (void)replaces_registered();
+    (void)node.registers(next, {{{1, false}, {2, false}}});
+    EXPECT_FALSE(stands(last_claim(node.waits(minutes{10}), next)));
+}
+
 TEST_F(ReplicaCallers, TheOldReplicaLingersAsLongAsCallersKeepLists) {
     EXPECT_TRUE(is_lingering(last_claim(is_replaced(passing, passing), old)));
     EXPECT_FALSE(stops_within(39));

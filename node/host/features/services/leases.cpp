@@ -134,7 +134,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (before != nullptr && !catalog::is_same_instance(*before, wish)) revoke_finally(*before);
     if (before == nullptr || *before != wish) keep(wish);
     all_.at(wish.id).registered = node_.clock().wall();
-    drop_unbound_twin(wish);
+    if (wish.binding) begin_binding(wish);
     return wish.id;
 }
 

@@ -111,7 +111,7 @@ private:
     [[nodiscard]] catalog::BoundState state_of(const catalog::Registration& what) const;
     [[nodiscard]] Result<void> check_binding(const catalog::Registration& wish,
                                              const std::vector<catalog::Lease>& others) const;
-    void drop_unbound_twin(const catalog::Registration& what);
+    void begin_binding(const catalog::Registration& what);
     void follow_replicas();
     void watch_replicas();
 

@@ -33,12 +33,13 @@ Result<void> Leases::check_binding(const catalog::Registration& wish,
                 "a replica has registered the ID '" + wish.id + "'; choose another");
 }
 
-// A container that has outlived an upgrade of the agent has an unbound registration.
-void Leases::drop_unbound_twin(const catalog::Registration& what) {
+void Leases::begin_binding(const catalog::Registration& what) {
+    // Placement learns of a replica's first registration at once, and of others within a second.
+    if (!registered_.replicas.contains(container_of(*what.binding))) follow_replicas();
+    // A container that has outlived an upgrade of the agent has an unbound registration.
     for (const auto* one : with_client_id(what.client_id())) {
-        if (what.binding && !one->binding &&
-            std::tie(one->name, one->address, one->port, one->owner) ==
-                std::tie(what.name, what.address, what.port, what.owner)) {
+        if (!one->binding && std::tie(one->name, one->address, one->port, one->owner) ==
+                                 std::tie(what.name, what.address, what.port, what.owner)) {
             drop(one->id);
         }
     }
