@@ -25,6 +25,7 @@ class Operations(Calls):
     The tests run in the order of their names. Those that leave callers with outdated lists come last.
     """
     replicas = 3
+    calls_need_the_agent = False
 
     def test_change_of_version(self):
         with self.subTest("release"), self.load("the release"):
@@ -60,9 +61,8 @@ class Operations(Calls):
                                   if member.agent.process and not self.is_complete(member))
                 time.sleep(0.25)
 
-        with self.load("restarting each agent"):
+        with self.load("restarting each agent", may_lose=self.calls_need_the_agent):
             for member in reversed(self.members):
-                report(f"restarting the agent of {member.name}")
                 member.agent.terminate()
                 member.agent.start()
                 watch(5)
@@ -129,7 +129,8 @@ class Eureka(Operations, EurekaBoot4):
 
 
 class Consul(Operations, ConsulBoot4):
-    pass
+    # This client has no list to fall back on if its cache expires during the restart.
+    calls_need_the_agent = True
 
 
 class Alibaba(Operations, Spring):
