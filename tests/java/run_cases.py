@@ -1,7 +1,7 @@
 """run_cases.py [--prepare] [CASE[.TEST]..]: runs the Java examples and Nacos' Python SDK against the program $SHOAL.
 
 --prepare only builds and downloads what the cases need, which requires no root. The cases mostly wait for the
-frameworks, so four run at a time, each on its own cluster. Their logs stay in build/java.
+frameworks, so up to four run at a time, with a core and a cluster each. Their logs stay in build/java.
 """
 import os
 import shutil
@@ -53,7 +53,7 @@ def main():
     for case in chosen:
         prepare(case)
     if "--prepare" not in sys.argv:
-        with ThreadPoolExecutor(4) as pool:
+        with ThreadPoolExecutor(min(4, len(os.sched_getaffinity(0)))) as pool:
             sys.exit(not all(list(pool.map(passes, chosen, chosen.values()))))
 
 
