@@ -401,7 +401,8 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
             if (write) errands_.push_back(store::Input{std::move(*write)});
         }
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
-        if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
+        if (placement_.settled())
+            queue_writes(errands_, surplus_records(store_, placement_.view(), wall_.time));
         queue_writes(errands_, releases_.collect(now, wall_.time));
     }
     tell_of_withheld(placement_.settled());
@@ -451,6 +452,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (told.limits) errands_.push_back(placement::Input{*told.limits});
+    if (told.registered) errands_.push_back(placement::Input{*told.registered});
     if (told.gateway) errands_.push_back(placement::Input{*told.gateway});
     // New facts make the coordinators ask again for the replicas that wait for the former ports.
     if (told.gateway && !placement_.ledger().gateway().ports.empty()) {

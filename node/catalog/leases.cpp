@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace shoal::catalog {
@@ -35,6 +36,33 @@ bool is_lost(Instant now, const placement::View& view, const NodeId& node) {
     if (view.is_present(node)) return false;
     const auto peer = view.peers.find(node);
     return peer != view.peers.end() && now - peer->second.since >= kTakenOverAfter;
+}
+
+bool has_shut_down(const placement::View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() &&
+           facts->second.availability.departure == placement::Departure::Finished;
+}
+
+// Some clients call even critical instances. So the container of an absent node is listed only
+// while nothing but its agent is away, and until a replacement has registered.
+void hide_lost_containers(const placement::View& view, std::vector<const Lease*>& leases) {
+    const auto slot_of = [](const Registration& what) {
+        return std::tie(what.name, what.binding->job, what.binding->index);
+    };
+    std::set<decltype(slot_of({}))> served;
+    for (const Lease* lease : leases) {
+        const auto& what = lease->what;
+        if (what.binding && what.is_well() && view.is_present(lease->node))
+            served.insert(slot_of(what));
+    }
+    std::erase_if(leases, [&](const Lease* lease) {
+        const auto peer = view.peers.find(lease->node);
+        if (!lease->what.binding || peer == view.peers.end() || present(peer->second.standing))
+            return false;
+        return peer->second.standing != Standing::AgentDown || has_shut_down(view, lease->node) ||
+               served.contains(slot_of(lease->what));
+    });
 }
 
 // Of all that are there and can keep the whole registration, this node is the one that everybody
@@ -101,6 +129,7 @@ std::vector<const Lease*> current(const placement::View& view, const std::vector
             });
         if (trust_in(view, (*best)->node) != Trust::None) out.push_back(*best);
     }
+    hide_lost_containers(view, out);
     return out;
 }
 
@@ -117,6 +146,7 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
             const bool is_reduced = whole != last && !lease->what.is_complete;
             return is_reduced || is_lost(now, view, lease->node);
         });
+        if (whole->what.binding) continue;
         if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, whole->what)) continue;
         out.push_back(whole->what);
         out.back().moves = last->what.moves + 1;

@@ -1,5 +1,6 @@
 #include "node/catalog/services.h"
 
+#include "node/catalog/binding.h"
 #include "placement/rules/canary.h"
 
 #include <algorithm>
@@ -50,33 +51,67 @@ void describe_node(const Sources& sources, const NodeId& node, Instance& out) {
     if (facts != sources.view.facts.end()) out.zone = facts->second.zone;
 }
 
+// A container keeps serving while its agent restarts, and callers would avoid it for much longer.
+Trust trust_in_lease(const placement::View& view, const Lease& lease) {
+    const auto peer = view.peers.find(lease.node);
+    const bool restarts = peer != view.peers.end() && peer->second.announced &&
+                          peer->second.standing == Standing::AgentDown;
+    return restarts && lease.what.binding ? Trust::Full : trust_in(view, lease.node);
+}
+
+Registration as_listed(Registration what) {
+    if (what.has_unhealthy_replica()) {
+        const auto checks = what.checks();
+        what.set_checks(checks, {checks.size(), {Health::Critical, "its replica is unhealthy"}});
+    }
+    return what;
+}
+
+// Clients tell instances apart by their IDs. Only Eureka's look at nothing else.
+void separate_ids(std::vector<Instance>& instances) {
+    const auto is_bound = [](const Instance& one) { return one.registration->binding.has_value(); };
+    if (std::ranges::none_of(instances, is_bound)) return;
+    std::map<std::pair<std::string, NodeId>, Instance*> owners;
+    for (Instance& instance : instances) {
+        const Registration& what = *instance.registration;
+        const auto [owner, is_new] = owners.try_emplace(
+            {instance.slot, what.eureka.empty() ? instance.node : NodeId{}}, &instance);
+        if (is_new) continue;
+        Instance* later = &instance;
+        if (is_listed_first(what, *owner->second->registration)) std::swap(later, owner->second);
+        if (is_bound(*later)) later->slot = later->registration->id;
+    }
+}
+
 std::vector<Instance> instances_of(const Sources& sources,
                                    const std::vector<const Lease*>& leases) {
     auto needed = Trust::None;
     for (const Lease* lease : leases) {
-        if (!lease->what.is_well()) continue;
-        needed = std::min(needed, trust_in(sources.view, lease->node));
+        if (!lease->what.is_well() || lease->what.has_unhealthy_replica()) continue;
+        needed = std::min(needed, trust_in_lease(sources.view, *lease));
     }
     std::vector<Instance> out;
     for (const Lease* lease : leases) {
-        const auto& what = lease->what;
+        const Shared<Registration> listed = as_listed(lease->what);
+        const Registration& what = *listed;
         Instance instance{
             .slot = what.client_id(),
             .address = what.address,
-            .answers = what.is_well() && trust_in(sources.view, lease->node) == needed,
+            .answers = what.is_well() && trust_in_lease(sources.view, *lease) == needed,
             .state = what.maintenance ? kInMaintenance : std::string{to_string(what.health)},
             .since = what.since,
             .detail = what.output,
             .tags = what.tags,
             .labels = what.labels,
             .weight = what.weight,
-            .registration = what};
+            .registration = listed};
         describe_node(sources, lease->node, instance);
         if (what.port != 0) {
             instance.doors = {{{what.port, job::Protocol::Tcp}, what.port, true}};
         }
         out.push_back(std::move(instance));
     }
+    separate_ids(out);
     return out;
 }
 

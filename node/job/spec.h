@@ -79,7 +79,8 @@ auto fields(Is<PortWish> auto& v) {
 
 // node.name, node.zone, node.platform.arch, node.labels.<key>
 struct Constraint {
-    enum class Op : std::uint8_t { Equals = 0, NotEquals = 1, Exists = 2 };
+    // Only jobs use In. Its value is a list that is separated by commas.
+    enum class Op : std::uint8_t { Equals = 0, NotEquals = 1, Exists = 2, In = 3 };
 
     std::string attribute{};
     Op op = Op::Equals;
@@ -87,7 +88,7 @@ struct Constraint {
     Rest rest{};
     friend bool operator==(const Constraint&, const Constraint&) = default;
 
-    [[nodiscard]] friend constexpr bool valid(Op kind) { return kind <= Op::Exists; }
+    [[nodiscard]] friend constexpr bool valid(Op kind) { return kind <= Op::In; }
 };
 
 auto fields(Is<Constraint> auto& v) {
@@ -276,6 +277,7 @@ struct Spec {
     RouteState route_state{};
     bool ordered_start = false;           // a slot is first placed when all lower slots are healthy
     std::optional<ReleaseMarks> marks{};  // like `before`, outside the seal and the size limit
+    std::uint32_t linger_ms = kUnset;     // unset: it follows from what the replica has registered
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -288,7 +290,8 @@ auto fields(Is<Spec> auto& v) {
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
-                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.rest);
+                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
+                    v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

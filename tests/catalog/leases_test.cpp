@@ -1,6 +1,8 @@
 // Who goes on with what was registered with a node that is lost.
 #include "node/catalog/leases.h"
 
+#include "node/catalog/services.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,6 +33,41 @@ placement::View view_of(const NodeId& self, Standing of_lost) {
 }
 
 constexpr Instant kLater{kTakenOverAfter};
+
+TEST(Leases, OfAContainerStayWithItsNodeAndAreHiddenWithoutItsHost) {
+    std::vector<Lease> all{{kLost, api()}};
+    all[0].what.binding = Binding{.api = "consul", .job = "shop/api"};
+    for (const NodeId& node : {kOne, kTwo}) {
+        EXPECT_THAT(orphans(kLater, view_of(node, Standing::Dead), all), IsEmpty());
+    }
+    EXPECT_THAT(current(view_of(kOne, Standing::AgentDown), all), SizeIs(1));
+    EXPECT_THAT(current(view_of(kOne, Standing::Unreachable), all), IsEmpty());
+}
+
+TEST(Leases, OfAContainerWithoutItsAgentAreHiddenAfterAShutdownOrAReplacement) {
+    std::vector<Lease> all{{kLost, api()}};
+    all[0].what.binding = Binding{.api = "consul", .job = "shop/api"};
+    auto view = view_of(kOne, Standing::AgentDown);
+    view.facts[kLost].availability.departure = placement::Departure::Finished;
+    EXPECT_THAT(current(view, all), IsEmpty());
+    all.push_back({kTwo, all[0].what});
+    all[1].what.id = "b2";
+    all[1].what.health = Health::Passing;
+    EXPECT_THAT(current(view_of(kOne, Standing::AgentDown), all), ElementsAre(&all[1]));
+}
+
+TEST(Leases, OfAContainerStayHealthyWhileItsAgentRestarts) {
+    std::vector<Lease> all{{kLost, api()}, {kTwo, api()}};
+    all[0].what.binding = Binding{.api = "eureka", .job = "shop/api"};
+    all[1].what.id = "b2";
+    all[0].what.health = all[1].what.health = Health::Passing;
+    auto view = view_of(kOne, Standing::AgentDown);
+    for (const bool announced : {false, true}) {
+        view.peers.at(kLost).announced = announced;
+        EXPECT_EQ(registered({.view = view, .leases = all}).at(0).instances.at(0).answers,
+                  announced);
+    }
+}
 
 TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
     const std::vector<Lease> all{{kLost, api()}};

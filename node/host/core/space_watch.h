@@ -58,6 +58,9 @@ public:
 
     SpaceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, World world);
 
+    // The shortages in this warning from before the agent's restart last until they are relieved.
+    void resume(const std::string& warning) { resumed_ = warning; }
+
     // Checks at once, and then periodically.
     void begin();
 
@@ -89,6 +92,7 @@ private:
     std::map<std::string, Known> known_;  // by path
     State state_ = State::Well;           // as last told
     std::string filling_;                 // as last told
+    std::string resumed_;
     bool low_ = false;
     bool short_ = false;
     bool roomy_ = false;

@@ -163,7 +163,7 @@ json job_schemas() {
     wanted["properties"]["name"]["x-owner"] = "job";
     json all = json::array();
     for (const auto& member : wanted["properties"].items()) {
-        all.push_back(member.key());
+        if (member.key() != "linger_ms") all.push_back(member.key());  // It is left out if unset.
     }
     wanted["required"] = json::array({"name", "image"});
     const json told{{"$ref", "#/components/schemas/NewJob"}};

@@ -41,10 +41,6 @@ std::string value_of(const Labels& labels, const PlaceLabel& label) {
     return Parameters{labels}.text(label.key, label.otherwise);
 }
 
-std::string scalar_text(const json& value) {
-    return value.is_string() ? value.get<std::string>() : value.dump();
-}
-
 // Returns an empty object if the parameter is missing or wrong.
 json object_in(Parameters& from, const std::string& name) {
     const auto text = from.text(name, "{}");
@@ -102,6 +98,17 @@ void read_times(Parameters& from, const Labels& metadata, catalog::Registration&
                  .every_ms = std::min(unhealthy, removed),
                  .drop_after_ms = removed > unhealthy ? removed - unhealthy : 1};
     if (interval != kBeatMs) fields["interval"] = interval;
+}
+
+void tie_to_connection(catalog::Registration& out, json& fields) {
+    // A restarted agent grants twice this time. Python's client needs up to 40 s to register again.
+    constexpr std::uint32_t kLeaseMs = 22'000;
+    constexpr std::uint32_t kUnhealthyKeptMs = 3'600'000;  // Its renewals leave it critical.
+    const bool is_healthy = out.health == catalog::Health::Passing;
+    out.check = {.kind = catalog::Check::Kind::Ttl,
+                 .every_ms = kLeaseMs,
+                 .drop_after_ms = is_healthy ? 3 * kBeatMs : kUnhealthyKeptMs};
+    fields["grpc"] = is_healthy ? "up" : "down";
 }
 
 void read_weight_and_health(Parameters& from, catalog::Registration& out, json& fields) {
@@ -183,7 +190,11 @@ ServiceName service_in(const Parameters& from) {
     return out;
 }
 
-Result<catalog::Registration> registration_in(const http::Fields& parameters) {
+std::string scalar_text(const json& value) {
+    return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
+Result<catalog::Registration> registration_in(const http::Fields& parameters, Renewal renewal) {
     Parameters from{parameters};
     catalog::Registration out;
     json fields = json::object();
@@ -191,7 +202,11 @@ Result<catalog::Registration> registration_in(const http::Fields& parameters) {
     read_weight_and_health(from, out, fields);
     const auto metadata = metadata_in(from);
     store_metadata(metadata, out, fields);
-    read_times(from, metadata, out, fields);
+    if (renewal == Renewal::Connection) {
+        tie_to_connection(out, fields);
+    } else {
+        read_times(from, metadata, out, fields);
+    }
     if (!from.error().empty()) return fail(Errc::Malformed, from.error());
     if (!fields.empty()) out.nacos = fields.dump();
     return out;
@@ -207,6 +222,12 @@ Result<catalog::Registration> registration_in_beat(const http::Fields& parameter
         if (!value.is_null()) all[name == "cluster" ? "clusterName" : name] = scalar_text(value);
     }
     return registration_in(all);
+}
+
+std::optional<catalog::Health> connected_health(const catalog::Registration& what) {
+    const auto state = stored_fields(what.nacos).value("grpc", json{});
+    if (state.is_null()) return std::nullopt;
+    return state == "up" ? catalog::Health::Passing : catalog::Health::Critical;
 }
 
 std::uint32_t beat_interval(const catalog::Registration& what) {
