@@ -175,7 +175,7 @@ class Bridge(ProcessTest):
                              "sh", "-c", "env; echo complete; sleep 1000")
         self.assertEqual(ran.code, 0, ran)
         self.shows(self.agent, ("logs", "env"), "complete", "CONSUL_HTTP_ADDR=own:1", "EUREKA_CLIENT_DISABLEDELTA=true",
-                   "SHOAL_CONSUL_HOST=host.shoal.internal\n", "SHOAL_CONSUL_PORT=8501",
+                   "SHOAL_CONSUL_HOST=host.shoal.internal ", "SHOAL_CONSUL_PORT=8501",
                    "SHOAL_NACOS_ADDR=host.shoal.internal:8848",
                    "SHOAL_SPRING_CONFIG_URI=http://host.shoal.internal:8888")
         # Such variables would take precedence over an image's application.yml.
