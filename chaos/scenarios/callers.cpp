@@ -142,11 +142,7 @@ private:
             const auto claim = machine.agent->placement().own_claim(replica.second);
             if (claim && !what.binding) catalog::bind_to(machine.id, *claim, "consul", what);
             const auto state = what.binding ? bound_state(*what.binding, claim) : BoundState::Ended;
-            if (state == BoundState::Ended) {
-                client.registers_at = kNever;
-            } else {
-                add_bound(what, *news.registered);
-            }
+            if (state != BoundState::Ended) add_bound(what, *news.registered);
             std::optional<Blob> record;
             if (state == BoundState::Listed) record = Blob{encode_registration(what)};
             if (record.has_value() == listed.contains(replica)) continue;

@@ -92,7 +92,8 @@ bool is_drain_over(const Drain& status, milliseconds idle) {
     return api::any_in_state(status.replicas, {"no-place"}) && idle >= kNoPlacePatience;
 }
 
-Outcome<Drain> await_drain(Context& context, const std::string& wanted, const api::Node& node) {
+Outcome<Drain> await_drain(Context& context, const std::string& wanted,
+                           const api::NodeDetails& node) {
     Drain before;
     for (const api::NodeReplica& replica : node.slots) {
         before.replicas.push_back({replica});

@@ -51,7 +51,8 @@ TEST(CheckTargets, AreJudgedByTheAddressThatANameHas) {
     Checker checker{loop};
     const auto look = [&](const std::string& at, bool no_loopback) {
         std::optional<Finding> found;
-        checker.look(checked_at(at, no_loopback).check, [&](const Finding& one) { found = one; });
+        checker.look(checked_at(at, no_loopback).check, {},
+                     [&](const Finding& one) { found = one; });
         while (!found) {
             loop.run_one();
         }
