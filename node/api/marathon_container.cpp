@@ -110,6 +110,18 @@ bool has_app_ports(std::vector<job::PortWish> ports, const std::vector<job::Port
     return ports == wanted;
 }
 
+NamedPorts store_ports(Ports ports, bool replaces, job::Template& container) {
+    // Another order of the same ports would replace the containers.
+    if (replaces && has_app_ports(container.ports, ports.wishes)) return ports.named;
+    for (const auto& port : container.ports) {
+        if (replaces && is_app_port(port)) continue;
+        ports.wishes.push_back(port);
+        if (is_app_port(port)) ports.named.emplace_back("", port.container_port);
+    }
+    container.ports = std::move(ports.wishes);
+    return ports.named;
+}
+
 NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, bool may_require_ports,
                       job::Template& container) {
     Ports ports;
@@ -128,15 +140,7 @@ NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, bool may_requir
         replaces = app.has("container");
         if (replaces) ports = read_port_mappings(mappings, container);
     }
-    // Another order of the same ports would replace the containers.
-    if (replaces && has_app_ports(container.ports, ports.wishes)) return ports.named;
-    for (const auto& port : container.ports) {
-        if (replaces && is_app_port(port)) continue;
-        ports.wishes.push_back(port);
-        if (is_app_port(port)) ports.named.emplace_back("", port.container_port);
-    }
-    container.ports = std::move(ports.wishes);
-    return ports.named;
+    return store_ports(std::move(ports), replaces, container);
 }
 
 // Returns "shop_db_data" for the job "shop/db" and the path "data".

@@ -26,7 +26,7 @@ void bind_to(const NodeId& node, const placement::Claim& replica, std::string_vi
     what.sent_id = what.client_id();
     // An ID of Eureka is unique only within its application.
     const auto scope = to_hex(node) + placement::claim_key(replica.slot, replica.epoch) + "/" +
-                       what.binding->api + (api == "eureka" ? what.name : "");
+                       (api == "eureka" ? what.name : "");
     what.id = portable_name(what.sent_id, scope);
 }
 

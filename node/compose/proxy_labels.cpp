@@ -166,6 +166,12 @@ private:
 
     void report(const Member& service, Mark mark, const Translation& result) {
         const auto subject = "services." + service.key + ": ";
+        if (result.has_regex_redirect) {
+            project_.remarks.push_back(
+                {mark, subject +
+                           "unlike in Traefik, 'redirectregex' responds with 308, ignores the "
+                           "query and a final '/', and appends the rest of a path after a '/'"});
+        }
         for (const auto& refusal : result.refusals) {
             problems_.add(
                 mark,

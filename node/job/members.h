@@ -415,7 +415,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep; default replace, or keep with a writable share", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
     see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
-    see(Member{"linger_ms", "time for which a replaced replica runs on for callers that still list it; default 70s if it has registered with Eureka, 40s with Consul or Nacos, else 0s", "--linger", "TIME", 5}, form::Span{}, spec.linger_ms);
+    see(Member{"linger_ms", "time for which a replaced replica runs on for callers that still list it; default 70s if it has registered with Eureka, and 40s with Consul or Nacos", "--linger", "TIME", 5}, form::Span{}, spec.linger_ms);
     see(Member{"init", "run an init process as PID 1 that forwards signals and reaps orphans", "--init"}, kPlain, container.init);
     see(Member{"templates", "fill in {{.Task.Slot}} and Swarm's other templates in the environment and the host name", "--templates", "", 4}, kPlain, container.templates);
     see(Member{"process", "process and security settings, see below"}, form::Sparse{}, container.process);

@@ -27,6 +27,10 @@ bool names_peers(const Field& rule, const char* key) {
     return !rule[key].is_empty();
 }
 
+bool allows_all_egress(const Field& rule) {
+    return !names_peers(rule, "to") && rule["ports"].is_empty();
+}
+
 // Returns what the policy forbids, or an empty string. The work is charged to `origin`.
 std::string restriction_of(const Field& spec, const Field& origin, const LabelIndex& index,
                            const std::vector<Workload>& workloads) {
@@ -34,11 +38,8 @@ std::string restriction_of(const Field& spec, const Field& origin, const LabelIn
     const auto ingress = spec["ingress"].items();
     const auto egress = spec["egress"].items();
     const auto selected = index.find(read_selector(spec["podSelector"]), origin);
-    const auto is_open = [](const Field& rule) {
-        return !names_peers(rule, "to") && rule["ports"].is_empty();
-    };
     if ((std::ranges::count(types, "Egress") != 0 || !egress.empty()) &&
-        std::ranges::none_of(egress, is_open)) {
+        std::ranges::none_of(egress, allows_all_egress)) {
         return "restricts outgoing connections";
     }
     if (types == std::vector<std::string>{"Egress"}) return {};

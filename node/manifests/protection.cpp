@@ -1,6 +1,8 @@
-// The annotation `x-shoal`, which holds the keys for standbys and backups of a Compose service.
+// The annotation `x-shoal`, which holds the keys for standbys, backups and `linger` of a Compose
+// service.
 #include "node/compose/protection.h"
 
+#include "node/compose/yaml/reading.h"
 #include "node/compose/yaml/yaml.h"
 #include "node/manifests/workload.h"
 
@@ -15,6 +17,12 @@ void read_protection_settings(const Value& settings, compose::Service& out, Repo
     const auto policy = field["on_volume_node_loss"].choice("wait recreate standby");
     if (policy == "recreate") out.job.on_volume_loss = job::OnVolumeLoss::Recreate;
     if (policy == "standby") out.job.on_volume_loss = job::OnVolumeLoss::Standby;
+    if (const Field linger = field["linger"]) {
+        const auto ms = compose::parse_span(linger.text()).value_or(job::kUnset);
+        if (ms > job::kReleaseSpanMax)
+            return linger.error("expected a duration of up to 24h, such as 40s");
+        out.job.linger_ms = static_cast<std::uint32_t>(ms);
+    }
     report.report_unknown_keys();
     if (!report.problems.empty()) return;
     compose::check_keys(settings, {"services", out.name, "x-shoal"}, report.problems);
@@ -44,7 +52,9 @@ void read_protection_annotation(Workload& workload) {
         annotation.error(problem.what);
     }
     const auto& mounts = workload.service.job.container.mounts;
-    if (std::ranges::count(mounts, job::MountKind::Volume, &job::Mount::kind) == 0) {
+    const bool protects =
+        std::ranges::any_of(settings->members, [](const auto& one) { return one.key != "linger"; });
+    if (protects && std::ranges::count(mounts, job::MountKind::Volume, &job::Mount::kind) == 0) {
         annotation.warn("the pod mounts no claim whose data shoal stores");
     }
 }

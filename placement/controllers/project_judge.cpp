@@ -7,6 +7,21 @@
 #include <algorithm>
 
 namespace shoal::placement {
+namespace {
+
+// One of several replicas may have to wait for the room of another that lingers.
+Duration wait_for_lingering(const View& view, const job::Spec& spec) {
+    if (spec.replicas <= 1 && !spec.global) return {};
+    std::uint32_t ms = 0;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            ms = std::max(ms, claim.registered.linger_ms);
+        }
+    }
+    return std::chrono::milliseconds{job::set_or(spec.linger_ms, ms)};
+}
+
+}  // namespace
 
 bool ProjectJudge::review(const std::string& job) {
     const auto found = members_.find(job);
@@ -111,7 +126,8 @@ ReleaseOutcome ProjectJudge::outcome_of_time(Instant now, const ProjectRelease& 
         if (member.progress.state != MemberState::Rolling || spec == nullptr) continue;
         // A replica counts as progress only after its delay and its monitor period.
         const Pace pace = update_pace(*spec);
-        const Instant since = idle_since_ + std::max(pace.delay, pace.monitor);
+        const Instant since =
+            idle_since_ + std::max(pace.delay, pace.monitor) + wait_for_lingering(view_, *spec);
         const Instant deadline = since + std::chrono::milliseconds{record.deadline_ms};
         fails_at = fails_at == kNever ? deadline : std::max(fails_at, deadline);
         if (now < since + kStalledAfter) {

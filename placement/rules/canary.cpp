@@ -44,7 +44,8 @@ std::uint32_t canary_weight(const job::Spec& spec) {
 
 std::uint32_t ready_canaries(const View& view, const job::Spec& spec) {
     const auto is_ready = [&](const auto& item) {
-        return is_healthy_canary(view, spec, item.first.first, item.second) && !item.second.watched;
+        return is_healthy_canary(view, spec, item.first.first, item.second) &&
+               !item.second.watched && item.second.detail_code.cause != Cause::Registering;
     };
     std::uint32_t out = 0;
     for (std::uint32_t index = 0; index < canary_count(spec); ++index) {

@@ -62,6 +62,8 @@ TEST(Routes, ARegexRedirectOfTraefikBecomesRoutes) {
             .at(0),
         HasSubstr("'/app','exact':true,'strip_path':true,'redirect':'https://a.test/app/'"));
     EXPECT_THAT(routes("^https://b.test/(.*)", "https://c.test/$$1"), ElementsAre(plain));
+    EXPECT_THAT(loaded(file_with_redirect("^https://a.test/old", "/new")).remarks,
+                testing::Contains(testing::Field(&Problem::what, HasSubstr("308"))));
     for (const char* regex : {"(.*).php$$", "^https://a.test/(.*)/edit", "^https://a.test/[0-9]+",
                               "/admin", "^https://a.test/a.*", "(", "a)", "[", "a{2}", "\\"}) {
         EXPECT_THAT(complaints(file_with_redirect(regex, "https://b.test/")),

@@ -5,6 +5,7 @@ import tempfile
 import unittest
 
 import lab
+import releases
 from cluster import Cluster, Member
 from containerd_process import Containerd
 from harness import until
@@ -28,6 +29,7 @@ def service(name, where="!=x", replicas=1, command=SERVER, more=""):
 
 class TwoNodes(unittest.TestCase):
     FLAGS = ()  # of both agents, besides those they need
+    RELEASE = ""  # the release that they run at first, if any
 
     @classmethod
     def setUpClass(cls):
@@ -39,6 +41,8 @@ class TwoNodes(unittest.TestCase):
         cls.members = [Member(host, cls.containerd, folder, os.environ["SHOAL_RUN"]) for host in hosts]
         for member in cls.members:
             member.agent.flags += cls.FLAGS
+            if cls.RELEASE:
+                member.agent.program = releases.unpack(cls.RELEASE, member.agent.dir)
             cls.addClassCleanup(member.agent.kill)
         cls.first, cls.second = cls.members
         Cluster(cls.members).boot()

@@ -59,6 +59,7 @@ TEST(Storage, AnAnnotationAsksForStandbysAndBackups) {
     EXPECT_EQ(spec.standby.copies, 1U);
     EXPECT_EQ(spec.backup, (job::BackupOptions{.enabled = true, .keep_daily = 2}));
     EXPECT_EQ(first_job(annotated_set("{standby: {copies: 2}}")).standby.copies, 2U);
+    EXPECT_EQ(first_job(annotated_set("'linger: 2s'")).linger_ms, 2'000U);
     for (const char* value :
          {"'{standy: true}'", "'standby: {evry: 5s}'", "'{'", "standby", "'backup: 3'"}) {
         EXPECT_THAT(errors_of(annotated_set(value)), ElementsAre(HasSubstr("annotations.x-shoal")))

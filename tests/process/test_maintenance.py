@@ -1,5 +1,6 @@
 """Cordons, drains, labels, rebalancing and the drain before a shutdown, with real agents."""
 import concurrent.futures
+import json
 import os
 import subprocess
 from urllib.error import HTTPError
@@ -218,6 +219,18 @@ class Maintenance(ProcessTest):
             self.shows(a, ("ps",), "lingers on b")
             b.terminate()
         self.assertNotEqual(drain.result().code, 0, drain.result())
+
+    def test_the_deadline_of_a_release_does_not_count_a_lingering_replica(self):
+        a, = self.cluster("a")
+
+        def up(edition, *flags):
+            web = {"image": "example/web", "restart": "always", "command": [edition], "x-shoal": {"linger": "1h"},
+                   "deploy": {"replicas": 2, "update_config": {"order": "stop-first", "delay": "0s", "monitor": "0s"}}}
+            return a.cli("up", "-y", *flags, "-", stdin=json.dumps({"name": "shop", "services": {"web": web}}).encode())
+
+        self.assertEqual(up("1").code, 0)
+        self.assertNotIn("made no progress", up("2", "--deadline", "1s", "--timeout", "4s").err)
+        self.shows(a, ("ps",), "lingers for 3600s")
 
 
 if __name__ == "__main__":

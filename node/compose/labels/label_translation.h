@@ -16,6 +16,7 @@ struct Translation {
     Labels configs{};            // the contents of the configs that the routes name
     // Each names a label that may be a guard, and says why it has no translation.
     std::vector<std::string> refusals{};
+    bool has_regex_redirect = false;
 
     void refuse(const std::string& label, const std::string& why) {
         refusals.push_back(shown(label) + ": " + why);

@@ -71,6 +71,15 @@ struct PatternExpander {
     }
 };
 
+// Returns no alternative if the pattern is not supported.
+std::vector<Pattern> expand_pattern(const std::string& regex) {
+    if (regex.size() > kPatternBytesMax) return {};
+    PatternExpander expander{regex};
+    auto out = expander.alternatives();
+    if (!expander.is_supported || !expander.rest.empty()) out.clear();
+    return out;
+}
+
 bool is_in_class(char c, std::string_view token) {
     const bool is_negated = token[1] == '^';
     for (std::size_t i = is_negated ? 2 : 1; token[i] != ']'; ++i) {
@@ -178,17 +187,11 @@ void add_unless_shadowed(Json route, std::vector<Json>& routes) {
 }
 
 // Returns false if routes cannot express the redirect.
-bool add_redirects(Json route, const Json& redirect, std::vector<Json>& routes) {
-    const auto regex = redirect.value("regex", "");
+bool add_redirects(const Json& route, const Json& redirect, std::vector<Json>& routes) {
     const auto origin = (route.contains("tls") ? "http://" : "https://") + route.value("host", "");
     const auto url = origin + route.value("path", "/");
-    if (regex.size() > kPatternBytesMax || origin.find('*') != std::string::npos) return false;
-    PatternExpander expander{regex};
-    const auto patterns = expander.alternatives();
-    if (!expander.is_supported || !expander.rest.empty()) return false;
-    // Browsers would remember the gateway's 308.
-    if (!redirect.value("permanent", false))
-        route["headers"]["response"]["cache-control"] = "no-store";
+    const auto patterns = expand_pattern(redirect.value("regex", ""));
+    if (patterns.empty() || origin.find('*') != std::string::npos) return false;
     bool has_match = false;
     bool is_certain = true;
     for (const Pattern& pattern : patterns) {
@@ -213,7 +216,12 @@ std::vector<Json> with_redirects(Json route, Translation& out) {
     route.erase(kRegexRedirects);
     std::vector<Json> routes;
     for (const Json& redirect : redirects) {
-        if (routes.size() <= kAlternativesMax && add_redirects(route, redirect, routes)) continue;
+        out.has_regex_redirect = true;
+        Json base = route;
+        // Browsers would remember the gateway's 308.
+        if (!redirect.value("permanent", false))
+            base["headers"]["response"]["cache-control"] = "no-store";
+        if (routes.size() <= kAlternativesMax && add_redirects(base, redirect, routes)) continue;
         out.refuse("middlewares." + redirect.value("name", "") + ".redirectregex",
                    "only a fixed path, or a prefix whose remainder is kept, can be redirected");
     }

@@ -36,6 +36,16 @@ bool is_kept_while_critical(const catalog::Registration& what) {
 
 void Leases::begin() {
     resume();
+    std::map<std::string, catalog::Registration> bound;
+    for (const auto& [id, lease] : all_) {
+        auto what = lease.what;
+        bind_if_from_older_release(node_, what);
+        if (what.id != id) bound.emplace(id, std::move(what));
+    }
+    for (auto& [id, what] : bound) {
+        keep(std::move(what));
+        drop(id);
+    }
     tend();
 }
 

@@ -36,7 +36,7 @@ Result<void> Leases::check_binding(const catalog::Registration& wish,
 void Leases::begin_binding(const catalog::Registration& what) {
     // Placement learns of a replica's first registration at once, and of others within a second.
     if (!registered_.replicas.contains(container_of(*what.binding))) follow_replicas();
-    // A container that has outlived an upgrade of the agent has an unbound registration.
+    // A published port that the container registered before an upgrade of the agent is unbound.
     for (const auto* one : with_client_id(what.client_id())) {
         if (!one->binding && std::tie(one->name, one->address, one->port, one->owner) ==
                                  std::tie(what.name, what.address, what.port, what.owner)) {

@@ -75,4 +75,18 @@ void bind_if_own(const Node& node, const placement::ContainerId& id, std::string
     if (is_own) catalog::bind_to(cluster.self(), *claim, api, what);
 }
 
+void bind_if_from_older_release(const Node& node, catalog::Registration& what) {
+    if (what.address == node.advertised().ip) return;
+    const auto& cluster = node.member()->cluster();
+    for (const auto& [id, promise] : cluster.ledger().all()) {
+        const auto& claims = cluster.view().claims_at(id.slot);
+        const auto told = claims.find({cluster.self(), id.epoch});
+        if (what.binding || told == claims.end() || told->second.started != WallTime{} ||
+            told->second.state != placement::ClaimState::Healthy)
+            continue;
+        // The records of Nacos look like those of Consul, and their callers keep lists as long.
+        bind_if_own(node, id, what.eureka.empty() ? "consul" : "eureka", what);
+    }
+}
+
 }  // namespace shoal::host

@@ -28,4 +28,8 @@ struct ReplicaHost {
 void bind_if_own(const Node& node, const placement::ContainerId& id, std::string_view api,
                  catalog::Registration& what);
 
+// Releases up to 0.3.0 did not record who had registered. So a registration with the address or the
+// host name of a container that such a release has started counts as that container's.
+void bind_if_from_older_release(const Node& node, catalog::Registration& what);
+
 }  // namespace shoal::host
