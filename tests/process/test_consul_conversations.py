@@ -67,7 +67,6 @@ class Conversations(FacesTest):
         a, b = self.with_faces("a", "b")
         b.terminate()
         a.signal(signal.SIGSTOP)
-        self.addCleanup(a.signal, signal.SIGCONT)
         began = time.monotonic()
         b.start()
         self.assertEqual(self.ask(b.consul, "GET", "/v1/health/service/users")[0], 200)
