@@ -250,9 +250,9 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "PUT /v1/jobs/{name}", "large", body=large)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why["pending"] and why["nodes"], name="large",
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "large")["coordinator"])
-        self.apply(a, name="growing", image="x")
+        self.apply(a, name="growing", image="x", linger_ms=0)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="growing")
-        self.apply(a, name="growing", image="x", memory="900GiB")
+        self.apply(a, name="growing", image="x", memory="900GiB", linger_ms=0)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why.get("remark"), name="growing",
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "growing")["coordinator"])
         for verb in ("pause", "resume"):
@@ -399,7 +399,7 @@ class Routes(DataRouteExamples, RouteTest):
         node, = self.joined(self.node("proxy", flags=["--gateway", "127.0.0.1", "--allow-privileged"]))
         port = free_port()
         settings = {"ports": f"{port},{free_port()}", "acme-directory": f"https://127.0.0.1:{free_port()}"}
-        self.ask(node, "PUT /v1/gateway", body={"settings": settings})
+        self.ask(node, "PUT /v1/gateway", body={"settings": {**settings, "acme-dns": ""}})
         routes = [{"host": "a.test", "port": 80}, {"host": "a.example.com", "port": 80},
                   {"host": "*", "tls": "off", "respond": {"status": 200}}]
         self.apply(node, name="web", image="x", process={"network": "host"}, routes=routes)
