@@ -190,6 +190,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             good = promise != nullptr && is_volume_taken(view, *promise);
             break;
         }
+        case StopReason::Restarted:
         case StopReason::NoLedgerEntry:
         case StopReason::Unhealthy:
         case StopReason::TimedOut:

@@ -100,6 +100,7 @@ Effects Placement::step(Instant now, const Input& input) {
                        changes_.nodes = true;
                    },
                    [&](const SelfRegistrations& all) { executor_.registered(now, all, out); },
+                   [&](const RestartReplica& wish) { executor_.restart(now, wish.id, out); },
                    [&](const HostDevices& devices) { view_.devices = devices; },
                    [&](const GatewayPorts& gateway) {
                        note_publishers(view_, executor_.ledger().gateway());

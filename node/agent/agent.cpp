@@ -88,6 +88,7 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
         [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
         [&](const VolumeExamined& seen) { errands_.push_back(placement::Input{seen}); },
+        [&](const RestartReplica& wish) { errands_.push_back(placement::Input{wish}); },
         [&](const RuntimeTroubled& why) { errands_.push_back(placement::Input{why}); },
         [&](const DiskSpace& space) { errands_.push_back(placement::Input{space}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },

@@ -49,6 +49,7 @@ using placement::AlertSent;
 using placement::CopyRequest;
 using placement::CopyTaskDone;
 using placement::DiskSpace;
+using placement::RestartReplica;
 using placement::RuntimeListed;
 using placement::RuntimeReported;
 using placement::RuntimeTroubled;
@@ -217,7 +218,7 @@ using Input =
                         PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
                         Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
                         CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request,
-                        CopyRequest, CopyTaskDone, VolumeExamined, ClientRelease>>;
+                        CopyRequest, CopyTaskDone, VolumeExamined, ClientRelease, RestartReplica>>;
 
 // ---- effects, in the order they are to be carried out
 

@@ -91,6 +91,7 @@ public:
     void awarded(Instant now, const Award& award, NodeId from, Effects& out);
     void persisted(Instant now, Token token, Effects& out);
     void persist_failed(Instant now, Token token, Effects& out);
+    void restart(Instant now, const ContainerId& id, Effects& out);
     void drain(Instant now, const Drain& drain, Effects& out);
     void tick(Instant now, Effects& out);
     // No member remembers the job any more: forget its epochs, too.

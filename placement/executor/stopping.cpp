@@ -63,6 +63,12 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     if (!hands_over && !run.hooks.is_active()) ask_to_stop(now, id, out);
 }
 
+void Executor::restart(Instant now, const ContainerId& id, Effects& out) {
+    const Run* run = runs_.find(id);
+    if (run == nullptr || !run->synced || run->stopping || !listed_) return;
+    stop(now, id, StopReason::Restarted, out);
+}
+
 void Executor::ask_to_stop(Instant now, const ContainerId& id, Effects& out) {
     const Promise& promise = ledger_.all().at(id);
     const auto grace_ms = std::min(promise.spec.container.stop_grace_ms, grace_max_ms_);

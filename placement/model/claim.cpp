@@ -172,6 +172,8 @@ std::string_view to_string(StopReason reason) {
             return "timed out";
         case StopReason::VolumeMoved:
             return "its volume is being moved or replaced";
+        case StopReason::Restarted:
+            return "a user has restarted it";
         case StopReason::DrainDeadline:
             return "the deadline of the drain has passed";
         case StopReason::Cancelled:

@@ -131,10 +131,11 @@ enum class StopReason : std::uint8_t {
     Cancelled = 12,      // its release failed or was reverted, or its predecessor's node is lost
     RunEnded = 13,       // its run has a result or was cancelled, or a later run has started
     VolumeMoved = 14,    // its volume moves, or another copy of it has become the current one
+    Restarted = 15,      // a user has asked for a new replica in its slot
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::VolumeMoved;
+    return reason <= StopReason::Restarted;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

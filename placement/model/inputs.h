@@ -318,12 +318,22 @@ auto fields(Is<SelfRegistrations> auto& v) {
     return std::tie(v.replicas);
 }
 
+// A user wants this replica of this node stopped, so that the coordinator fills its slot again.
+struct RestartReplica {
+    ContainerId id{};
+};
+
+auto fields(Is<RestartReplica> auto& v) {
+    return std::tie(v.id);
+}
+
 using Input = Choice<std::variant<
     Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
     SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
     VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
     PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
     SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-    VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations>>;
+    VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations,
+    RestartReplica>>;
 
 }  // namespace shoal::placement

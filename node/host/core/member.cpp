@@ -428,6 +428,10 @@ void Member::set_volume(agent::SetVolume change) {
     machine_->feed(std::move(change));
 }
 
+void Member::restart_replica(const placement::ContainerId& id) {
+    machine_->feed(agent::RestartReplica{id});
+}
+
 void Member::on_alert(std::function<void(const agent::SendAlert&)> send) {
     events_.send_alert = std::move(send);
 }

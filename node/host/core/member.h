@@ -124,6 +124,7 @@ public:
     // Publishes facts of the host in this node's log.
     void publish(agent::HostFacts facts);
     void set_volume(agent::SetVolume change);
+    void restart_replica(const placement::ContainerId& id);
 
     // `send` posts the alerts of this node, and passes each result to report_alert().
     void on_alert(std::function<void(const agent::SendAlert&)> send);
