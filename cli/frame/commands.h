@@ -17,6 +17,7 @@ void add_build_command(Program& program);
 void add_up_command(Program& program);
 void add_down_command(Program& program);
 void add_run_command(Program& program);
+void add_run_service_command(Program& program);
 void add_services_command(Program& program);  // ls
 void add_service_commands(Program& program);
 void add_ps_command(Program& program);

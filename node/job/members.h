@@ -129,6 +129,13 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"dns", "DNS server to use instead of the node's; not with --network host", "--dns", "ADDRESS"}, kPlain, wish.dns);
     see(Member{"dns_search", "DNS search domain", "--dns-search", "DOMAIN"}, kPlain, wish.dns_search);
     see(Member{"dns_opt", "resolv.conf option, such as ndots:2", "--dns-option", "OPTION"}, kPlain, wish.dns_opt);
+    see(Member{"device_cgroup_rules", "allow host devices by number, such as 'c 188:* rmw'", "--device-cgroup-rule", "RULE", 5}, kPlain, wish.device_cgroup_rules);
+    see(Member{"blkio_weight", "relative block I/O weight, 10 to 1000", "--blkio-weight", "N", 5}, kPlain, wish.blkio_weight);
+    see(Member{"blkio_weight_device", "block I/O weight on one disk", "--blkio-weight-device", "PATH:N", 5}, kPlain, wish.blkio_weight_device);
+    see(Member{"device_read_bps", "limit bytes read per second", "--device-read-bps", "PATH:BYTES", 5}, kPlain, wish.device_read_bps);
+    see(Member{"device_write_bps", "limit bytes written per second", "--device-write-bps", "PATH:BYTES", 5}, kPlain, wish.device_write_bps);
+    see(Member{"device_read_iops", "limit reads per second", "--device-read-iops", "PATH:N", 5}, kPlain, wish.device_read_iops);
+    see(Member{"device_write_iops", "limit writes per second", "--device-write-iops", "PATH:N", 5}, kPlain, wish.device_write_iops);
 }
 
 void each_member(Is<HealthCheck> auto& check, auto&& see) {

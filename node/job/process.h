@@ -75,6 +75,15 @@ struct ProcessWish {
     std::vector<std::string> devices{};  // of the host; see device.h
     std::string apparmor{};              // a profile, or kUnconfined; empty: the node's default
     std::uint32_t fs_group = 0;          // an additional group, which owns the volumes; 0: none
+
+    // See device_limits.h.
+    std::vector<std::string> device_cgroup_rules{};  // "c 188:* rmw"
+    std::uint32_t blkio_weight = 0;                  // 0: the kernel's default
+    std::vector<std::string> blkio_weight_device{};  // "/dev/sda:300"
+    std::vector<std::string> device_read_bps{};      // "/dev/sda:1048576"
+    std::vector<std::string> device_write_bps{};
+    std::vector<std::string> device_read_iops{};
+    std::vector<std::string> device_write_iops{};
     Rest rest{};
     friend bool operator==(const ProcessWish&, const ProcessWish&) = default;
 
@@ -87,7 +96,9 @@ auto fields(Is<ProcessWish> auto& v) {
                     v.cap_drop, v.sysctls, v.ulimits, v.pids_limit, v.cpu_shares, v.memswap_limit,
                     v.shm_size, v.oom_score_adj, v.tmpfs, v.extra_hosts, v.dns, v.dns_search,
                     v.dns_opt, v.new_privileges, v.unfiltered, v.host_network, v.devices,
-                    v.apparmor, v.fs_group, v.rest);
+                    v.apparmor, v.fs_group, v.device_cgroup_rules, v.blkio_weight,
+                    v.blkio_weight_device, v.device_read_bps, v.device_write_bps,
+                    v.device_read_iops, v.device_write_iops, v.rest);
 }
 
 inline constexpr std::uint64_t kPidsLimitMax = 4'194'304;  // as many as the kernel counts

@@ -30,6 +30,7 @@ struct HostFacts {
     std::uint64_t capabilities = ~std::uint64_t{0};  // those it can give, a bit each
     std::vector<std::string> sensors{};              // folders that tell what others compute
     bool default_net_raw = true;  // false: a container has NET_RAW only if its job adds it
+    bool io_weights = true;       // the kernel has block I/O weights for cgroups
 };
 
 [[nodiscard]] HostFacts detect_host(const std::string& cgroups = "/sys/fs/cgroup",
