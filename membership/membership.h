@@ -142,6 +142,12 @@ private:
         void end_at(Instant now, Instant end);
     };
 
+    // How often a member has spoken and has then been probed, since it last answered.
+    struct Challenges {
+        std::uint32_t count = 0;
+        Instant next{};
+    };
+
     struct Electorate {
         std::size_t size = 0;
         Instant counted = Instant::min();
@@ -196,6 +202,11 @@ private:
     static void datagrams_flow(Entry& entry, Effects& out);
     static void streams_flow(Entry& entry, Effects& out);
     void tell_by_stream(Instant now, const StreamProbed& probed, const Entry& entry, Effects& out);
+
+    // ---- one_way.cpp: members that reach this node, but cannot be reached
+    void challenge(Instant now, const Entry& entry, Effects& out);
+    void reached(Instant now, const NodeId& node, Effects& out);
+    [[nodiscard]] bool has_failed_challenge(const NodeId& node) const;
 
     // ---- accusing.cpp: from a failed probe to a verdict
     void accuse(Instant now, const NodeId& node, bool refused, Effects& out);
@@ -293,6 +304,7 @@ private:
     std::map<NodeId, Instant> break_checked_;  // last check of a broken stream, per peer
     std::map<NodeId, Unconnected> unconnected_;
     std::map<Sequence, Relay> relays_;
+    std::map<NodeId, Challenges> challenges_;  // of the members whose last probe has failed
 
     std::map<NodeId, Inquiry> inquiries_;  // by whom they are about
     std::map<NodeId, Examination> examinations_;

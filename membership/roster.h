@@ -19,7 +19,8 @@
 
 namespace shoal::membership {
 
-enum class Finding : std::uint8_t { None, Refused, Silent };
+// OneWay: the member speaks, but never answers. Only an answer or a new process ends that.
+enum class Finding : std::uint8_t { None, Refused, Silent, OneWay };
 
 // An Instant to a sixteenth of a second, in half the space: good for eight years of uptime.
 class Moment {
@@ -93,7 +94,7 @@ public:
 
     enum class Merged : std::uint8_t { Nothing, Added, Changed };
 
-    // Takes the claim if it outranks what is known. A higher incarnation ends every finding.
+    // Takes the claim if it outranks what is known. A higher incarnation ends most findings.
     Merged merge(const Shared<Claim>& claim, Instant now);
 
     struct ExclusionChange {

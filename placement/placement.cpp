@@ -72,6 +72,7 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const RuntimeTroubled& troubled) { executor_.troubled(troubled.why); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
                    [&](const SelfExcluded& self) { view_.excluded = self.excluded; },
+                   [&](const OutdatedImages& found) { changes_.outdated_images = found; },
                    [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },
                    [&](const WebhookChanged& changed) {
                        view_.webhooks.erase(changed.name);

@@ -102,12 +102,14 @@ struct JoinReply {
     bool is_revoked = false;  // The node needs a new key.
     Blob cluster_key{};
     std::vector<Signed> records{};  // the whole list
+    bool is_unreachable = false;    // The seed has called the node back in vain.
 
     friend bool operator==(const JoinReply&, const JoinReply&) = default;
 };
 
 auto fields(Is<JoinReply> auto& v) {
-    return std::tie(v.refusal, v.may_retry, v.is_revoked, v.cluster_key, v.records);
+    return std::tie(v.refusal, v.may_retry, v.is_revoked, v.cluster_key, v.records,
+                    v.is_unreachable);
 }
 
 inline constexpr std::size_t kJoinReplyBytesMax = kListBytesMax + 4096;

@@ -60,10 +60,11 @@ struct Redeem {
     std::uint64_t request = 0;
     TokenId token = 0;
     NodeId node{};
+    bool is_dry_run = false;  // The token is checked, but not used.
 };
 
 auto fields(Is<Redeem> auto& v) {
-    return std::tie(v.request, v.token, v.node);
+    return std::tie(v.request, v.token, v.node, v.is_dry_run);
 }
 
 // Replaces the list with that of the seed that has admitted this node.

@@ -452,6 +452,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
                !key.starts_with(kTrashPrefix) && !key.starts_with(placement::kAddressPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
+    if (told.outdated_images) errands_.push_back(placement::Input{*told.outdated_images});
     if (told.limits) errands_.push_back(placement::Input{*told.limits});
     if (told.registered) errands_.push_back(placement::Input{*told.registered});
     if (told.gateway) errands_.push_back(placement::Input{*told.gateway});

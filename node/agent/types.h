@@ -206,10 +206,12 @@ struct HostFacts {
     std::optional<std::string> disk_warning{};  // see placement::NodeFacts
     std::optional<placement::NearLimits> limits{};
     std::optional<placement::SelfRegistrations> registered{};
+    std::optional<placement::OutdatedImages> outdated_images{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered,
+                    v.outdated_images);
 }
 
 // A new kind of input is added last: recordings name them by their place.

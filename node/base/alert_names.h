@@ -23,6 +23,7 @@ inline constexpr auto kAlertKindNames = std::to_array<std::string_view>({
     "disk.filling", "disk.ok",
     "limit.near", "limit.ok",
     "address.down", "address.up", "address.conflict", "address.ok",
+    "image.outdated",
 });
 
 // clang-format on
@@ -31,7 +32,9 @@ inline constexpr auto kAlertKindNames = std::to_array<std::string_view>({
 [[nodiscard]] inline std::vector<std::string> default_alert_kinds() {
     std::vector<std::string> out;
     for (const auto name : kAlertKindNames) {
-        if (name != "heartbeat" && name != "test") out.emplace_back(name);
+        if (name != "heartbeat" && name != "test" && name != "image.outdated") {
+            out.emplace_back(name);
+        }
     }
     return out;
 }

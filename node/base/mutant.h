@@ -31,6 +31,7 @@ enum class Mutant : std::uint8_t {
     LetAccuserVote,         // an accuser may be its own witness
     NeverForgive,           // who was found silent stays so, whatever it says
     MissLeavers,            // who comes late never hears of those who left before
+    TrustOneWayMembers,     // a member that speaks counts as present although it never answers
     // stalled agents
     ReportHandshakeLate,     // an open connection counts only when its probe has timed out
     GraceWithoutHandshake,   // a host without power gets the grace period of a stalled agent

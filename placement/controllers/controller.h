@@ -22,6 +22,7 @@ struct ViewChanges {
     std::set<VolumeId> volumes{};  // the records of this node's own volumes
     bool webhooks = false;
     std::vector<AlertSent> sent_alerts{};
+    OutdatedImages outdated_images{};
 };
 
 class Controller {

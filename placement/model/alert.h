@@ -54,10 +54,11 @@ enum class AlertKind : std::uint8_t {
     AddressUp = 24,
     AddressConflict = 25,
     AddressOk = 26,
+    ImageOutdated = 27,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::AddressOk;
+    return kind <= AlertKind::ImageOutdated;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.

@@ -334,6 +334,6 @@ using Input = Choice<std::variant<
     PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
     SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
     VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations,
-    RestartReplica>>;
+    RestartReplica, OutdatedImages>>;
 
 }  // namespace shoal::placement

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,11 +44,12 @@ struct Webhook {
     std::uint32_t heartbeat_ms = 0;  // 0: no heartbeat
     friend bool operator==(const Webhook&, const Webhook&) = default;
 
-    // By default a webhook receives all kinds, but none about nodes if it has a project.
+    // The default is all kinds but ImageOutdated, and none about nodes if there is a project.
     // Alertmanager needs the recovery of every outage that it receives.
     [[nodiscard]] bool subscribes(AlertKind kind) const {
         if (kind == AlertKind::Test) return false;
         if (kind == AlertKind::Heartbeat) return heartbeat_ms != 0;
+        if (kinds.empty() && kind == AlertKind::ImageOutdated) return false;
         if (kinds.empty()) return project.empty() || !is_about_node(kind);
         const AlertKind listed = format == WebhookFormat::Alertmanager ? series_of(kind) : kind;
         return std::find(kinds.begin(), kinds.end(), listed) != kinds.end();
@@ -80,6 +82,15 @@ struct DrainChanged {
 
 auto fields(Is<DrainChanged> auto& v) {
     return std::tie(v.node, v.drained);
+}
+
+// An input: this node has found that the tags of these jobs have newer images.
+struct OutdatedImages {
+    std::map<std::string, std::string> messages{};  // by job; each names the new digests
+};
+
+auto fields(Is<OutdatedImages> auto& v) {
+    return std::tie(v.messages);
 }
 
 // An effect: post the alert to the webhook once, and answer with AlertSent.

@@ -33,6 +33,9 @@ public:
     // The key of a join token is valid until the next call.
     [[nodiscard]] const TransportKey* find(std::uint32_t id) const override;
 
+    // The secret behind that key; empty if find() returns null.
+    [[nodiscard]] Secret secret_of(std::uint32_t id) const;
+
     [[nodiscard]] TrustHooks hooks() const;
 
     [[nodiscard]] bool expects_list() const { return expects_list_; }

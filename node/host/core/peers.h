@@ -20,6 +20,8 @@
 
 namespace shoal::host {
 
+class CallBacks;
+
 class Peers {
 public:
     // The key and the signer must outlive the peers.
@@ -90,6 +92,7 @@ private:
     MemberTrust trust_;
     std::unique_ptr<Seeds> seeds_;
     Transport transport_;
+    std::shared_ptr<CallBacks> call_backs_;
     std::map<NodeId, std::string> callers_;
     std::shared_ptr<Peers*> alive_ = std::make_shared<Peers*>(this);
 };

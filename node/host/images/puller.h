@@ -30,6 +30,9 @@ struct PullWish {
     std::string last_resort{};           // see registry::Asking
 };
 
+class TagChecker;
+struct TagStatus;
+
 class Puller {
 public:
     // Gets what a user who waits should see, such as a registry's request to wait. May be empty.
@@ -45,6 +48,9 @@ public:
     // What the name means now. The wish's login and `insecure` also serve to fetch the blobs of the
     // image that is found, for an hour and in memory. They serve no other look-up or image.
     void look_up(const PullWish& wish, Notify notify, Images::Done<ImageRecord> done);
+
+    // Compares NAME:TAG@DIGEST with what the tag means now. It stores nothing.
+    void check_tag(const std::string& pinned, Images::Done<TagStatus> done);
 
     // Asks the host's registry whether it takes the login, and keeps it here if so.
     void log_in(const std::string& host, const KeptLogin& login, Images::Done<void> done);
@@ -79,6 +85,7 @@ private:
     std::string folder_;
     Logins logins_;
     registry::Registry registry_;
+    std::shared_ptr<TagChecker> tags_;
     std::map<std::string, Known> known_;  // by HOST/REPOSITORY@DIGEST
     // Held weakly by answers on their way, and by tasks: gone with this object.
     std::shared_ptr<std::atomic<bool>> open_ = std::make_shared<std::atomic<bool>>(true);

@@ -127,6 +127,7 @@ struct TransportConfig {
     // Looks up the public key of a node that has not presented it to the transport.
     std::function<std::optional<PublicKey>(const NodeId& node)> identity_of{};
     TrustHooks trust{};
+    bool asks_for_call_back = false;  // see TransportEvents::on_call_back_request
 };
 
 // Called on the io_context's thread, never from inside a call to the transport. Empty ones are
@@ -157,6 +158,8 @@ struct TransportEvents {
     // holds that key and `identity`, and nothing else. Without a handler, the pipe is closed.
     std::function<void(std::uint32_t key_id, const PublicKey& identity, std::shared_ptr<Pipe> pipe)>
         on_token_stream{};
+    // Replaces on_token_stream for a caller that wants its own address to be tested first.
+    decltype(on_token_stream) on_call_back_request{};
 };
 
 struct TransportCounters {
