@@ -26,6 +26,8 @@ inline constexpr std::string_view kServicePrefix = "service/";
 
 // The subnet of the node and the addresses of its containers: node/agent/subnets.h.
 inline constexpr std::string_view kNetworkPrefix = "net/";
+// The virtual addresses of one project on the node: node/agent/address_records.h.
+inline constexpr std::string_view kVirtualAddressPrefix = "net/names/";
 
 // The size of a deleted volume that can be restored: node/host/core/volume_trash.h.
 inline constexpr std::string_view kTrashPrefix = "trash/";

@@ -5,6 +5,7 @@
 // ports of its host until it has no containers, and then it takes another subnet.
 #pragma once
 
+#include "node/agent/virtual_addresses.h"
 #include "node/base/fields.h"
 #include "placement/model/view.h"
 #include "store/store_view.h"

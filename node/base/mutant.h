@@ -223,6 +223,11 @@ enum class Mutant : std::uint8_t {
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would
     KeepDisputedSubnet,  // who has lost a subnet never takes another
     DeadKeepSubnets,     // the claim of a node that is gone counts against the living
+    // addresses of services and slots
+    RenumberServices,   // a node changes a virtual address to the one that most nodes publish
+    OnlyHashNames,      // a node ignores the virtual address that others publish for a name
+    ShareSlotAddress,   // a replica gets the address of a predecessor that still runs
+    ForgetSlotAddress,  // a replica never gets the address of its predecessor
 };
 
 inline Mutant active_mutant = Mutant::None;

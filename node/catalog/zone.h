@@ -37,6 +37,7 @@ struct Records {
     std::vector<PlaceRecord> places{};
     std::string name{};                // PTR
     std::vector<std::string> hosts{};  // CNAME: one of them stands in where there is no address
+    std::vector<std::string> more_names{};  // PTR: they follow `name`, in this order
     friend bool operator==(const Records&, const Records&) = default;
 };
 

@@ -45,6 +45,7 @@ private:
     using Time = std::chrono::steady_clock::time_point;
 
     void await_partings();
+    void read_published();
 
     ClusterView cluster_;
     Tell tell_;
@@ -55,6 +56,8 @@ private:
     bool told_ = false;  // The runtime has the table as it is in the index.
     ServiceIndex index_;
     std::set<std::string> readdressed_;  // jobs whose containers got or lost addresses since then
+    std::set<std::string> republished_;  // projects whose published addresses have changed
+    std::set<NodeId> publishers_;        // the nodes whose addresses the table counts
     std::deque<std::pair<Time, std::function<void()>>> parting_;  // the next first
     Alarm partings_;
 };

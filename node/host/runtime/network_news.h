@@ -35,6 +35,7 @@ struct NetworkNews {
     std::vector<PortNews> ports{};
     bool tunnel_only = false;                       // a node with a detour is not reached at all
     std::map<std::string, LegacyUse> legacy_use{};  // by job
+    agent::VirtualAddresses virtual_addresses{};
     friend bool operator==(const NetworkNews&, const NetworkNews&) = default;
 };
 

@@ -22,6 +22,9 @@ public:
 
     [[nodiscard]] const ServiceTable& table() const { return table_; }
 
+    // The caller keeps this part of the table up to date.
+    [[nodiscard]] agent::PublishedAddresses& published() { return table_.published; }
+
     // True if that container of this node gets new connections, and others could take them over.
     [[nodiscard]] bool has_successors(const placement::ContainerId& id) const;
 

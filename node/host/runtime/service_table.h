@@ -37,6 +37,8 @@ struct NamedService {
     bool is_unhealthy = false;     // no replica is healthy, and `replicas` are those that run
     bool round_robin = false;      // its names resolve to `replicas`, not to its virtual address
     bool needs_readiness = false;  // no name lists a replica that is not among `replicas`
+    std::string repository{};      // of its image
+    std::vector<std::uint32_t> addresses{};  // of its containers, if the job has one replica
     friend bool operator==(const NamedService&, const NamedService&) = default;
 };
 
@@ -148,6 +150,7 @@ struct ServiceTable {
     IsolationTable isolation{};
     std::vector<std::string> floating{};  // see placement::served_addresses()
     bool has_left = false;  // The node has left its cluster, and runs no container any more.
+    agent::PublishedAddresses published{};  // A change of these alone makes no new table.
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
 };
 
