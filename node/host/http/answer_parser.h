@@ -23,6 +23,9 @@ public:
     // The stream has ended.
     [[nodiscard]] Result<Response> finish();
 
+    // Removes the part of the body that has arrived, for a body that is too large for memory.
+    [[nodiscard]] std::string take_body() { return message_.take_body(); }
+
     // What came behind an answer of status 101.
     [[nodiscard]] std::string take_rest() { return message_.take_rest(); }
 
