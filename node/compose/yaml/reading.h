@@ -19,7 +19,7 @@ namespace shoal::compose {
 using FileReader = std::function<Result<std::string>(const std::string& path)>;
 
 // The files in a folder and in those below it, as paths from there; or why there are none, also
-// when there are too many to be read.
+// when there are too many to be read. Empty directories are listed too, with a final '/'.
 using FolderReader = std::function<Result<std::vector<std::string>>(const std::string& path)>;
 
 // A file as people see its name, and what is in it.

@@ -30,4 +30,7 @@ struct Device {
 // host has not.
 [[nodiscard]] Result<std::vector<Device>> devices_named(const std::vector<std::string>& wishes);
 
+// Looks up the disks of I/O limits. Fails for a path that is not a whole block device.
+[[nodiscard]] Result<std::vector<Device>> disks_named(const std::vector<std::string>& paths);
+
 }  // namespace shoal::host::oci

@@ -63,6 +63,7 @@ struct SpecWish {
     std::vector<VendorHook> vendor_hooks{};
     HostFacts host{};
     std::string apparmor_profile{};  // loaded in the kernel; empty: none
+    std::vector<Device> disks{};     // those with I/O limits, by their paths in the job
 };
 
 inline constexpr std::int64_t kPidsMax = 4096;
