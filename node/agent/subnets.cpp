@@ -112,7 +112,8 @@ bool has_lost_subnet(const placement::View& view, const SubnetClaims& claims) {
 }
 
 std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
-                                       SubnetClaim claim, const ContainerAddresses& addresses) {
+                                       SubnetClaim claim, const ContainerAddresses& addresses,
+                                       const VirtualAddresses& /*services*/) {
     claim.rank = rank_for(claim, subnet_claims(store, self), self);
     std::map<std::string, Blob> wanted{{kSubnetFact, Blob{wire::encode(claim)}}};
     for (const auto& [id, address] : addresses) {

@@ -62,7 +62,8 @@ using ContainerAddresses = std::map<placement::ContainerId, std::uint32_t>;
 // others; the rank is chosen here. To be asked only after the first sync.
 [[nodiscard]] std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
                                                      SubnetClaim claim,
-                                                     const ContainerAddresses& addresses);
+                                                     const ContainerAddresses& addresses,
+                                                     const VirtualAddresses& services = {});
 
 // What `node` says of its container; 0: nothing.
 [[nodiscard]] std::uint32_t container_address(store::StoreView store, const NodeId& self,
