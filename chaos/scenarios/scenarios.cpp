@@ -27,6 +27,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"alerts", run_alerts, 6},
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
+        {"image-groups", run_image_groups, 6},
         {"shares", run_shares, 30},
         {"callers", run_callers, 4},
         {"stalls", run_stalls, 7},

@@ -69,6 +69,8 @@ public:
             const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) +
                                                                configured_wait(jobs_));
             deadline = extended_for_batches(std::max(deadline, started + limit));
+            if (has_updated_more() && !context_.flags.timeout)
+                deadline = std::max(deadline, now() + kWait);
             if (auto outcome = outcome_by(deadline)) return std::move(*outcome);
             if (!context_.world.pause(kPollEvery)) return interrupted();
         }
@@ -84,6 +86,17 @@ public:
 
 private:
     [[nodiscard]] milliseconds now() const { return context_.world.now(); }
+
+    // Members that take turns need the time of a release each.
+    bool has_updated_more() {
+        std::ptrdiff_t updated = 0;
+        for (const Job& job : ahead_) {
+            updated += std::ranges::count_if(job.slots, [](const api::Slot& slot) {
+                return !slot.outdated && slot.state == "healthy";
+            });
+        }
+        return std::exchange(most_updated_, std::max(most_updated_, updated)) < updated;
+    }
 
     // Without --timeout, the time does not run out while a replica of a batch is at work.
     [[nodiscard]] milliseconds extended_for_batches(milliseconds deadline) const {
@@ -282,6 +295,7 @@ private:
     bool rolls_back_ = false;
     bool was_healthy_ = false;
     milliseconds patience_{};
+    std::ptrdiff_t most_updated_ = 0;
 };
 
 // True if all replicas have run to their end.

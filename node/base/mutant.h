@@ -192,6 +192,10 @@ enum class Mutant : std::uint8_t {
     AdvanceOnOwnVerdict,  // a job that is proven in an unfinished release counts as good
     OutcomeByNumber,      // an outcome applies to a concurrent release with the same number
     StartBesideRemoved,   // a successor does not wait for the service that it replaces
+    // image groups
+    IgnoreGroupAwards,  // a member avoids only those others whose claims have arrived
+    IgnoreTurns,        // all members are updated at once
+    TurnAfterFailure,   // the next member is updated although the release of one has failed
     // pods and probes
     StartPodAtOnce,          // a container starts before the one before it has had its turn
     RepeatInit,              // an agent that restarts runs the init containers again

@@ -1,5 +1,6 @@
 #include "placement/controllers/project_judge.h"
 
+#include "placement/coordinator/turns.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/waiting.h"
@@ -19,6 +20,11 @@ Duration wait_for_lingering(const View& view, const job::Spec& spec) {
         }
     }
     return std::chrono::milliseconds{job::set_or(spec.linger_ms, ms)};
+}
+
+bool waits_for_other_job(const View& view, const job::Spec& spec) {
+    return waits_for(view, spec) ||
+           (has_outdated_replicas(view, spec) && !awaited_partner(view, spec).empty());
 }
 
 }  // namespace
@@ -132,7 +138,7 @@ ReleaseOutcome ProjectJudge::outcome_of_time(Instant now, const ProjectRelease& 
         fails_at = fails_at == kNever ? deadline : std::max(fails_at, deadline);
         if (now < since + kStalledAfter) {
             out.again = std::min(out.again, since + kStalledAfter);
-        } else if (!waits_for(view_, *spec)) {
+        } else if (!waits_for_other_job(view_, *spec)) {
             out.notes[name].stalled = spec->template_gen;
         }
     }
@@ -158,7 +164,7 @@ ReleaseOutcome ProjectJudge::fail_unproven(Instant now, const StatusText& why,
         if (member.proven_at <= now || is_replaced || spec == nullptr) continue;
         const auto verdict =
             failed_verdict(view_, *spec, own_words(name + " is not ready, and ") + why);
-        if (outcome.job.empty() || !waits_for(view_, *spec)) {
+        if (outcome.job.empty() || !waits_for_other_job(view_, *spec)) {
             outcome.job = name;
             outcome.failure = verdict;
         }

@@ -103,6 +103,7 @@ private:
         RolloutRules rules{};
         std::vector<Need> canaries{};                  // to be placed beside the replicas above
         std::optional<std::uint32_t> first_unready{};  // see ordered_start.h
+        bool lacks_volume = false;  // A slot without a replica waits for its volume.
 
         // The job as a new replica of that slot gets it.
         [[nodiscard]] const job::Spec& spec_for(const View& view, std::uint32_t index) const {
@@ -116,6 +117,8 @@ private:
         std::set<NodeId> asked{};
         std::map<NodeId, Bid> bids{};
         std::optional<Instead> instead{};
+        // The share of each node that other jobs of the project have won since the request.
+        std::map<NodeId, std::uint32_t> won_since{};
     };
 
     struct Winner {
@@ -152,6 +155,9 @@ private:
     struct Job {
         // When the job needs attention next, should nothing change before.
         [[nodiscard]] Instant due() const;
+        // The node of each awarded slot whose claim has not come yet.
+        [[nodiscard]] std::vector<NodeId> unclaimed(Instant now, const View& view,
+                                                    const std::string& name) const;
 
         Instant look_at{};               // when all its slots are looked at again
         std::uint64_t gen = 0;           // the job's, at the last look
@@ -183,7 +189,6 @@ private:
     [[nodiscard]] static bool rests(Instant now, const Job& job, const std::vector<Need>& missing);
     [[nodiscard]] std::set<NodeId> places_for(const std::string& name, Job& job);
     [[nodiscard]] bool has_declined(const Job& job, const NodeId& node) const;
-    [[nodiscard]] bool may_have_place(const NodeId& node, const job::Spec& spec) const;
     void tell_of_room(Instant now);
     [[nodiscard]] Instant stands_down_until(const Job& job) const;
     void drop(const std::string& name);
@@ -214,7 +219,7 @@ private:
                                          const Need& need) const;
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
     void tell_waiting(const std::string& name, const job::Spec& spec, Job& job, Effects& out);
-    [[nodiscard]] Instant takeover_at(const std::string& job) const;
+    void hold_back_for_partners(Survey& survey) const;
     void line_up(Instant now);
     bool waits_for_turn(Instant now, const SlotId& slot, const NodeId& lost, Job& job,
                         Instant& again) const;
@@ -225,6 +230,7 @@ private:
                                                  const std::vector<Need>& missing);
     [[nodiscard]] std::vector<Reason> unfit(Instant now, const NodeId& node,
                                             const job::Spec& spec) const;
+    void order_candidates(const Job& job, const std::set<NodeId>& wanted, std::vector<NodeId>& fit);
     void forget_failures(const std::string& job, std::uint64_t but);
     void clear(Instant now, const job::Spec& asked, Job& job, Effects& out);
     void award(Instant now, const job::Spec& spec, Job& job, const Winner& won, Effects& out);

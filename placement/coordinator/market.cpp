@@ -1,8 +1,10 @@
 // The coordinator's market: whom to ask, what to take, what to do with the answers.
-#include "node/base/rendezvous.h"
+#include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "node/job/text.h"
+#include "placement/coordinator/auction.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/model/prices.h"
 #include "placement/model/share_permits.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/older_nodes.h"
@@ -18,66 +20,22 @@
 namespace shoal::placement {
 namespace {
 
-// Each replica of the job a node already holds makes it this much dearer: more than any price of
-// fullness, so replicas of one job spread before nodes fill up.
-constexpr std::uint64_t kSpread = 10'000;
-constexpr std::uint32_t kSlotsPerAward = 64;
-
 // The most that is kept of a node's reasons, for each job and node; they are shown to people.
 constexpr std::size_t kReasonsKept = 16;
 constexpr std::size_t kDetailKept = 700;
 
-// The bids of one round, and the slots that each bidder has won so far.
-struct Auction {
-    const View& view;
-    const job::Spec& spec;
-    const std::map<NodeId, Bid>& bids;
-    std::optional<Instead> instead;  // the replica whose place the bids may count on
-    Spread spread;
-    std::set<NodeId> doubtful{};
-    std::map<NodeId, std::vector<AwardedSlot>> picks{};
+// In a large cluster, a member of an image group asks more nodes, to find one without a member.
+std::size_t group_size_to_ask(const View& view, const std::string& job) {
+    constexpr std::size_t kCountedMax = 16;
+    return std::min(image_group_of(view, job).size(), kCountedMax);
+}
 
-    [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,
-                                                    const std::optional<NodeId>& only) const {
-        if (need.stop_first && instead != Instead{need.index, need.replaces->epoch}) {
-            return std::nullopt;
-        }
-        std::optional<
-            std::tuple<bool, std::vector<std::uint64_t>, std::uint64_t, std::uint64_t, NodeId>>
-            best;
-        for (const auto& [node, bid] : bids) {
-            const auto taken = won_by(node);
-            if (taken >= bid.prices.size() || !may_take(node, need, only)) continue;
-            const std::uint64_t price = bid.prices[taken] + spread.keeps(node) * kSpread;
-            const auto tie = ~rendezvous_score(spec.name + std::to_string(need.index), node);
-            auto offer =
-                std::make_tuple(doubtful.contains(node), spread.crowd(node), price, tie, node);
-            if (!best || offer < *best) best = std::move(offer);
-        }
-        if (!best) return std::nullopt;
-        return std::get<NodeId>(*best);
-    }
-
-    void give(const NodeId& node, const Need& need, Epoch epoch) {
-        spread.took(node);
-        picks[node].push_back(
-            {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
-    }
-
-    [[nodiscard]] std::size_t won_by(const NodeId& node) const {
-        const auto found = picks.find(node);
-        return found == picks.end() ? 0 : found->second.size();
-    }
-
-    [[nodiscard]] bool may_take(const NodeId& node, const Need& need,
-                                const std::optional<NodeId>& only) const {
-        if (!view.is_present(node)) return false;  // Lost since it bid.
-        if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
-        if (won_by(node) >= kSlotsPerAward) return false;
-        // A replica that takes the place of another does not raise their number.
-        return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;
-    }
-};
+// A job that soon ends, and the replacement of a lost replica, should start where the image is.
+bool has_time_to_fetch(const View& view, const job::Spec& spec, const Need& need) {
+    const bool is_service = spec.restart == RestartPolicy::Always || says_it_serves(spec) ||
+                            !image_group_of(view, spec.name).empty();
+    return is_service && !(need.replaces && need.replaces->kind == ReplaceKind::PresumedLost);
+}
 
 bool replaces_running_replicas(const std::vector<Need>& missing) {
     return !missing.empty() && missing.front().replaces &&
@@ -160,13 +118,24 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
     return out;
 }
 
+// The wanted nodes come first, and those that have declined last. Otherwise the order is random.
+void Coordinator::order_candidates(const Job& job, const std::set<NodeId>& wanted,
+                                   std::vector<NodeId>& fit) {
+    random_.shuffle(std::span{fit});
+    const auto new_ones = std::partition(fit.begin(), fit.end(),
+                                         [&](const NodeId& node) { return wanted.contains(node); });
+    std::partition(new_ones, fit.end(),
+                   [&](const NodeId& node) { return !has_declined(job, node); });
+}
+
 // Which nodes to ask for bids. Nodes that alone can take a slot are always among them, then others
 // at random. Doubtful ones (doubts_about) are asked when the others were not enough.
 std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, Job& job,
                                             const std::vector<Need>& missing) {
     std::set<NodeId> wanted;
     for (const Need& need : missing) {
-        if (need.only) wanted.insert(*need.only);
+        if (const auto node = need.only ? need.only : home_node(view_, spec, need))
+            wanted.insert(*node);
     }
     const bool others_too =
         std::any_of(missing.begin(), missing.end(), [](const Need& need) { return !need.only; });
@@ -199,13 +168,10 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
         std::erase_if(fit, has_none);
         std::erase_if(doubtful, has_none);
     }
-    random_.shuffle(std::span{fit});
-    const auto new_ones = std::partition(fit.begin(), fit.end(),
-                                         [&](const NodeId& node) { return wanted.contains(node); });
-    // More nodes after each round in vain, and first those that have not declined yet.
-    std::partition(new_ones, fit.end(),
-                   [&](const NodeId& node) { return !has_declined(job, node); });
-    const auto few = std::max<std::size_t>(config_.candidates_min, missing.size() * 2);
+    order_candidates(job, wanted, fit);
+    // More nodes are asked after each round in vain.
+    const auto few = std::max({std::size_t{config_.candidates_min}, missing.size() * 2,
+                               group_size_to_ask(view_, spec.name)});
     const auto most =
         std::min<std::size_t>(few << std::min(job.failures, 8U), config_.candidates_max);
     if (fit.size() > std::max(most, wanted.size())) fit.resize(std::max(most, wanted.size()));
@@ -233,19 +199,22 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
     if (const Need& first = missing.front(); first.stop_first) {
         round.instead = Instead{first.index, first.replaces->epoch};
     }
-    const BidRequest request{.request = round.request,
-                             .job = spec.name,
-                             .template_gen = spec.template_gen,
-                             .slots = static_cast<std::uint32_t>(missing.size()),
-                             .need = reserved(spec),
-                             .ports = spec.container.ports,
-                             .constraints = spec.constraints,
-                             .per_node_max = spec.per_node_max,
-                             .privileged = needs_privilege(spec.container),
-                             .instead = round.instead,
-                             .image = spec.container.image,
-                             .devices = job::devices_of(spec.container),
-                             .secrets = job::secret_names(spec.container.secrets)};
+    const BidRequest request{
+        .request = round.request,
+        .job = spec.name,
+        .template_gen = spec.template_gen,
+        .slots = static_cast<std::uint32_t>(missing.size()),
+        .need = reserved(spec),
+        .ports = spec.container.ports,
+        .constraints = spec.constraints,
+        .per_node_max = spec.per_node_max,
+        .privileged = needs_privilege(spec.container),
+        .instead = round.instead,
+        .image = spec.container.image,
+        .devices = job::devices_of(spec.container),
+        .secrets = job::secret_names(spec.container.secrets),
+        .balances = view_.balances(),
+        .can_fetch = view_.balances() && has_time_to_fetch(view_, spec, missing.front())};
     for (const NodeId& node : fit) {
         round.asked.insert(node);
         job.verdicts[node] = {node, false, 0, {{Filter::NoAnswer, 0, 0, "has not answered"}}, now};
@@ -286,25 +255,43 @@ void Coordinator::hear(Instant now, NodeId from, const NoBid& no) {
     job->verdicts[from] = {from, false, 0, std::move(reasons), now};
 }
 
+std::vector<NodeId> Coordinator::Job::unclaimed(Instant now, const View& view,
+                                                const std::string& name) const {
+    std::vector<NodeId> out;
+    const auto is_seen = [&](std::uint32_t index, Epoch epoch) {
+        return view.highest_epoch({name, index}) >= epoch;
+    };
+    for (const auto& [request, open] : awards) {
+        for (const AwardedSlot& slot : open.award.slots) {
+            if (!is_seen(slot.index, slot.epoch)) out.push_back(open.to);
+        }
+    }
+    for (const auto& [index, taken] : accepted) {
+        if (!is_seen(index, taken.epoch) && taken.until > now) out.push_back(taken.by);
+    }
+    return out;
+}
+
 // The spread of the job's replicas over the nodes. Awarded slots count although their claims have
 // not come yet; replicas that are replaced now do not.
 Spread Coordinator::spread_of(Instant now, const job::Spec& spec, const Job& job,
                               const std::vector<Need>& missing) const {
     Spread out{view_, spec};
-    const auto is_seen = [&](std::uint32_t index, Epoch epoch) {
-        return view_.highest_epoch({spec.name, index}) >= epoch;
-    };
-    for (const auto& [request, open] : job.awards) {
-        for (const AwardedSlot& slot : open.award.slots) {
-            if (!is_seen(slot.index, slot.epoch)) out.took(open.to);
-        }
-    }
-    for (const auto& [index, taken] : job.accepted) {
-        if (!is_seen(index, taken.epoch) && taken.until > now) out.took(taken.by);
+    for (const NodeId& node : job.unclaimed(now, view_, spec.name)) {
+        out.took(node);
     }
     for (const Need& need : missing) {
         const bool moves = need.replaces && need.replaces->kind == ReplaceKind::Moved;
         if (moves) out.gives_up(need.replaces->node);
+    }
+    if (!view_.balances()) return out;
+    out.group().add_group_of(spec.name);
+    for (const auto& name : image_group_of(view_, spec.name)) {
+        const Job* member = jobs_.find(name);
+        if (member == nullptr || SHOAL_MUTANT(IgnoreGroupAwards)) continue;
+        for (const NodeId& node : member->unclaimed(now, view_, name)) {
+            out.group().add(node, name);
+        }
     }
     return out;
 }
@@ -324,6 +311,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         return;
     }
     Auction auction{view_, spec, round.bids, round.instead, spread_of(now, spec, job, missing)};
+    auction.raise_prices(round.won_since);
     for (const auto& [node, bid] : round.bids) {
         if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
     }
@@ -377,6 +365,15 @@ void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winn
     }
     out.push_back(Send{to, open.award});
     job.awards[open.award.request] = std::move(open);
+    // The services of a project ask at the same time, and would all choose the same node.
+    const auto project = job::project_of(spec.name);
+    const auto facts = view_.facts.find(to);
+    if (project.empty() || facts == view_.facts.end() || !view_.balances()) return;
+    const auto share = std::max(permille_of(reserved(spec), facts->second.capacity), 1U);
+    for (const auto& [request, name] : rounds_) {
+        if (job::project_of(name) != project) continue;
+        jobs_.change(name).round->won_since[to] += share * static_cast<std::uint32_t>(slots.size());
+    }
 }
 
 void Coordinator::tend_awards(Instant now, Job& job, Effects& out) {

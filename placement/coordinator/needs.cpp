@@ -83,23 +83,23 @@ std::vector<Need> upkeep_first(std::vector<Need> upkeep, std::vector<Need> relea
     return upkeep;
 }
 
-}  // namespace
-
 // Until when slots without any claim have to wait after a coordinator was lost: awards of the lost
 // one may still be on their way, and its tickets have to expire first.
-Instant Coordinator::takeover_at(const std::string& job) const {
-    const auto key = view_.order_key(job);
-    auto first = std::make_tuple(rendezvous_score(key, view_.self), view_.self);
+Instant takeover_at(const View& view, const std::string& job, Duration wait) {
+    const auto key = view.order_key(job);
+    auto first = std::make_tuple(rendezvous_score(key, view.self), view.self);
     Instant lost{};
-    for (const auto& [node, peer] : view_.peers) {
+    for (const auto& [node, peer] : view.peers) {
         if (peer.standing == Standing::Left) continue;
         const auto score = std::make_tuple(rendezvous_score(key, node), node);
-        if (score <= first || is_too_old(view_, node, job)) continue;
+        if (score <= first || is_too_old(view, node, job)) continue;
         first = score;
         lost = present(peer.standing) ? Instant{} : peer.since;
     }
-    return lost == Instant{} ? lost : lost + config_.takeover_wait;
+    return lost == Instant{} ? lost : lost + wait;
 }
+
+}  // namespace
 
 // Remembers that a template failed on a node. Each failed replica counts once, however often its
 // claim is seen.
@@ -176,8 +176,8 @@ bool Coordinator::waits_for_volume(std::uint32_t index, Pins::Pin& pin, Survey& 
 bool Coordinator::waits_for_takeover(Survey& survey) const {
     // The same for all slots, and not cheap.
     if (!survey.takeover) {
-        survey.takeover =
-            std::max(takeover_at(survey.spec.name), run_placeable_at(view_, survey.spec));
+        survey.takeover = std::max(takeover_at(view_, survey.spec.name, config_.takeover_wait),
+                                   run_placeable_at(view_, survey.spec));
     }
     if (*survey.takeover <= survey.now) return false;
     survey.again = std::min(survey.again, *survey.takeover);
@@ -201,6 +201,7 @@ void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& s
     if (holding.claim == nullptr && waits_for_takeover(survey)) return;
     auto pin = pins_.of(now, spec, slot.index);
     if (waits_for_volume(slot.index, pin, survey)) {
+        survey.lacks_volume = true;
         if (spec.on_volume_loss == OnVolumeLoss::Recreate) {
             survey.again = std::min(survey.again, now + config_.retry_max / 5);
         }
@@ -363,13 +364,15 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
     std::erase_if(survey.due, [&](const Due& due) {
         return survey.rules.upkeep && !is_being_drained(view_, due.old.node);
     });
+    hold_back_for_partners(survey);
     const Progress progress{.slots = slots,
                             .under_way = survey.starting > 0,
                             .slowed = survey.slowed,
                             .has_gaps = !is_in_vain(survey.spec, survey.job, survey.missing),
                             .on_trial = survey.on_trial,
                             .starting = survey.starting,
-                            .batch = survey.rules.pace.batch};
+                            .batch = survey.rules.pace.batch,
+                            .descends = has_numbered_members(survey.spec)};
     const auto successor = [&](const Due& due) -> std::optional<Need> {
         const auto decision = decide_reload(view_, survey.spec, due.old);
         if (due.may_stay && decision != ReloadDecision::Replace) return reload_of(due, decision);

@@ -50,6 +50,16 @@ bool holds_room(ClaimState state) {
     return is_live(state) || state == ClaimState::Draining;
 }
 
+// As far as this node knows. The other node decides when it is asked.
+bool may_have_place(const View& view, const NodeId& node, const job::Spec& spec) {
+    const auto facts = view.facts.find(node);
+    if (facts == view.facts.end() || !view.is_present(node)) return false;
+    const auto need = reserved(spec);
+    const auto& has = facts->second.capacity;
+    return facts->second.runtime && !facts->second.draining && need.cpu_milli <= has.cpu_milli &&
+           need.memory_bytes <= has.memory_bytes && is_meant(spec, facts->second);
+}
+
 }  // namespace
 
 // Whether the node has declined for a reason whose end this node will hear of.
@@ -127,22 +137,12 @@ void Coordinator::secret_changed(const std::string& name) {
     wake(name);
 }
 
-// As far as this node knows. The other node decides when it is asked.
-bool Coordinator::may_have_place(const NodeId& node, const job::Spec& spec) const {
-    const auto facts = view_.facts.find(node);
-    if (facts == view_.facts.end() || !view_.is_present(node)) return false;
-    const auto need = reserved(spec);
-    const auto& has = facts->second.capacity;
-    return facts->second.runtime && !facts->second.draining && need.cpu_milli <= has.cpu_milli &&
-           need.memory_bytes <= has.memory_bytes && is_meant(spec, facts->second);
-}
-
 void Coordinator::tell_of_room(Instant now) {
     room_.tell(now, [this](const std::string& name, const std::set<NodeId>& nodes) {
         const job::Spec* spec = view_.spec(name);
         std::set<NodeId> places;
         for (const NodeId& node : nodes) {
-            if (spec != nullptr && may_have_place(node, *spec)) places.insert(node);
+            if (spec != nullptr && may_have_place(view_, node, *spec)) places.insert(node);
         }
         if (places.empty()) return false;
         Job& job = jobs_.change(name);

@@ -1,5 +1,6 @@
 // Moves several groups of a project together, so that their replicas are down at the same time.
 #include "placement/copies/holder.h"
+#include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/standby_choice.h"
 
@@ -8,13 +9,18 @@
 namespace shoal::placement {
 namespace {
 
-// The replicas of one job stand in for each other, so they must not stop together.
+// The replicas of one job stand in for each other, so they must not stop together. The same holds
+// for numbered members of an image group.
 bool shares_job(const View& view, const GroupRecord& group,
                 const std::vector<GroupRecord>& others) {
     const auto jobs = jobs_mounting(view, ids_of(group.volumes));
+    const auto stands_in = [&](const job::Spec* a, const job::Spec* b) {
+        return a == b ||
+               (image_group_of(view, a->name).contains(b->name) && !role_in_group(a->name).empty());
+    };
     return std::ranges::any_of(others, [&](const GroupRecord& other) {
-        return std::ranges::find_first_of(jobs, jobs_mounting(view, ids_of(other.volumes))) !=
-               jobs.end();
+        return std::ranges::find_first_of(jobs, jobs_mounting(view, ids_of(other.volumes)),
+                                          stands_in) != jobs.end();
     });
 }
 

@@ -5,6 +5,7 @@
 #include "node/job/text.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
+#include "placement/model/prices.h"
 #include "placement/model/share_permits.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/cordon.h"
@@ -22,25 +23,19 @@
 namespace shoal::placement {
 namespace {
 
-// Prices of a bid. A fuller node starts cheaper, so that different jobs share nodes. Each further
-// replica of the same bid costs more. Spreading the replicas of one job is up to the coordinator.
-constexpr std::uint32_t kFullPrice = 1000;
+// Each further replica of the same bid costs more. Spreading the replicas of one job or of one
+// image group is up to the coordinator.
 constexpr std::uint32_t kFillingDiskPrice =
     1500;  // more than fullness and a missing image together
 constexpr std::uint32_t kStep = 10;
 constexpr std::uint32_t kSlotsPerBidMax = 64;
 
-std::uint32_t used_permille(const Ledger& ledger) {
-    const auto capacity = ledger.capacity();
-    const auto used = ledger.used();
-    std::uint64_t share = 0;
-    if (capacity.cpu_milli > 0) {
-        share = std::max<std::uint64_t>(share,
-                                        std::uint64_t{used.cpu_milli} * 1000 / capacity.cpu_milli);
-    }
-    const auto mebi = capacity.memory_bytes >> 20U;
-    if (mebi > 0) share = std::max(share, (used.memory_bytes >> 20U) * 1000 / mebi);
-    return static_cast<std::uint32_t>(std::min<std::uint64_t>(share, kFullPrice));
+std::uint32_t base_price(const BidRequest& request, const Ledger& ledger,
+                         const ImageShelf& images) {
+    const auto used = permille_of(ledger.used(), ledger.capacity());
+    const auto fetch = images.price(request.image);
+    return (request.balances ? balancing_price(used) : kFullPrice - used) +
+           (request.can_fetch ? std::min(fetch, 1U) : fetch);
 }
 
 // 1 if the promise counts as a replica of its job; a replica that drains does not.
@@ -187,7 +182,7 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
     Bid bid{.request = request.request,
             .ticket = random_.next(),
             .lacks_image = images_.lacks(request.image)};
-    const std::uint32_t base = kFullPrice - used_permille(ledger_) + images_.price(request.image) +
+    const std::uint32_t base = base_price(request, ledger_, images_) +
                                (facts_.disk_warning.empty() ? 0 : kFillingDiskPrice);
     while (bid.prices.size() < most) {
         const auto count = static_cast<std::uint32_t>(bid.prices.size()) + 1;

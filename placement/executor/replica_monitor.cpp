@@ -1,5 +1,6 @@
 #include "placement/executor/replica_monitor.h"
 
+#include "placement/model/image_group.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/publishing.h"
 
@@ -45,7 +46,13 @@ std::optional<Pace> monitored_pace(const View& view, const job::Spec& running) {
 
 Duration trial_length(const View& view, const job::Spec& running) {
     const OtherReplicas others = other_replicas(view, running);
-    if (!others.of_other_template) return {};
+    if (!others.of_other_template) {
+        const auto is_due = [&](const job::Spec* other) {
+            return has_outdated_replicas(view, *other);
+        };
+        const bool has_next = std::ranges::any_of(turn_partners(view, running), is_due);
+        return has_next ? update_pace(running).delay : Duration{};
+    }
     const job::Spec* spec = view.spec(running.name);
     const Pace pace = pace_of(view, spec == nullptr ? running : *spec);
     // The old replicas of the first batch keep running for the whole monitor period.

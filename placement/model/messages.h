@@ -92,12 +92,17 @@ struct BidRequest {
     std::string image{};
     std::vector<std::string> devices{};
     std::vector<std::string> secrets{};  // their names
+    bool balances = false;   // see balancing_price(); otherwise the fuller node is always cheaper
+    bool can_fetch = false;  // There is time to fetch the image, so its absence only breaks a tie.
     friend bool operator==(const BidRequest&, const BidRequest&) = default;
+
+    static constexpr std::size_t kReleasedFields = 13;  // see fields_in_use()
 };
 
 auto fields(Is<BidRequest> auto& v) {
     return std::tie(v.request, v.job, v.template_gen, v.slots, v.need, v.ports, v.constraints,
-                    v.per_node_max, v.privileged, v.instead, v.image, v.devices, v.secrets);
+                    v.per_node_max, v.privileged, v.instead, v.image, v.devices, v.secrets,
+                    v.balances, v.can_fetch);
 }
 
 // prices[i] is the price of the (i+1)-th slot. Prices never fall, and there are as many as the node

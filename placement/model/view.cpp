@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/base/mutant.h"
+#include "placement/model/image_group.h"
 
 namespace shoal::placement {
 namespace {
@@ -41,6 +42,7 @@ void remove_from_indexes(View& view, const std::string& name, const job::Spec& s
     for (const job::Spec* version : view.versions(name)) {
         view.names.count(name, *version, -1);
     }
+    take_out(view.image_groups, view.jobs.at(name).image_group, name);
     take_out(view.plain_names, lower(job::plain_name_of(name, spec.container.labels)), name);
     for (const After& after : spec.after) {
         take_out(view.dependents, after.job, name);
@@ -55,6 +57,11 @@ void remove_from_indexes(View& view, const std::string& name, const job::Spec& s
     for (const auto& network : spec.naming.networks) {
         take_out(view.networks, network, name);
     }
+}
+
+void add_to_image_group(View& view, JobView& known, const job::Spec& spec) {
+    known.image_group = image_group_key(spec);
+    if (!known.image_group.empty()) view.image_groups[known.image_group].insert(spec.name);
 }
 
 }  // namespace
@@ -73,6 +80,7 @@ void View::see(const JobChanged& job) {
         put_in_force(known, *job.spec, notes.joined(job.job));
     }
     if (!known.spec) return;
+    add_to_image_group(*this, known, *known.spec);
     if (!known.spec->routes.empty()) routed.insert(job.job);
     for (const job::Spec* version : versions(job.job)) {
         names.count(job.job, *version, 1);
@@ -270,6 +278,13 @@ bool View::is_alone() const {
                         [](const auto& peer) { return present(peer.second.standing); });
 }
 
+bool View::balances() const {
+    constexpr std::uint32_t kBalancingLevel = 5;
+    return own_level() >= kBalancingLevel && std::ranges::all_of(older, [&](const auto& node) {
+               return node.second >= kBalancingLevel || has_left(node.first);
+           });
+}
+
 std::string View::order_key(const std::string& job) const {
     const job::Spec* known = spec(job);
     if (known == nullptr) return job;
@@ -278,7 +293,11 @@ std::string View::order_key(const std::string& job) const {
         if (mount.kind != MountKind::Volume || !mount.shared) continue;
         if (first == nullptr || mount.source < *first) first = &mount.source;
     }
-    return first == nullptr ? job : "volume/" + *first;
+    if (first == nullptr && jobs.at(job).image_group.empty()) return job;
+    if (!balances()) return first == nullptr ? job : "volume/" + *first;
+    // The job shop/db and the volume shop_data have the same first word.
+    const std::string& name = first == nullptr ? job : *first;
+    return "volume/" + name.substr(0, name.find_first_of("/_"));
 }
 
 bool View::is_helped_by(const HostDevices& now) const {

@@ -39,6 +39,7 @@ struct JobView {
     std::shared_ptr<const job::Spec> wish{};  // as it was written, if that differs from `spec`
     ReleaseView release{};
     std::shared_ptr<const job::Spec> marked{};  // as it is stored, if it has release marks
+    std::string image_group{};                  // see image_group.h
 };
 
 struct PeerView {
@@ -96,6 +97,7 @@ struct View {
     // were due earlier wait, because others have probably run them or deleted their jobs.
     WallTime holds_runs_before{};
     FloatingAddresses addresses{};
+    std::map<std::string, std::set<std::string>> image_groups{};  // -> their members
 
     void see(const JobChanged& job);
 
@@ -128,6 +130,9 @@ struct View {
         const auto found = older.find(node);
         return found != older.end() && found->second < std::min(level, own_level());
     }
+
+    // Whether different jobs are spread over the nodes. That needs level 5 on every member.
+    [[nodiscard]] bool balances() const;
 
     void see(Instant now, const PeerChanged& changed);
 
@@ -219,6 +224,7 @@ struct View {
 
     // The key whose rendezvous order says who coordinates a job: its name, or that of a volume it
     // shares. Jobs that share a volume so have one coordinator, which places them on one node.
+    // If the cluster balances(), so do the services of a project, to be placed apart.
     [[nodiscard]] std::string order_key(const std::string& job) const;
 
     // True if the job that was `placed` has been deleted. If its template is newer than the

@@ -29,4 +29,8 @@ std::optional<std::uint32_t> first_unready_slot(const View& view, const job::Spe
     return std::nullopt;
 }
 
+bool has_numbered_members(const job::Spec& spec) {
+    return spec.ordered_start || spec.container.process.hostname.ends_with("{{.Replica.Index}}");
+}
+
 }  // namespace shoal::placement

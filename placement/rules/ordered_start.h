@@ -18,4 +18,7 @@ namespace shoal::placement {
 [[nodiscard]] std::optional<std::uint32_t> first_unready_slot(const View& view,
                                                               const job::Spec& spec);
 
+// Whether the job is a StatefulSet or like one. Its update ends with slot 0, the usual primary.
+[[nodiscard]] bool has_numbered_members(const job::Spec& spec);
+
 }  // namespace shoal::placement

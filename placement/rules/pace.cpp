@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/shares.h"
 #include "placement/rules/canary.h"
+#include "placement/rules/ordered_start.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/slots.h"
 
@@ -45,7 +46,7 @@ Pace rollback_pace(const job::Spec& spec) {
     const job::UpdatePolicy& policy = spec.rollback.settings;
     Pace out = pace_from(policy, 0);
     out.is_rollback = true;
-    if (!out.batch) out.batch = kAllReplicas;
+    if (!out.batch) out.batch = has_numbered_members(spec) ? update_pace(spec).batch : kAllReplicas;
     // What must not run twice during an update must not do so during a rollback either.
     if (policy.order == job::UpdateOrder::Default) out.stop_first = update_pace(spec).stop_first;
     return out;

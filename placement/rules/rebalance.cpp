@@ -1,6 +1,7 @@
 #include "placement/rules/rebalance.h"
 
 #include "node/job/pod.h"
+#include "placement/model/image_group.h"
 #include "placement/rules/drain_status.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/slots.h"
@@ -18,6 +19,8 @@ namespace {
 
 // The plan is computed on the agent's loop, so its size is bounded.
 constexpr std::size_t kPlanStepsMax = 1000;
+// From this load on, placement prefers the fuller node (prices.h).
+constexpr std::uint64_t kHalfLoad = 500'000;
 
 struct PlacedReplica {
     const Claim* claim = nullptr;
@@ -41,7 +44,7 @@ std::vector<PlacedReplica> steady_replicas(const View& view, const job::Spec& sp
 class RebalancePlanner {
 public:
     RebalancePlanner(const View& view, const std::set<std::string>& only)
-        : view_(view), occupancy_(view) {
+        : view_(view), occupancy_(view), groups_(view) {
         for (const auto& [node, facts] : view.facts) {
             if (accepts_replicas(view, node)) nodes_.try_emplace(node);
         }
@@ -71,24 +74,41 @@ private:
     void add_job(const job::Spec& spec) {
         if (!rebalance_obstacle(view_, spec).empty()) return;
         const auto replicas = steady_replicas(view_, spec);
-        if (replicas.size() > 1) jobs_.push_back(&spec);
+        groups_.add_group_of(spec.name);
+        if (replicas.size() > 1 || image_group_of(view_, spec.name).size() > 1)
+            jobs_.push_back(&spec);
         for (const PlacedReplica& replica : replicas) {
             const auto node = nodes_.find(replica.origin);
             if (node != nodes_.end()) node->second[spec.name].push_back(replica);
         }
     }
 
-    // Moves one replica away from the node that has the most of the job and can give one up.
+    // What a replica would have beside it on the node: those of its job, then those of its group.
+    using Company = std::pair<std::uint32_t, Crowding>;
+
+    [[nodiscard]] Company company_at(const NodeId& node, const std::string& job) const {
+        return {occupancy_.replicas(node, job), groups_.crowding(node, job)};
+    }
+
+    // The same for a replica that is on the node.
+    [[nodiscard]] Company present_company(const NodeId& node, const std::string& job) const {
+        auto out = company_at(node, job);
+        --out.first;
+        return out;
+    }
+
+    // Moves one replica away from the node where it has the most company, to one with less.
     bool spread_once(const job::Spec& spec) {
-        std::vector<std::pair<std::uint32_t, NodeId>> sources;
+        std::vector<std::pair<Company, NodeId>> sources;
         for (const auto& [node, jobs] : nodes_) {
-            const auto count = occupancy_.replicas(node, spec.name);
-            if (count >= 2 && jobs.contains(spec.name)) sources.emplace_back(count, node);
+            if (!jobs.contains(spec.name)) continue;
+            const auto company = present_company(node, spec.name);
+            if (company != Company{}) sources.emplace_back(company, node);
         }
         std::sort(sources.rbegin(), sources.rend());
         return std::any_of(sources.begin(), sources.end(), [&](const auto& source) {
             return move_one(spec, source.second, [&](const NodeId& to) {
-                return occupancy_.replicas(to, spec.name) + 2 <= source.first;
+                return company_at(to, spec.name) < source.first;
             });
         });
     }
@@ -115,10 +135,10 @@ private:
         for (const auto& item : nodes_.at(from)) {
             const job::Spec& spec = *view_.spec(item.first);
             const Resources need = item.second.back().claim->need;
-            const auto count = occupancy_.replicas(from, spec.name);
+            const auto company = present_company(from, spec.name);
             const auto narrows = [&](const NodeId& to) {
-                return occupancy_.load(to, need) < load &&
-                       occupancy_.replicas(to, spec.name) < count;
+                return occupancy_.load(to, need) < load && occupancy_.load(to) < kHalfLoad &&
+                       company_at(to, spec.name) <= company;
             };
             if (move_one(spec, from, narrows)) return true;  // The iterator may be invalid now.
         }
@@ -147,10 +167,10 @@ private:
     // Moves a replica to the best node for which `improves` holds. Returns false if there is none.
     template <class Predicate>
     bool move_one(const job::Spec& spec, const NodeId& from, const Predicate& improves) {
-        std::optional<std::tuple<std::uint32_t, std::uint64_t, NodeId>> best;
+        std::optional<std::tuple<Company, std::uint64_t, NodeId>> best;
         for (const auto& [to, jobs] : nodes_) {
             if (to == from || !improves(to)) continue;
-            const std::tuple rank{occupancy_.replicas(to, spec.name), occupancy_.load(to), to};
+            const std::tuple rank{company_at(to, spec.name), occupancy_.load(to), to};
             if (best && *best < rank) continue;
             if (occupancy_.obstacle(to, spec).empty() && keeps_preferences(spec, from, to)) {
                 best = rank;
@@ -170,15 +190,18 @@ private:
         const Claim& claim = *replica.claim;
         occupancy_.remove(from, job, claim.need);
         occupancy_.add(to, job, claim.need);
+        groups_.add(from, job, -1);
+        groups_.add(to, job);
         std::erase_if(moves_, [&](const PlannedMove& move) { return move.slot == claim.slot; });
         if (to != replica.origin) moves_.push_back({claim.slot, claim.epoch, replica.origin, to});
     }
 
     const View& view_;
     Occupancy occupancy_;
+    GroupCounts groups_;
     // The open nodes, with the replicas that may move, by job. No list is empty.
     std::map<NodeId, std::map<std::string, std::vector<PlacedReplica>>> nodes_;
-    std::vector<const job::Spec*> jobs_;  // those that may move and have several replicas
+    std::vector<const job::Spec*> jobs_;  // those that may move and have replicas to avoid
     std::vector<PlannedMove> moves_;
     std::size_t steps_ = 0;
 };

@@ -1,9 +1,9 @@
 // The plan of `shoal rebalance`, as a pure function of the view.
 //
-// First, no node keeps two replicas of a job more than another node that could run one. Then
-// replicas go from the fullest node to the emptiest, for as long as that narrows the gap. Each step
-// lowers the imbalance of a job, or keeps it and lowers the higher of two loads. So the planning
-// ends, and a second plan for the result is empty.
+// It has the criteria of placement. First, no node keeps two replicas of a job, and then of an
+// image group, more than another node that could run one. Then replicas go from the fullest node to
+// those that are less than half reserved, for as long as that narrows the gap. Each step improves
+// one criterion and keeps those before it. So the planning ends, and a second plan is empty.
 #pragma once
 
 #include "placement/model/view.h"

@@ -19,9 +19,11 @@ std::vector<Need> next_changes(const Progress& progress, std::vector<Due> due,
     if ((progress.under_way && !progress.batch) || progress.slowed || progress.has_gaps) return {};
     const std::size_t most = progress.batch.value_or((progress.slots + kParts - 1) / kParts);
     // What can be made right where it is comes first: what has to move may find no place.
-    std::sort(due.begin(), due.end(), [](const Due& a, const Due& b) {
-        return std::tuple{a.is_retry, !a.may_stay, a.index} <
-               std::tuple{b.is_retry, !b.may_stay, b.index};
+    std::ranges::sort(due, {}, [&](const Due& one) {
+        // A member that is down is repaired before another one stops.
+        const bool can_wait = progress.descends && one.old.claim.state == ClaimState::Healthy;
+        return std::tuple{one.is_retry, !one.may_stay, can_wait,
+                          progress.descends ? ~one.index : one.index};
     });
     std::vector<Need> out;
     for (const Due& one : due) {

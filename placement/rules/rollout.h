@@ -44,6 +44,7 @@ struct Progress {
     std::size_t on_trial = 0;            // replicas that are healthy, but not for long enough
     std::size_t starting = 0;            // how many replicas make it `under_way`
     std::optional<std::size_t> batch{};  // the job's `parallelism`; nothing: a quarter
+    bool descends = false;               // see has_numbered_members()
 };
 
 // What the replica that follows needs now. Nothing: it has to wait.

@@ -5,7 +5,7 @@
 namespace shoal::placement {
 
 Spread::Spread(const View& view, const job::Spec& spec)
-    : view_(view), attributes_(spec.spread), counts_(spec.spread.size()) {
+    : view_(view), attributes_(spec.spread), counts_(spec.spread.size()), group_(view) {
     for (auto at = view_.claims.lower_bound({spec.name, 0});
          at != view_.claims.end() && at->first.job == spec.name; ++at) {
         for (const auto& [owner, claim] : at->second) {

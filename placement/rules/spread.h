@@ -3,6 +3,7 @@
 // orders bids and refuses none.
 #pragma once
 
+#include "placement/model/image_group.h"
 #include "placement/model/view.h"
 
 #include <cstdint>
@@ -29,6 +30,11 @@ public:
     // that lack an attribute count as having the same value.
     [[nodiscard]] std::vector<std::uint64_t> crowd(const NodeId& node) const;
 
+    // The replicas of the job's image group.
+    [[nodiscard]] GroupCounts& group() { return group_; }
+
+    [[nodiscard]] const GroupCounts& group() const { return group_; }
+
 private:
     struct Count {
         std::uint64_t all = 0;
@@ -42,6 +48,7 @@ private:
     const std::vector<std::string>& attributes_;
     std::map<NodeId, Count> nodes_;
     std::vector<std::map<std::string, std::uint64_t>> counts_;  // by attribute, then value
+    GroupCounts group_;
 };
 
 }  // namespace shoal::placement

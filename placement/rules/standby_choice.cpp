@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/base/rendezvous.h"
+#include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
 
@@ -17,19 +18,24 @@ constexpr Duration kEmptyStandbyAbsenceMax = std::chrono::minutes{1};
 constexpr std::size_t kRefusingNodesShown = 8;
 
 // The other members, best first: those with a copy, then those of the holder's
-// architecture, because some programs' files depend on it, then those in another zone.
+// architecture, because some programs' files depend on it, then those in another zone, then those
+// with fewer members of the image group.
 std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
                                     const GroupRecord& group) {
     const auto own = view.facts.find(holder);
     const auto key = to_string(group.volumes.front().id);
-    std::vector<std::tuple<bool, bool, bool, std::uint64_t, NodeId>> ranked;
+    const auto users = jobs_mounting(view, ids_of(group.volumes));
+    const std::string user = users.empty() ? "" : users.front()->name;
+    GroupCounts members{view};
+    members.add_group_of(user);
+    std::vector<std::tuple<bool, bool, bool, Crowding, std::uint64_t, NodeId>> ranked;
     for (const auto& [node, facts] : view.facts) {
         if (node == holder || has_departed(view, node)) continue;
         const bool shares_zone = own != view.facts.end() && own->second.zone == facts.zone;
         const bool is_foreign =
             own != view.facts.end() && own->second.architecture != facts.architecture;
         ranked.emplace_back(!has_ready_copy(view, group, node), is_foreign, shares_zone,
-                            rendezvous_score(key, node), node);
+                            members.crowding(node, user), rendezvous_score(key, node), node);
     }
     std::sort(ranked.begin(), ranked.end());
     std::vector<NodeId> out;

@@ -72,6 +72,17 @@ public:
 
     void submits(const job::Spec& spec) { tell_all(JobChanged{spec.name, ++gen_, spec}); }
 
+    // No message is delivered until all nodes know all of the jobs.
+    void submits_together(const std::vector<job::Spec>& specs) {
+        for (const auto& spec : specs) {
+            const auto& change = jobs_[spec.name] = {spec.name, ++gen_, spec};
+            for (std::size_t i = 0; i < nodes_.size(); ++i) {
+                queue_.push_back({i, change});
+            }
+        }
+        settle();
+    }
+
     void deletes(const std::string& name) { tell_all(JobChanged{name, ++gen_, std::nullopt}); }
 
     void exits(std::size_t i, const ContainerId& id, std::int32_t code) {

@@ -9,6 +9,7 @@
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/job/stored_files.h"
+#include "placement/model/image_group.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/slots.h"
@@ -196,14 +197,25 @@ private:
         return out;
     }
 
-    // Of the nodes that meet the constraints, the one with the fewest obstacles and then jobs.
+    // How many restored replicas on the node belong to the image group of one of these jobs.
+    [[nodiscard]] std::ptrdiff_t members_at(const NodeId& node, const Jobs& jobs) const {
+        const auto [first, last] = placed_.equal_range(node);
+        return std::count_if(first, last, [&](const auto& item) {
+            const auto key = placement::image_group_key(*item.second);
+            return !key.empty() && std::ranges::any_of(jobs, [&](const job::Spec* spec) {
+                return placement::image_group_key(*spec) == key;
+            });
+        });
+    }
+
+    // Of the nodes that meet the constraints, the one with the fewest obstacles, members and jobs.
     // If all have obstacles it is this node, where the caller may permit a privileged job.
     [[nodiscard]] Result<NodeId> choose_node(const placement::View& view, const Jobs& jobs) const {
         placement::Occupancy occupancy{view};
         for (const auto& [node, spec] : placed_) {
             occupancy.add(node, spec->name, placement::reserved(*spec));
         }
-        std::set<std::tuple<int, bool, std::size_t, NodeId>> ranked;
+        std::set<std::tuple<int, bool, std::ptrdiff_t, std::size_t, NodeId>> ranked;
         std::string reason = "none runs containers";
         for (const auto& [node, facts] : view.facts) {
             if (!view.is_present(node) || !facts.runtime) continue;
@@ -217,7 +229,9 @@ private:
                 reason = fmt::format("{} {}", facts.name, obstacle);
             }
             const bool is_second_choice = obstacles != 0 && node != view.self;
-            if (is_meant) ranked.emplace(obstacles, is_second_choice, placed_.count(node), node);
+            if (!is_meant) continue;
+            ranked.emplace(obstacles, is_second_choice, members_at(node, jobs), placed_.count(node),
+                           node);
         }
         if (ranked.empty()) return fail(Errc::Conflict, "no node fits: " + reason);
         return std::get<NodeId>(*ranked.begin());

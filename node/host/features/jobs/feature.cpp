@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/feature.h"
 
+#include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/ending_view.h"
@@ -11,6 +12,7 @@
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
+#include "placement/failover/shared_nodes.h"
 #include "placement/model/level.h"
 
 #include <array>
@@ -58,6 +60,18 @@ constexpr auto kJobRoutes = std::to_array<Route>({
 
 // clang-format on
 
+api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNode shared) {
+    constexpr std::size_t kNamesShown = 5;
+    const auto more = shared.jobs.size() - std::min(shared.jobs.size(), kNamesShown);
+    shared.jobs.resize(shared.jobs.size() - more);
+    return {"shared-node",
+            shoal::join(shared.jobs, ", ") +
+                (more == 0 ? "" : " and " + std::to_string(more) + " more") +
+                " have the same image, and would fail together with " +
+                display_name(cluster, shared.node) + "; to separate them: " + shared.fix,
+            shared.jobs.front()};
+}
+
 }  // namespace
 
 JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
@@ -77,6 +91,9 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
                  " runs an older shoal: until it is upgraded, jobs cannot use newer features"});
     }
     append(out, volume_warnings(sight.cluster));
+    for (auto& shared : placement::shared_nodes(sight.cluster.view())) {
+        out.push_back(shared_node_warning(sight.cluster, std::move(shared)));
+    }
     return out;
 }
 

@@ -1,0 +1,74 @@
+#include "placement/coordinator/auction.h"
+
+#include "node/base/rendezvous.h"
+#include "placement/rules/cordon.h"
+
+#include <tuple>
+
+namespace shoal::placement {
+
+std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
+    if (!need.replaces || need.replaces->kind != ReplaceKind::Moved || spec.global ||
+        !view.balances()) {
+        return std::nullopt;
+    }
+    const auto facts = view.facts.find(need.replaces->node);
+    if (facts == view.facts.end() || !facts->second.disk_warning.empty()) return std::nullopt;
+    return facts->first;
+}
+
+void Auction::raise_prices(const std::map<NodeId, std::uint32_t>& amounts) {
+    for (auto& [node, bid] : bids) {
+        const auto amount = amounts.find(node);
+        if (amount == amounts.end()) continue;
+        for (auto& price : bid.prices) {
+            price = std::max(price, price + amount->second);  // A bid may name any number.
+        }
+    }
+}
+
+std::optional<NodeId> Auction::best_bidder(const Need& need,
+                                           const std::optional<NodeId>& only) const {
+    if (need.stop_first && instead != Instead{need.index, need.replaces->epoch}) {
+        return std::nullopt;
+    }
+    const auto home = home_node(view, spec, need);
+    // The criteria, from the most important one on. The lowest offer wins.
+    const auto offer_of = [&](const NodeId& node, std::uint32_t price) {
+        return std::make_tuple(doubtful.contains(node), spread.crowd(node), spread.keeps(node),
+                               node != home, spread.group().crowding(node, spec.name), price,
+                               ~rendezvous_score(spec.name + std::to_string(need.index), node),
+                               node);
+    };
+    std::optional<decltype(offer_of({}, 0))> best;
+    for (const auto& [node, bid] : bids) {
+        const auto taken = won_by(node);
+        if (taken >= bid.prices.size() || !may_take(node, need, only)) continue;
+        auto offer = offer_of(node, bid.prices[taken]);
+        if (!best || offer < *best) best = std::move(offer);
+    }
+    if (!best) return std::nullopt;
+    return std::get<NodeId>(*best);
+}
+
+void Auction::give(const NodeId& node, const Need& need, Epoch epoch) {
+    spread.took(node);
+    picks[node].push_back(
+        {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
+}
+
+std::size_t Auction::won_by(const NodeId& node) const {
+    const auto found = picks.find(node);
+    return found == picks.end() ? 0 : found->second.size();
+}
+
+bool Auction::may_take(const NodeId& node, const Need& need,
+                       const std::optional<NodeId>& only) const {
+    if (!view.is_present(node)) return false;  // Lost since it bid.
+    if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
+    if (won_by(node) >= kSlotsPerAward) return false;
+    // A replica that takes the place of another does not raise their number.
+    return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,15 @@
+// The members of an image group that hold data are updated one at a time. Each waits for those that
+// are changing, and for those with a lower name that could begin. The order of names lets different
+// coordinators agree without a message.
+#pragma once
+
+#include "placement/model/view.h"
+
+#include <string>
+
+namespace shoal::placement {
+
+// The member that the job's update waits for, with the reason. It is empty if there is none.
+[[nodiscard]] std::string awaited_partner(const View& view, const job::Spec& spec);
+
+}  // namespace shoal::placement
