@@ -252,6 +252,10 @@ const std::vector<Case>& cases() {
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
         {Mutant::DeadKeepSubnets, "DeadKeepSubnets", {"S45", "L13"}, 5},
+        {Mutant::RenumberServices, "RenumberServices", {"S160"}, 5},
+        {Mutant::OnlyHashNames, "OnlyHashNames", {"S161"}, 5},
+        {Mutant::ShareSlotAddress, "ShareSlotAddress", {"S162"}, 5},
+        {Mutant::ForgetSlotAddress, "ForgetSlotAddress", {"S162"}, 5},
     };
     return kAll;
 }

@@ -11,6 +11,7 @@ using agent::SubnetClaim;
 using agent::SubnetClaims;
 
 constexpr std::chrono::milliseconds kTendEvery{500};
+constexpr std::chrono::seconds kUpgradeAfter{15};
 
 SubnetClaim nth_subnet(std::uint64_t number) {
     return {.base = 0x0AC0'0000 + static_cast<std::uint32_t>(number << 8U), .prefix = 24};
@@ -58,7 +59,11 @@ std::optional<std::string> wrong_owner(const Machine& m, const SubnetClaims& cla
 }  // namespace
 
 Subnets::Subnets(Cluster& cluster, Oracles& oracles, Random random)
-    : cluster_(cluster), oracles_(oracles), random_(random), hosts_(cluster.machines().size()) {
+    : cluster_(cluster),
+      oracles_(oracles),
+      random_(random),
+      hosts_(cluster.machines().size()),
+      upgraded_at_(cluster.now() + kUpgradeAfter) {
     for (OfHost& host : hosts_) {
         host.subnet = nth_subnet(random_.below(hosts_.size()));
     }
@@ -94,12 +99,10 @@ void Subnets::tend(Machine& m) {
             give(m.host, first_unclaimed(claims, random_.below(2 * hosts_.size())));
         }
     }
-    agent::ContainerAddresses addresses;
-    auto next = of(m.host).base + 2;
-    for (const auto& [id, container] : m.containers) {
-        addresses[id] = next++;
-    }
-    auto facts = agent::network_facts(m.agent->store(), m.id, of(m.host), addresses);
+    HostAddresses& addresses = hosts_[m.host].addresses;
+    addresses.update(m, of(m.host), cluster_.now() < upgraded_at_, oracles_);
+    auto facts = agent::network_facts(m.agent->store(), m.id, of(m.host), addresses.containers(),
+                                      addresses.services());
     if (!facts.empty()) cluster_.feed(m.host, agent::HostFacts{std::move(facts)});
 }
 

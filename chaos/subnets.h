@@ -2,6 +2,7 @@
 #pragma once
 
 #include "chaos/cluster.h"
+#include "chaos/host_addresses.h"
 #include "chaos/oracles.h"
 #include "node/agent/subnets.h"
 
@@ -43,6 +44,7 @@ private:
     struct OfHost {
         agent::SubnetClaim subnet{};
         std::optional<Said> said{};  // of this subnet, when its log was last looked at
+        HostAddresses addresses{};
     };
 
     void tend();
@@ -54,6 +56,7 @@ private:
     Random random_;
     std::vector<OfHost> hosts_;
     Instant mix_up_until_{};
+    Instant upgraded_at_;  // Until then, hosts assign virtual addresses as in a mixed cluster.
 };
 
 }  // namespace shoal::chaos

@@ -1,5 +1,6 @@
 #include "node/agent/subnets.h"
 
+#include "node/agent/address_records.h"
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/base/mutant.h"
@@ -113,11 +114,15 @@ bool has_lost_subnet(const placement::View& view, const SubnetClaims& claims) {
 
 std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
                                        SubnetClaim claim, const ContainerAddresses& addresses,
-                                       const VirtualAddresses& /*services*/) {
+                                       const VirtualAddresses& services) {
     claim.rank = rank_for(claim, subnet_claims(store, self), self);
     std::map<std::string, Blob> wanted{{kSubnetFact, Blob{wire::encode(claim)}}};
     for (const auto& [id, address] : addresses) {
         wanted.emplace(address_key(id), Blob{wire::encode(AddressFact{address})});
+    }
+    for (const auto& [project, names] : services) {
+        wanted.emplace(std::string{kVirtualAddressPrefix} + project,
+                       Blob{write_address_record(names)});
     }
     std::vector<store::Fact> out;
     const auto& said = store.own_log().records();

@@ -1,7 +1,7 @@
 // The cluster's services in the words of the network, and the names containers find them by.
 #include "node/host/containerd/names/service_names.h"
 
-#include "node/host/containerd/names/host_names.h"
+#include "node/host/containerd/names/peer_names.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -182,6 +182,28 @@ TEST(CallerNames, AreOfTheNodeItselfAndTheOthersThatHaveIpv4) {
                                    "192.0.2.7 node-192-0-2-7.shoal.internal"));
     of.self = "192.0.2.7";  // Two nodes on one host.
     EXPECT_THAT(caller_names(of, "shop/web", *network::parse_ipv4("10.210.4.1")), SizeIs(2));
+}
+
+TEST(CallerNames, MoveToDnsOnlyForTheSameImageAndProject) {
+    NamedProject shared{.name = "~shared", .containers = {kNamed}, .addresses = {1, 2, 3, 4}};
+    shared.services = {
+        {.name = "blog/web", .repository = "etcd", .addresses = {1}},
+        {.name = "shop/db", .repository = "mariadb", .addresses = {2}},
+        {.name = "shop/second", .aliases = {"Peer"}, .repository = "etcd", .addresses = {3}},
+        {.name = "shop/web", .repository = "etcd", .addresses = {4}}};
+    const ServiceTable all{{shared}};
+    const LocalAddresses addresses{
+        [](const std::string&, const std::string& service) {
+            return network::Ipv4{static_cast<std::uint32_t>(service.size())};
+        },
+        [](const placement::ContainerId&) { return network::Ipv4{4}; }};
+    auto found = host_names(all, kNamed, addresses);
+    auto callers = caller_names(all, "shop/web", {});
+    move_peers_to_dns(all, "shop/web", addresses, found, callers);
+    EXPECT_THAT(callers, SizeIs(4));
+    const auto& records = found.tasks.at("3.0.0.0.in-addr.arpa");
+    EXPECT_THAT(records.more_names, ElementsAre("peer", "shop_second"));
+    EXPECT_THAT(found.tasks.at(records.name).addresses, ElementsAre("0.0.0.3"));
 }
 
 TEST(CallerNames, AreOfSiblingsAndOfTheGatewaysOfOtherNodesToo) {

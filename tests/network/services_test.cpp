@@ -113,13 +113,13 @@ TEST(ServiceRules, RefuseWhatNobodyAnswers) {
 TEST(ServiceAddresses, StayWhileTheProjectIsHere) {
     ServiceMemory memory;
     EXPECT_THAT(give_addresses(memory, kServices, {shop({{"api", {}}, {"db", {}}})}), IsEmpty());
-    const auto first = memory.addresses;
-    EXPECT_THAT(first, SizeIs(2));
+    const auto first = memory;
+    EXPECT_THAT(first.addresses.at("shop"), SizeIs(2));
     // One goes and one comes: nobody who knows an address is misled.
     EXPECT_THAT(give_addresses(memory, kServices, {shop({{"api", {}}, {"web", {}}})}), IsEmpty());
-    EXPECT_EQ(memory.addresses.at({"shop", "api"}), first.at({"shop", "api"}));
-    EXPECT_EQ(memory.addresses.at({"shop", "db"}), first.at({"shop", "db"}));
-    EXPECT_THAT(memory.addresses, SizeIs(3));
+    EXPECT_EQ(memory.find("shop", "api"), first.find("shop", "api"));
+    EXPECT_EQ(memory.find("shop", "db"), first.find("shop", "db"));
+    EXPECT_THAT(memory.addresses["shop"], SizeIs(3));
     EXPECT_THAT(give_addresses(memory, kServices, {}), IsEmpty());
     EXPECT_THAT(memory.addresses, IsEmpty());
 }
@@ -130,21 +130,21 @@ TEST(ServiceAddresses, RunOutAndAreTakenFromThoseThatWent) {
     for (int i = 0; i < 14; ++i)
         many.push_back({"s" + std::to_string(i), {}});
     EXPECT_THAT(give_addresses(memory, kServices, {shop(many)}), SizeIs(1));
-    EXPECT_THAT(memory.addresses, SizeIs(13));
+    EXPECT_THAT(memory.addresses["shop"], SizeIs(13));
     EXPECT_THAT(give_addresses(memory, kServices, {shop({{"new", {}}})}), IsEmpty());
-    EXPECT_TRUE(memory.addresses.contains({"shop", "new"}));
+    EXPECT_TRUE(memory.find("shop", "new"));
 }
 
 TEST(ServiceAddresses, OutsideOfTheRangeAreGivenAnew) {
     ServiceMemory memory;
-    memory.addresses[{"shop", "api"}] = kFar;
+    memory.addresses["shop"]["api"] = {kFar.value};
     EXPECT_THAT(give_addresses(memory, kServices, {shop({{"api", {}}})}), IsEmpty());
-    EXPECT_TRUE(kServices.contains(memory.addresses.at({"shop", "api"})));
+    EXPECT_TRUE(kServices.contains(memory.find("shop", "api").value_or(kFar)));
 }
 
 TEST(ServiceMemory, ReadsWhatItWritesAndForgetsWhatIsDamaged) {
     ServiceMemory memory;
-    memory.addresses[{"shop", "api"}] = kApi;
+    memory.addresses["shop"]["api"] = {kApi.value, 3};
     memory.members = {kFar};
     const auto text = write_memory(memory);
     EXPECT_EQ(read_memory(text), memory);

@@ -115,27 +115,6 @@ TEST(CheckFree, NamesTheRouteInTheWay) {
                                                "through eth1; give another with --bridge-subnet"));
 }
 
-TEST(ChooseAddress, BeginsAfterTheBridgeAndGoesRound) {
-    const Subnet small = subnet("10.1.2.0/28");
-    EXPECT_EQ(to_string(*choose_address(small, {}, {})), "10.1.2.2");
-    EXPECT_EQ(to_string(*choose_address(small, *parse_ipv4("10.1.2.2"), {})), "10.1.2.3");
-    EXPECT_EQ(to_string(*choose_address(small, *parse_ipv4("10.1.2.14"), {})), "10.1.2.2");
-    EXPECT_EQ(to_string(*choose_address(small, *parse_ipv4("10.9.9.9"), {})), "10.1.2.2");
-}
-
-TEST(ChooseAddress, GivesEveryAddressOnceAndThenNone) {
-    const Subnet small = subnet("10.1.2.0/28");
-    std::vector<Ipv4> used;
-    Ipv4 last;
-    while (const auto next = choose_address(small, last, used)) {
-        last = *next;
-        used.push_back(last);
-        ASSERT_LE(used.size(), 13U);
-    }
-    EXPECT_EQ(used.size(), 13U);  // 16 less network, bridge and broadcast
-    EXPECT_EQ(to_string(used.back()), "10.1.2.14");
-}
-
 TEST(ChooseSubnet, GivesServicesARangeBesideTheBridge) {
     const auto bridge = choose_subnet(7, {});
     ASSERT_TRUE(bridge);

@@ -22,7 +22,7 @@ void NetworkPublisher::publish(const ClusterView& cluster) {
     agent::HostFacts news;
     if (settled) {
         news.facts = agent::network_facts(cluster.store(), cluster.self(), network_->claim,
-                                          network_->addresses);
+                                          network_->addresses, network_->virtual_addresses);
     }
     alarm_.set_in(settled && news.facts.empty() ? kPublishAgain : kPublishSoon,
                   [this, &cluster] { publish(cluster); });

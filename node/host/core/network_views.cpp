@@ -1,8 +1,10 @@
 #include "node/host/core/network_views.h"
 
+#include "node/agent/address_records.h"
 #include "node/host/runtime/network_news.h"
 
 #include <asio/ip/address_v4.hpp>
+#include <fmt/format.h>
 
 namespace shoal::host {
 namespace {
@@ -30,6 +32,39 @@ std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
         return lost_subnet_text("its", claims.at(node));
     }
     return "the two nodes have not exchanged their subnets yet";
+}
+
+// In a network, a name is "shop/db", "shop@alias", "shop#declared" or "0.db.shop".
+std::string project_of_name(const agent::AddressDisagreement& one) {
+    if (!one.project.starts_with('~')) return one.project;
+    const auto end = one.service.find_first_of("/@#");
+    return end == std::string::npos ? one.service.substr(one.service.rfind('.') + 1)
+                                    : one.service.substr(0, end);
+}
+
+// There is one warning for each project. It has one of the project's jobs, which hides it from
+// other teams.
+api::Warnings disagreement_warnings(const ClusterView& cluster) {
+    const auto& view = cluster.view();
+    api::Warnings out;
+    std::set<std::string> reported;
+    for (const auto& one : agent::address_disagreements(cluster.store(), view)) {
+        const auto project = project_of_name(one);
+        const auto job = view.jobs.lower_bound(project + "/");
+        if (job == view.jobs.end() || job::project_of(job->first) != project) continue;
+        if (!reported.insert(project).second) continue;
+        const auto remedy = one.project == project
+                                ? "the whole project"
+                                : "all projects on network " + one.project.substr(1);
+        out.push_back({.kind = "virtual-address",
+                       .text = fmt::format(
+                           "services of project {} have different virtual addresses on {} and {}; "
+                           "if its programs exchange addresses, as Redis Sentinel does, stop and "
+                           "start {}, with the same --service-subnet on all nodes",
+                           project, view.name_of(one.first), view.name_of(one.second), remedy),
+                       .job = job->first});
+    }
+    return out;
 }
 
 }  // namespace
@@ -73,7 +108,7 @@ std::string view_address(const ClusterView& cluster, const placement::Held& held
 }
 
 api::Warnings network_warnings(const Sight& sight) {
-    api::Warnings out;
+    auto out = disagreement_warnings(sight.cluster);
     if (sight.network == nullptr) return out;
     const auto& view = sight.cluster.view();
     if (agent::has_lost_subnet(view, agent::subnet_claims(sight.cluster.store(), view.self))) {

@@ -1,5 +1,6 @@
 #include "node/host/core/service_watch.h"
 
+#include "node/agent/address_records.h"
 #include "node/agent/facts.h"
 #include "node/catalog/answers.h"
 #include "node/host/core/isolation_policy.h"
@@ -72,7 +73,9 @@ void ServiceWatch::begin() {
 }
 
 void ServiceWatch::changed(const std::string& key) {
-    if (begun_ && key.starts_with(agent::kNetworkPrefix)) {
+    if (begun_ && key.starts_with(agent::kVirtualAddressPrefix)) {
+        republished_.insert(key.substr(agent::kVirtualAddressPrefix.size()));
+    } else if (begun_ && key.starts_with(agent::kNetworkPrefix)) {
         const auto of = placement::parse_claim_key(key.substr(agent::kNetworkPrefix.size()));
         if (of) readdressed_.insert(of->slot.job);
     }
@@ -84,8 +87,17 @@ void ServiceWatch::changed(const std::string& key) {
     });
 }
 
+void ServiceWatch::read_published() {
+    auto publishers = agent::address_publishers(cluster_.view());
+    agent::update_published(index_.published(), cluster_.store(), cluster_.view(),
+                            publishers == publishers_ ? &republished_ : nullptr);
+    publishers_ = std::move(publishers);
+    republished_.clear();
+}
+
 void ServiceWatch::look() {
     if (!begun_) return;
+    read_published();
     if (std::exchange(exemptions_changed_, false)) {
         for (const auto& [job, known] : cluster_.view().jobs) {
             readdressed_.insert(job);

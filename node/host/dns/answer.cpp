@@ -138,11 +138,16 @@ private:
                 records_.push_back({.place = &place});
             }
         }
-        if (wants(LDNS_RR_TYPE_PTR) && !own.name.empty()) records_.push_back({.name = own.name});
         auto draw = asked_.draw;
         for (auto left = records_.size(); left > 1; --left) {
             draw = mix(draw);
             std::swap(records_[left - 1], records_[draw % left]);
+        }
+        if (!wants(LDNS_RR_TYPE_PTR) || own.name.empty()) return;
+        // These keep their order, because glibc returns only the first.
+        records_.push_back({.name = own.name});
+        for (const auto& name : own.more_names) {
+            records_.push_back({.name = name});
         }
     }
 

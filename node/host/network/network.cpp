@@ -56,6 +56,8 @@ Network::Network(const Settings& settings, Netlink kernel, Netlink notifications
                 translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
       ports_(settings.dynamic_ports, settings.node.low),
+      slot_file_(settings.subnet_file + ".slots"),
+      addresses_(range_of(bridge_.subnet), slot_file_.entries()),
       tunnel_({names_.tunnel, settings.tunnel, bridge_.subnet.gateway(), run_.tunnelled_path()}),
       watch_(std::move(notifications)) {}
 
@@ -128,7 +130,10 @@ Result<void> Network::begin() {
 void Network::adopt(const std::vector<Record>& alive) {
     for (const Record& record : alive) {
         records_[record.container] = record;
-        last_address_ = std::max(last_address_, record.address);
+        const auto& stored = slot_file_.entries();
+        const auto entry =
+            std::ranges::find(stored, record.address.value, &agent::SlotAddresses::Entry::address);
+        addresses_.hold(record.address.value, entry == stored.end() ? 0 : entry->slot);
         for (const Publication& port : ports_.adopt(record.container, record.ports)) {
             notices_.push_back(to_string(port) + " is forwarded to container " + record.container +
                                ", so the other program that is bound to it receives no traffic");
@@ -155,13 +160,13 @@ Result<void> Network::sweep(const RunDirectory::Contents& contents) {
 }
 
 Result<Attachment> Network::attach(const std::string& container,
-                                   const std::vector<PortRequest>& ports) {
+                                   const std::vector<PortRequest>& ports, agent::SlotKey slot) {
     if (auto fine = check_container_id(container); !fine) return fail(fine.error());
     const std::lock_guard lock{mutex_};
     if (records_.contains(container)) {
         return fail(Errc::Conflict, "container " + container + " has a network already");
     }
-    const auto record = reserve(container, ports);
+    const auto record = reserve(container, ports, slot);
     if (!record) return fail(record.error());
     records_[container] = *record;
     auto up = translate();  // It guards the fallback ports before they open.
@@ -173,13 +178,9 @@ Result<Attachment> Network::attach(const std::string& container,
     return attachment_of(*record);
 }
 
-Result<Record> Network::reserve(const std::string& container,
-                                const std::vector<PortRequest>& ports) {
-    std::vector<Ipv4> used;
-    for (const auto& entry : records_)
-        used.push_back(entry.second.address);
-    std::ranges::sort(used);
-    const auto address = choose_address(bridge_.subnet, last_address_, used);
+Result<Record> Network::reserve(const std::string& container, const std::vector<PortRequest>& ports,
+                                agent::SlotKey slot) {
+    const auto address = addresses_.choose(slot);
     if (!address) {
         return fail(Errc::Full, "bridge subnet " + to_string(bridge_.subnet) +
                                     " has no address left for container " + container);
@@ -193,8 +194,27 @@ Result<Record> Network::reserve(const std::string& container,
     }
     auto taken = ports_.take(container, ports);
     if (!taken) return fail(taken.error());
-    last_address_ = *address;
-    return Record{container, *address, std::move(*taken)};
+    // The flows of the previous container would bypass the rules that apply to this one.
+    if (addresses_.hold(*address, slot)) {
+        (void)forget_flows_to({*address});
+        (void)forget_flows_from({*address});
+    }
+    store_slots();
+    return Record{container, {*address}, std::move(*taken)};
+}
+
+// A full disk must not prevent a start. The watch tries again, and reports the error.
+void Network::store_slots() {
+    (void)slot_file_.store(addresses_.remembered());
+}
+
+void Network::assign_slots(const std::map<std::string, agent::SlotKey>& slots) {
+    const std::lock_guard lock{mutex_};
+    for (const auto& [container, slot] : slots) {
+        const auto found = records_.find(container);
+        if (found != records_.end()) addresses_.hold(found->second.address.value, slot);
+    }
+    store_slots();
 }
 
 Result<void> Network::set_up(const Record& record) {
@@ -263,6 +283,8 @@ Result<void> Network::tear_down(const Record& record) {
     if (!first) return first;
     if (auto forgotten = run_.forget(record.container); !forgotten) return forgotten;
     ports_.release(record.container);
+    addresses_.release(record.address.value);
+    store_slots();
     records_.erase(record.container);
     return {};
 }
@@ -306,8 +328,7 @@ Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> mem
     if (auto translated = translate(); !translated) return translated;
     if (without->empty()) return {};
     return fail(Errc::Full, "subnet " + to_string(bridge_.services) + " has no address left for " +
-                                std::to_string(without->size()) + " services, " +
-                                without->front().first + "/" + without->front().second +
+                                std::to_string(without->size()) + " services, " + without->front() +
                                 " among them; a larger one can be given with --service-subnet");
 }
 
@@ -333,10 +354,12 @@ bool Network::look() {
 std::optional<Ipv4> Network::service_address(const std::string& project,
                                              const std::string& service) const {
     const std::lock_guard lock{mutex_};
-    const auto& all = translator_.memory().addresses;
-    const auto found = all.find({project, service});
-    if (found == all.end()) return std::nullopt;
-    return found->second;
+    return translator_.memory().find(project, service);
+}
+
+agent::VirtualAddresses Network::virtual_addresses() const {
+    const std::lock_guard lock{mutex_};
+    return translator_.memory().addresses;
 }
 
 std::map<Ipv4, Answerer> Network::legacy_use() const {

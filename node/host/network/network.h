@@ -24,6 +24,7 @@
 #include "node/host/network/netlink/watch_state.h"
 #include "node/host/network/netlink/wire.h"
 #include "node/host/network/run_directory.h"
+#include "node/host/network/slot_file.h"
 #include "node/host/network/translator.h"
 #include "node/host/network/tunnel.h"
 
@@ -75,9 +76,13 @@ public:
 
     // All or nothing: after an error nothing is left that could be removed again. Conflict: the
     // container is attached already, or a port is taken (named). Full: no address or no dynamic
-    // port is left.
+    // port is left. The container gets the last address of `slot`, if that is free.
     [[nodiscard]] Result<Attachment> attach(const std::string& container,
-                                            const std::vector<PortRequest>& ports);
+                                            const std::vector<PortRequest>& ports,
+                                            agent::SlotKey slot = 0);
+
+    // Names the slots of the containers that open() has found.
+    void assign_slots(const std::map<std::string, agent::SlotKey>& slots);
 
     // Gives the port with this index among those of attach() another host port; connections go on.
     // Does nothing if the container has no such port. Errors are those of attach().
@@ -99,6 +104,7 @@ public:
     // Nothing: no container of the project is here, or no address was left.
     [[nodiscard]] std::optional<Ipv4> service_address(const std::string& project,
                                                       const std::string& service) const;
+    [[nodiscard]] agent::VirtualAddresses virtual_addresses() const;
 
     [[nodiscard]] std::optional<Attachment> find(const std::string& container) const;
     [[nodiscard]] std::vector<Attachment> attachments() const;
@@ -140,7 +146,9 @@ private:
     [[nodiscard]] Result<void> set_up(const Record& record);
     [[nodiscard]] Result<void> tear_down(const Record& record);
     [[nodiscard]] Result<Record> reserve(const std::string& container,
-                                         const std::vector<PortRequest>& ports);
+                                         const std::vector<PortRequest>& ports,
+                                         agent::SlotKey slot);
+    void store_slots();
 
     [[nodiscard]] Result<void> translate(const std::string& leaving = {});
 
@@ -163,7 +171,8 @@ private:
     Forwarding forwarding_;
     HostPorts ports_;
     std::map<std::string, Record> records_;
-    Ipv4 last_address_{};
+    SlotFile slot_file_;
+    agent::SlotAddresses addresses_;
     Entrances entrances_;
     Tunnel tunnel_;
     std::vector<std::string> notices_;

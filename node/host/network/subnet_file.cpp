@@ -93,7 +93,7 @@ Result<Subnet> decide_services(const SubnetWish& wish, bool empty,
         !check_free(*decided, taken)) {
         decided.reset();
     }
-    if (!decided) decided = choose_service_subnet(wish.seed, taken);
+    if (!decided) decided = choose_service_subnet(taken);
     if (decided) return *decided;
     return fail(Errc::Unavailable,
                 "no private subnet is available for service addresses: all overlap the host's "

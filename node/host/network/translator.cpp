@@ -105,13 +105,13 @@ Translator::Translator(Names names, BridgePlan plan, RunDirectory run)
       run_(std::move(run)),
       memory_(read_memory(read_file(run_.services_path()).value_or(""))) {}
 
-Result<std::vector<ServiceMemory::Name>> Translator::take(std::vector<Project> projects,
-                                                          std::vector<Ipv4> members,
-                                                          const Surroundings& around) {
+Result<std::vector<std::string>> Translator::take(std::vector<Project> projects,
+                                                  std::vector<Ipv4> members,
+                                                  const Surroundings& around) {
     ServiceMemory memory = memory_;
     memory.members = std::move(members);
     std::ranges::sort(memory.members);
-    auto without = give_addresses(memory, plan_.services, projects);
+    auto without = give_addresses(memory, plan_.services, projects, around.published);
     // Addresses are on disk before anybody learns of them.
     if (memory != memory_) {
         const auto kept = replace_file(run_.services_path(), write_memory(memory));
@@ -206,10 +206,10 @@ void Translator::add_project(const Project& project, const Ways& ways, Routing& 
     routing.isolation.siblings.push_back(
         {containers, ports == around_->fallback_by_project.end() ? HostPortSet{} : ports->second});
     for (const Service& service : project.services) {
-        const auto address = memory_.addresses.find({project.name, service.name});
-        if (address == memory_.addresses.end()) continue;
+        const auto address = memory_.find(project.name, service.name);
+        if (!address) continue;
         Translation& one = routing.translations.emplace_back(translation_of(service, ways));
-        one.address = address->second;
+        one.address = *address;
         one.project = routing.projects.size();
     }
     routing.projects.push_back(std::move(containers));

@@ -32,6 +32,7 @@ struct Surroundings {
     std::vector<std::string> allowed{};
     std::vector<Ipv4> allowed_elsewhere{};
     std::set<Ipv4> floating{};
+    agent::PublishedAddresses published{};
 };
 
 class Translator {
@@ -39,9 +40,9 @@ public:
     Translator(Names names, BridgePlan plan, RunDirectory run);
 
     // Gives the services their addresses, and returns those that had to go without.
-    [[nodiscard]] Result<std::vector<ServiceMemory::Name>> take(std::vector<Project> projects,
-                                                                std::vector<Ipv4> members,
-                                                                const Surroundings& around);
+    [[nodiscard]] Result<std::vector<std::string>> take(std::vector<Project> projects,
+                                                        std::vector<Ipv4> members,
+                                                        const Surroundings& around);
 
     // Tells the kernel, if anything has changed. Before take(), all stays as the last run left it.
     // `entrances`: those that are open. `peers`: those that are routed.

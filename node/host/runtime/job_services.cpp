@@ -1,5 +1,6 @@
 #include "node/host/runtime/job_services.h"
 
+#include "node/job/image_repository.h"
 #include "placement/rules/publishing.h"
 
 #include <algorithm>
@@ -150,6 +151,8 @@ NamedProject JobServices::part_of(const std::string& project,
     service.is_single =
         spec_->global ? std::ranges::all_of(candidates, is_here) : spec_->replicas == 1;
     service.round_robin = spec_->naming.round_robin;
+    service.repository = job::image_repository(spec_->container.image);
+    if (!spec_->global && spec_->replicas == 1) replicas_.add_addresses(job_, service.addresses);
     replicas_.add_parts(*spec_, service, out.parts);
     out.services.push_back(std::move(service));
     replicas_.add_slots(*spec_, out.slots);

@@ -74,6 +74,11 @@ void follow_moves(const ServiceTable& services, const placement::ContainerId& id
     }
 }
 
+// Only the containers of a project have peers on other nodes that could store their addresses.
+agent::SlotKey slot_key_of(const placement::SlotId& slot) {
+    return job::project_of(slot.job).empty() ? 0 : agent::slot_key(slot.job, slot.index);
+}
+
 // All but the addresses of containers.
 NetworkNews news_of(const network::Network& network, const network::TunnelEnd& end,
                     const ServiceTable& services) {
@@ -85,7 +90,8 @@ NetworkNews news_of(const network::Network& network, const network::TunnelEnd& e
                               .port = end.port,
                               .mtu = tunnel.uplink_mtu},
                     .tunnel = tunnel.kind,
-                    .tunnel_only = end.exclusive};
+                    .tunnel_only = end.exclusive,
+                    .virtual_addresses = network.virtual_addresses()};
     for (const auto& peer : services.peers) {
         const auto detour = tunnel.detours.find(subnet_of(peer.claim));
         if (detour != tunnel.detours.end()) out.detours[peer.node] = detour->second;
@@ -196,6 +202,11 @@ public:
         }
         work([this, running, names = std::move(names)] {
             here_ = {running.begin(), running.end()};
+            std::map<std::string, agent::SlotKey> slots;
+            for (const auto& id : running) {
+                slots[name_of(id)] = slot_key_of(id.slot);
+            }
+            network_->assign_slots(slots);
             const auto removed = network_->keep_only(names);
             if (!removed) {
                 tell_("networks of exited containers remain: " + removed.error().detail);
@@ -310,7 +321,7 @@ private:
             auto ports = requests_of(request);
             if (!ports) return fail(ports.error());
             if (services_) follow_moves(*services_, replica, *ports);
-            auto attached = network_->attach(name, *ports);
+            auto attached = network_->attach(name, *ports, slot_key_of(replica.slot));
             if (!attached) return fail(attached.error());
             attachment = std::move(*attached);
         }

@@ -18,18 +18,6 @@ namespace {
 constexpr std::size_t kNamedCallersMax =
     1024;  // of one project: every look-up reads the whole file
 
-// The project of the job, if it is not kept apart from that, and then its networks.
-std::vector<const NamedProject*> projects_with(const ServiceTable& table, const std::string& job) {
-    std::vector<const NamedProject*> out;
-    for (const auto& project : table.projects) {
-        const bool is_in =
-            std::any_of(project.containers.begin(), project.containers.end(),
-                        [&](const placement::ContainerId& id) { return id.slot.job == job; });
-        if (is_in) out.insert(project.name.starts_with('~') ? out.end() : out.begin(), &project);
-    }
-    return out;
-}
-
 // A project's list has "db", and a network's "shop/db".
 std::string job_of(const NamedProject& project, const NamedService& service) {
     return project.name.starts_with('~') ? service.name : project.name + "/" + service.name;
@@ -256,6 +244,17 @@ private:
 };
 
 }  // namespace
+
+std::vector<const NamedProject*> projects_with(const ServiceTable& table, const std::string& job) {
+    std::vector<const NamedProject*> out;
+    for (const auto& project : table.projects) {
+        const bool is_in =
+            std::any_of(project.containers.begin(), project.containers.end(),
+                        [&](const placement::ContainerId& id) { return id.slot.job == job; });
+        if (is_in) out.insert(project.name.starts_with('~') ? out.end() : out.begin(), &project);
+    }
+    return out;
+}
 
 HostNames host_names(const ServiceTable& table, const placement::ContainerId& asker,
                      const LocalAddresses& addresses) {

@@ -37,6 +37,10 @@ struct HostNames {
     std::set<std::string> reserved{};  // see dns::Near
 };
 
+// The project of the job, if it is not kept apart from that, and then its networks.
+[[nodiscard]] std::vector<const NamedProject*> projects_with(const ServiceTable& table,
+                                                             const std::string& job);
+
 [[nodiscard]] HostNames host_names(const ServiceTable& table, const placement::ContainerId& asker,
                                    const LocalAddresses& addresses);
 

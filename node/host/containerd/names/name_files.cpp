@@ -2,7 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/host/containerd/mounts/own_files.h"
-#include "node/host/containerd/names/host_names.h"
+#include "node/host/containerd/names/peer_names.h"
 #include "node/host/network/hosts_file.h"
 #include "node/host/network/name_sockets.h"
 #include "node/host/network/netlink/files.h"
@@ -25,7 +25,8 @@ Result<void> write_text(const std::string& path, const std::string& text) {
     return {};
 }
 
-HostNames names_for(const placement::ContainerId& id, const NameFiles::Known& known) {
+// The result refers to `known`.
+LocalAddresses local_addresses(const NameFiles::Known& known) {
     const auto of_service = [&](const std::string& project, const std::string& service) {
         return known.network.service_address(project, service);
     };
@@ -37,7 +38,7 @@ HostNames names_for(const placement::ContainerId& id, const NameFiles::Known& kn
     for (const auto& [subnet, why] : known.network.tunnel().detours) {
         if (!why.empty()) addresses.detoured.push_back(subnet);
     }
-    return host_names(known.services, id, addresses);
+    return addresses;
 }
 
 // A server on loopback is the container itself, which the agent cannot ask from the host.
@@ -105,15 +106,21 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
 
 void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
     const auto container = known.name_of(id);
-    auto names = names_for(id, known);
-    const auto callers =
+    const auto addresses = local_addresses(known);
+    auto names = host_names(known.services, id, addresses);
+    auto callers =
         caller_names(known.services, id.slot.job, known.network.bridge().subnet.gateway());
+    HostsFile whole{names.services, callers};
+    move_peers_to_dns(known.services, id.slot.job, addresses, names, callers);
     without_server_.erase(container);
-    if (!names.round_robin.empty()) {
-        auto all = names.services;
-        all.insert(all.end(), names.round_robin.begin(), names.round_robin.end());
-        if (!asks_name_server(container)) names.services = all;
-        without_server_[container] = {std::move(all), callers};
+    if (!names.round_robin.empty() || callers.size() < whole.callers.size()) {
+        whole.services.insert(whole.services.end(), names.round_robin.begin(),
+                              names.round_robin.end());
+        if (!asks_name_server(container)) {
+            names.services = whole.services;
+            callers = whole.callers;
+        }
+        without_server_[container] = std::move(whole);
     }
     const auto hosts =
         network::refresh_hosts(folder_ + "/" + container + "/hosts", names.services, callers);

@@ -151,7 +151,8 @@ std::vector<network::Ipv4> members_of(const ServiceTable& table) {
 }
 
 network::Surroundings surroundings_of(const ServiceTable& table, const NameContainer& name_of) {
-    network::Surroundings out{.self = network::parse_ipv4(table.self).value_or(network::Ipv4{})};
+    network::Surroundings out{.self = network::parse_ipv4(table.self).value_or(network::Ipv4{}),
+                              .published = table.published};
     for (const auto& [node, address, claim, dead] : table.peers) {
         out.peers.push_back({subnet_of(claim), claim.key, address, claim.port, claim.mtu, dead});
     }

@@ -125,6 +125,7 @@ bool Supervisor::read_changes() {
     const auto keys = node_.changes().after(state_prefixes(), since);
     if (!knows_jobs || !keys) return true;
     for (const auto& key : *keys) {
+        if (key.starts_with(agent::kVirtualAddressPrefix)) continue;
         const auto container =
             key.starts_with(agent::kNetworkPrefix)
                 ? placement::parse_claim_key(key.substr(agent::kNetworkPrefix.size()))

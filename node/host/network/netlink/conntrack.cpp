@@ -167,16 +167,28 @@ Result<std::size_t> forget(const Message& selection,
     return count;
 }
 
+// `direction` is CTA_TUPLE_ORIG or CTA_TUPLE_REPLY.
+Result<std::size_t> forget_by_source(std::uint16_t direction, Ipv4 source) {
+    Message selection{kGet, NLM_F_DUMP};
+    selection.fixed(ipv4()).nested(direction, [&](Message& tuple) {
+        tuple.nested(CTA_TUPLE_IP,
+                     [&](Message& ip) { ip.u32_network(CTA_IP_V4_SRC, source.value); });
+    });
+    const bool is_reply = direction == CTA_TUPLE_REPLY;
+    limit(selection, is_reply ? 0 : kBySource, is_reply ? kBySource : 0);
+    return forget(selection, [&](const Attributes& flow) {
+        return end_of(flow.nested(direction), CTA_IP_V4_SRC, CTA_PROTO_SRC_PORT).address == source;
+    });
+}
+
 }  // namespace
 
 Result<std::size_t> forget_flows_to(Ipv4 container) {
-    Message answered{kGet, NLM_F_DUMP};
-    answered.fixed(ipv4()).nested(CTA_TUPLE_REPLY, [&](Message& tuple) {
-        tuple.nested(CTA_TUPLE_IP,
-                     [&](Message& ip) { ip.u32_network(CTA_IP_V4_SRC, container.value); });
-    });
-    limit(answered, 0, kBySource);
-    return forget(answered, [](const Attributes&) { return true; });
+    return forget_by_source(CTA_TUPLE_REPLY, container);
+}
+
+Result<std::size_t> forget_flows_from(Ipv4 container) {
+    return forget_by_source(CTA_TUPLE_ORIG, container);
 }
 
 Result<std::size_t> forget_datagrams_within(const Subnet& services) {

@@ -2,21 +2,22 @@
 // project is here, over restarts of the agent too.
 #pragma once
 
+#include "node/agent/address_choice.h"
 #include "node/host/network/rules/services.h"
 
-#include <map>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace shoal::network {
 
 // Also the members of the cluster as last told, so that a restart shuts nobody out meanwhile.
 struct ServiceMemory {
-    using Name = std::pair<std::string, std::string>;  // project, service
-
-    std::map<Name, Ipv4> addresses{};
+    agent::VirtualAddresses addresses{};
     std::vector<Ipv4> members{};  // sorted
+
+    [[nodiscard]] std::optional<Ipv4> find(const std::string& project,
+                                           const std::string& service) const;
 
     friend bool operator==(const ServiceMemory&, const ServiceMemory&) = default;
 };
@@ -25,10 +26,12 @@ struct ServiceMemory {
 // What cannot be read is forgotten: addresses are chosen anew.
 [[nodiscard]] ServiceMemory read_memory(const std::string& text);
 
+[[nodiscard]] agent::AddressRange range_of(const Subnet& subnet);
+
 // Gives those without an address one of `range`, and forgets projects that are here no more.
 // Returns the services that had to go without: the range is full.
-[[nodiscard]] std::vector<ServiceMemory::Name> give_addresses(ServiceMemory& memory,
-                                                              const Subnet& range,
-                                                              const std::vector<Project>& projects);
+[[nodiscard]] std::vector<std::string> give_addresses(
+    ServiceMemory& memory, const Subnet& range, const std::vector<Project>& projects,
+    const agent::PublishedAddresses& published = {});
 
 }  // namespace shoal::network

@@ -34,9 +34,9 @@ const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken) 
     return found == taken.end() ? nullptr : &*found;
 }
 
-std::optional<Subnet> choose_service_subnet(std::uint64_t seed, const std::vector<Taken>& taken) {
+std::optional<Subnet> choose_service_subnet(const std::vector<Taken>& taken) {
     if (overlapping(kForServices, taken) == nullptr) return kForServices;
-    return choose_subnet(seed, taken, kServicesPrefix);
+    return choose_subnet(0, taken, kServicesPrefix);
 }
 
 std::optional<Subnet> choose_subnet(std::uint64_t seed, const std::vector<Taken>& taken,
@@ -60,20 +60,6 @@ Result<void> check_free(const Subnet& wanted, const std::vector<Taken>& taken,
                                     to_string(other->subnet) +
                                     (other->link.empty() ? "" : " through " + other->link) +
                                     "; give another with --" + kind + "-subnet");
-}
-
-std::optional<Ipv4> choose_address(const Subnet& subnet, Ipv4 last, const std::vector<Ipv4>& used) {
-    // Neither the network's own address, nor the bridge's, nor the broadcast address.
-    constexpr std::uint32_t kFirst = 2;
-    const auto count = static_cast<std::uint32_t>(subnet.size()) - kFirst - 1;
-    const std::uint32_t begin = subnet.contains(last) && last >= subnet.at(kFirst)
-                                    ? last.value - subnet.base.value - kFirst + 1
-                                    : 0;
-    for (std::uint32_t tried = 0; tried < count; ++tried) {
-        const Ipv4 candidate = subnet.at(kFirst + (begin + tried) % count);
-        if (!std::ranges::binary_search(used, candidate)) return candidate;
-    }
-    return std::nullopt;
 }
 
 }  // namespace shoal::network

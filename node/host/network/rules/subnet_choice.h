@@ -29,8 +29,8 @@ inline constexpr unsigned kServicesPrefix = 22;
                                                   unsigned prefix = kBridgePrefix);
 
 // For the addresses of services: outside of what any node chooses for containers, if that is free.
-[[nodiscard]] std::optional<Subnet> choose_service_subnet(std::uint64_t seed,
-                                                          const std::vector<Taken>& taken);
+// Hosts with the same routes choose the same, so that their virtual addresses can agree.
+[[nodiscard]] std::optional<Subnet> choose_service_subnet(const std::vector<Taken>& taken);
 
 // Returns the pool that nodes choose such subnets from, or the subnet itself if it is in none.
 [[nodiscard]] Subnet pool_around(const Subnet& subnet);
@@ -41,10 +41,5 @@ inline constexpr unsigned kServicesPrefix = 22;
 // Conflict: overlaps a route, which is named with its link. `kind`: "bridge" or "service".
 [[nodiscard]] Result<void> check_free(const Subnet& wanted, const std::vector<Taken>& taken,
                                       const std::string& kind = "bridge");
-
-// An address for a container: the next after `last` that is not in `used` (sorted), beginning anew
-// at the end. So an address rests as long as possible before somebody else gets it. Nothing: full.
-[[nodiscard]] std::optional<Ipv4> choose_address(const Subnet& subnet, Ipv4 last,
-                                                 const std::vector<Ipv4>& used);
 
 }  // namespace shoal::network
