@@ -2,7 +2,6 @@
 
 In a world of its own (scripts/lab). Each test has two new hosts.
 """
-import json
 import pathlib
 import re
 import subprocess
@@ -50,7 +49,8 @@ class StableAddresses(Wired):
         run("up", "-y", "-d", "-", given=compose("blog", web=server(self.first)))
         blog = self.replica("blog/web")
         run("up", "-y", "-d", "-", given=compose("shop", a=server(self.first), b=stopping_first(self.second),
-                                                 c=stopping_first(self.second)))
+                                                 c=stopping_first(self.second),
+                                                 once=server(self.first, command=["true"], restart="no")))
         return blog, *[self.replica("shop/" + name) for name in "abc"]
 
     def successor(self, job, old):
@@ -83,8 +83,12 @@ class StableAddresses(Wired):
 
         # The replica with the higher address starts alone after a reboot.
         low, high = sorted([(b, "shop/b"), (restarted, "shop/c")], key=lambda one: one[0].address)
-        self.second.shoal("stop", "-y", low[1])
-        REBOOT
+        self.second.shoal("stop", low[1])
+        self.second.kill_tree()
+        run_directory = pathlib.Path(self.second.agent.socket).parent / "network"
+        for path in (run_directory / "services.json", *(run_directory / "containers").iterdir()):
+            path.unlink()
+        self.second.agent.start()
         rebooted = self.successor(high[1], high[0])
         self.assertEqual(rebooted.address, high[0].address)
         self.assertEqual(rebooted.finds(low[1][-1]), a.finds(low[1][-1]))
@@ -102,8 +106,8 @@ class StableAddresses(Wired):
         self.until(lambda: self.disagreements() == ["shop/a"], "the status reports the project")
         self.assertEqual((a.finds("c"), b.finds("c")), before)
 
-        self.first.shoal("scale", "shop/a=0", "shop/b=0", "shop/c=0")
-        self.first.shoal("scale", "-d", "shop/a=1", "shop/b=1", "shop/c=1")
+        self.first.shoal("stop", "shop")
+        self.first.shoal("start", "-d", "shop")
         new = [self.replica("shop/" + name) for name in "abc"]
         self.assertEqual([one.address for one in new], [a.address, b.address, c.address])
         self.assertEqual(new[0].finds("c"), new[1].finds("c"))
