@@ -3,6 +3,7 @@
 
 #include "cli/data/folder_edits.h"
 #include "cli/data/volume_copies.h"
+#include "cli/data/volume_import.h"
 #include "cli/data/volume_move.h"
 #include "cli/data/volume_recovery.h"
 #include "cli/data/volume_text.h"
@@ -352,6 +353,7 @@ CLI::App& add_volume_commands(Program& program) {
     add_volume_use_command(program, group);
     add_volume_recovery_commands(program, group);
     add_volume_edits_command(program, group);
+    add_volume_import_command(program, group);
     return group;
 }
 

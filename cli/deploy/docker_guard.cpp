@@ -58,31 +58,30 @@ void warn_of_unchecked_docker(Context& context, const std::string& problem) {
 void warn_of_idle_volumes(Context& context, const Json& volumes) {
     for (const auto& volume : volumes.items()) {
         warn(context, fmt::format("Docker's volume {} has data that shoal's volume of that name "
-                                  "lacks; it is not copied, and stays in {}",
+                                  "lacks; without 'up --from-docker' or 'volume import' it is not "
+                                  "copied, and stays in {}",
                                   volume.key(), text_at(volumes, volume.key().c_str())));
     }
 }
 
-}  // namespace
-
-Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
-                                   const std::vector<Step>& steps,
-                                   const std::vector<HostFolder>& folders) {
-    const auto query = docker_query(guard.owner, steps, folders);
-    if (!query.contains("paths") && !query.contains("volumes")) return {};
-    const auto report = ask_about_docker(context, query);
-    if (!report) {
-        // The node may have no Docker at all, and only a host directory can get a second writer.
-        if (query.contains("paths") || !folders.empty()) {
-            warn_of_unchecked_docker(context, report.error().happened);
-        }
-        return {};
+// The jobs would start with empty volumes.
+Outcome<void> check_unfinished_imports(const DockerGuard& guard, const Json& report) {
+    for (const auto& name : texts_at(report, "importing")) {
+        if (guard.taken_over && name == guard.owner.project) continue;
+        return failed(
+            {Exit::Conflict, guard.wanted, "the import of " + name + " is unfinished",
+             "repeat its command to finish it, or run: shoal volume import --cancel " + name});
     }
-    warn_of_unchecked_docker(context, text_at(*report, "problem"));
-    warn_of_idle_volumes(context, member(*report, "idle_volumes"));
+    return {};
+}
+
+Outcome<void> check_docker_writers(Context& context, const DockerGuard& guard, const Json& report) {
     auto blocking = Json::array();
     std::vector<std::string> lines;
-    for (const auto& writer : items_at(*report, "writers")) {
+    for (const auto& writer : items_at(report, "writers")) {
+        if (guard.taken_over &&
+            std::ranges::count(*guard.taken_over, text_at(writer, "container")) != 0)
+            continue;
         const auto line = describe_docker_writer(writer);
         if (!is_set(writer, "blocks")) {
             warn(context, line);
@@ -94,8 +93,38 @@ Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
         }
     }
     if (blocking.empty()) return {};
-    return failed({Exit::Conflict, guard.wanted, join(lines, "\n"),
-                   docker_stop_commands(blocking) + "; or, if both may run, add --ignore-docker"});
+    const bool can_import = !guard.owner.project.empty() && !guard.taken_over;
+    return failed(
+        {Exit::Conflict, guard.wanted, join(lines, "\n"),
+         (can_import ? "add --from-docker to take the project over with its data; or " : "") +
+             docker_stop_commands(blocking) + "; or, if both may run, add --ignore-docker"});
+}
+
+}  // namespace
+
+Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
+                                   const std::vector<Step>& steps,
+                                   const std::vector<HostFolder>& folders) {
+    const auto query = docker_query(guard.owner, steps, folders);
+    // A project that is being imported may have all its data in the volumes that its images
+    // declare.
+    const bool is_new_project =
+        !guard.owner.project.empty() &&
+        std::ranges::count(steps, Step::Kind::Create, &Step::kind) == std::ssize(steps);
+    if (!query.contains("paths") && !query.contains("volumes") && !is_new_project) return {};
+    const auto report = ask_about_docker(context, query);
+    if (!report) {
+        // The node may have no Docker at all, and only a host directory can get a second writer.
+        if (query.contains("paths") || !folders.empty()) {
+            warn_of_unchecked_docker(context, report.error().happened);
+        }
+        return {};
+    }
+    warn_of_unchecked_docker(context, text_at(*report, "problem"));
+    if (!guard.taken_over) warn_of_idle_volumes(context, member(*report, "idle_volumes"));
+    return check_unfinished_imports(guard, *report).and_then([&] {
+        return check_docker_writers(context, guard, *report);
+    });
 }
 
 }  // namespace shoal::cli

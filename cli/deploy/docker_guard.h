@@ -4,6 +4,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/jobs/project_plan.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@ struct DockerGuard {
     std::string wanted{};  // what a refusal says cannot be done
     FolderOwner owner{};
     bool dry_run = false;  // A refusal is only announced.
+    // With --from-docker: the containers that the import stops.
+    std::optional<std::vector<std::string>> taken_over{};
 };
 
 // Checks the mounts that the steps begin to use, so an update of a running job is never blocked.

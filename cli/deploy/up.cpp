@@ -29,6 +29,7 @@
 #include "cli/jobs/refused_keys.h"
 #include "cli/jobs/settling.h"
 #include "cli/manifests/manifest_upgrade.h"
+#include "cli/nodes/docker_import.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
 
@@ -173,37 +174,104 @@ Outcome<void> prepare_release(Context& context, const ComposeFile& file, const U
     return {};
 }
 
-Outcome<Exit> up(Context& context, UpArguments arguments) {
-    arguments.words = with_service_arguments(context, arguments.words);
-    const auto file = load_for_up(context, arguments);
-    if (!file) return failed(file.error());
-    const auto wanted = bringing_up(*file);
-    const auto reaching = check_privileges(context, *file, wanted);
-    if (!reaching) return failed(reaching.error());
-    if (arguments.dry_run) return dry_run_up(context, *file, arguments, *reaching);
+Outcome<Exit> deploy_project(Context& context, const ComposeFile& file,
+                             const UpArguments& arguments,
+                             const std::vector<std::string>& privileges) {
+    if (arguments.dry_run) return dry_run_up(context, file, arguments, privileges);
     const auto known =
-        know_images(context, images_to_pull(file->project, arguments.pull, arguments.build));
+        know_images(context, images_to_pull(file.project, arguments.pull, arguments.build));
     if (!known) return failed(known.error());
-    const auto built = build_images(context, *file, arguments.build);
+    const auto built = build_images(context, file, arguments.build);
     if (!built) return failed(built.error());
-    const auto planned = guarded_plan(context, *file, arguments);
+    const auto planned = guarded_plan(context, file, arguments);
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
     // After `node forget`, a host directory has to be assigned again although no job changes.
     const bool changes =
         changes_anything(steps) || std::ranges::any_of(planned->folders, &HostFolder::is_new);
     if (!changes && (arguments.detach || is_done(context, steps))) {
-        return keep_project(context, *file, arguments, *planned);
+        return keep_project(context, file, arguments, *planned);
     }
-    if (context.talkative()) show_plan(context, *file, *planned, *reaching, arguments.show_values);
+    if (context.talkative()) show_plan(context, file, *planned, privileges, arguments.show_values);
     warn_of_plan(context, steps);
     if (ends_something(steps)) {
-        const auto sure = confirm(context, wanted, consequence(steps));
+        const auto sure = confirm(context, bringing_up(file), consequence(steps));
         if (!sure) return failed(sure.error());
     }
-    if (const auto good = prepare_release(context, *file, *planned); !good)
+    if (const auto good = prepare_release(context, file, *planned); !good)
         return failed(good.error());
-    return release_steps(context, *file, arguments, steps);
+    return release_steps(context, file, arguments, steps);
+}
+
+// Does all that can fail or take long while Docker still serves, and then stops its containers.
+Outcome<UpPlan> take_over_project(Context& context, ComposeFile& file, const UpArguments& arguments,
+                                  DockerImport& import) {
+    auto done = import.run("copy");
+    if (!done) return failed(done.error());
+    import.use_images(file.project);
+    const auto planned =
+        know_images(context, images_to_pull(file.project, false, false))
+            .and_then([&] { return build_images(context, file, false); })
+            .and_then([&] { return plan_up(context, file, arguments.words, arguments.canary); });
+    done = planned.and_then([&](const UpPlan& plan) {
+        return check_release(context, {file.project, plan.steps}).and_then([&] {
+            return prepare_release(context, file, plan);
+        });
+    });
+    if (!done) return failed(undo_import(context, file.project.name, done.error()));
+    done = import.run("switch");
+    return done ? planned : failed(done.error());
+}
+
+Outcome<Exit> up_from_docker(Context& context, ComposeFile& file, UpArguments& arguments,
+                             const std::vector<std::string>& privileges) {
+    if (arguments.pull || arguments.build || arguments.rollback || arguments.has_ttl) {
+        return failed(
+            {Exit::Usage,
+             {},
+             "--from-docker cannot be combined with --pull, --build, --rollback or --ttl"});
+    }
+    const auto wanted = bringing_up(file);
+    auto planned = keep_to_one_socket(context, wanted).and_then([&] {
+        return plan_up(context, file, arguments.words, arguments.canary);
+    });
+    if (!planned) return failed(planned.error());
+    DockerImport import{context, file.project.name};
+    auto done = import.plan(file.project, planned->steps, planned->folders);
+    if (!done) return failed(done.error());
+    if (import.is_deployed()) {
+        import.use_images(file.project);
+        if (!arguments.dry_run) import.finish();
+        return deploy_project(context, file, arguments, privileges);
+    }
+    const DockerGuard guard{
+        wanted, {file.project.name, file.folder}, arguments.dry_run, import.containers()};
+    if (!std::exchange(arguments.ignore_docker, true))
+        done = guard_against_docker(context, guard, planned->steps, planned->folders);
+    if (!done) return failed(done.error());
+    if (context.talkative() && !arguments.dry_run)
+        show_plan(context, file, *planned, privileges, arguments.show_values);
+    import.show_plan();
+    if (arguments.dry_run) return dry_run_up(context, file, arguments, privileges);
+    warn_of_plan(context, planned->steps);
+    planned = confirm(context, wanted, "stop its containers in Docker, and start them in shoal")
+                  .and_then([&] { return take_over_project(context, file, arguments, import); });
+    if (!planned) return failed(planned.error());
+    arguments.import_release = import.release();
+    auto released = release_steps(context, file, arguments, planned->steps);
+    import.finish();
+    return released;
+}
+
+Outcome<Exit> up(Context& context, UpArguments arguments) {
+    arguments.words = with_service_arguments(context, arguments.words);
+    auto file = load_for_up(context, arguments);
+    if (!file) return failed(file.error());
+    const auto wanted = bringing_up(*file);
+    const auto reaching = check_privileges(context, *file, wanted);
+    if (!reaching) return failed(reaching.error());
+    if (arguments.from_docker) return up_from_docker(context, *file, arguments, *reaching);
+    return deploy_project(context, *file, arguments, *reaching);
 }
 
 }  // namespace
@@ -244,6 +312,8 @@ void add_up_command(Program& program) {
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_ttl = true; });
     add_canary_flags(raising, arguments->canary);
+    raising.add_flag("--from-docker", arguments->from_docker,
+                     "take the project over from Docker on this node, with its volumes and images");
     raising.add_flag("--ignore-docker", arguments->ignore_docker, kIgnoreDockerHelp);
     raising.add_flag("--build", arguments->build, "rebuild images even if a node already has them");
     raising.add_flag("--pull", arguments->pull,

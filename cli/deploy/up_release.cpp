@@ -123,8 +123,10 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
                          project.deadline_ms};
     if (arguments.rollback && release.deadline_ms == 0)
         release.deadline_ms = default_deadline_ms(context);
+    const bool is_import = !arguments.import_release.empty();
+    if (is_import) release.options.id = arguments.import_release;
     const auto done = send_release(context, release);
-    if (!done && !needs_single_writes(done.error())) return failed(done.error());
+    if (!done && (is_import || !needs_single_writes(done.error()))) return failed(done.error());
     if (!done) return release_from_here(context, file, arguments, steps, done.error());
     warn_of_unrecorded_message(context, arguments, done->answers);
     remove_unused_route_secrets(context, project.name, steps);

@@ -23,6 +23,8 @@ struct UpArguments {
     std::string deadline{};
     bool has_deadline = false;
     bool ignore_docker = false;
+    bool from_docker = false;
+    std::string import_release{};  // the ID after which an import has named its anonymous volumes
     CanaryFlags canary{};
 };
 

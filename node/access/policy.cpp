@@ -131,6 +131,8 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"DELETE", "/v1/copies/{id}", Permission::Deploy},
 
     {"POST", "/v1/docker/check", Permission::Administer},
+    {"POST", "/v1/imports", Permission::Administer},
+    {"GET", "/v1/imports/{id}", Permission::Administer},
 
     {"GET", "/v1/images", Permission::ViewState},
     {"GET", "/v1/images/disk", Permission::ViewState},

@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers import)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -228,6 +228,11 @@ deep_data() {
 deep_databases() {
     compile release shoal
     run_tests release deep -R '^containerd\.many_database_copies$'
+}
+
+deep_import() {
+    compile release shoal
+    run_tests release deep -R '^containerd\.docker_import_outages$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.

@@ -13,12 +13,15 @@ import lab
 import make_image
 from cluster import Cluster, Failed, Member
 from containerd_process import Containerd
+from docker_process import ENGINE, Dockerd
 from order import NAMES, SERVERS
 from orders import Orders
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 RFC2136 = os.path.join(HERE, "../../cmake/package/providers/rfc2136")
 PROVIDERS = "/run/providers"  # The playground has a /run of its own.
+DOCKER_CONFIG = "/run/play-docker.json"
+COMPOSE = os.path.join(ENGINE, "../compose/bin/docker-compose")  # `./dev test deep compose` installs it.
 
 
 def start(count: int, folder: str, run_id: str) -> list[Member]:
@@ -30,6 +33,8 @@ def start(count: int, folder: str, run_id: str) -> list[Member]:
     for member in members:
         # Earlier releases would refuse the flag.
         member.agent.inside += ["env", f"SHOAL_PROVIDER_DIR={PROVIDERS}"]
+    if os.environ.get("PLAY_DOCKER"):
+        members[0].agent.inside += ["env", f"SHOAL_DOCKER_CONFIG={DOCKER_CONFIG}"]
     Cluster(members).boot()
     # A playground never asks a public CA. This is where the ACME server pebble listens by default.
     members[0].shoal("gateway", "set", "acme-directory=https://localhost:14000/dir")
@@ -38,6 +43,22 @@ def start(count: int, folder: str, run_id: str) -> list[Member]:
     members[0].load(archive)
     os.unlink(archive)
     return members
+
+
+def start_docker(member: Member, folder: str, archives: list[str]) -> dict[str, str]:
+    """Starts a dockerd on the member's host, and returns the variables that lead to it."""
+    docker = Dockerd(member.containerd, member.host)
+    docker.start()
+    busybox = os.path.join(folder, "busybox.tar")
+    make_image.save_oci(busybox)
+    for archive in (busybox, *archives):
+        docker.load(archive)
+    os.symlink(docker.config, DOCKER_CONFIG)
+    os.symlink(f"{ENGINE}/usr/bin/docker", os.path.join(folder, "bin/docker"))
+    (docker.dir / "cli-plugins").mkdir()
+    if os.path.exists(COMPOSE):
+        os.symlink(COMPOSE, docker.dir / "cli-plugins/docker-compose")
+    return {"DOCKER_HOST": docker.environment["DOCKER_HOST"], "DOCKER_CONFIG": str(docker.dir), "DOCKER_CONTEXT": ""}
 
 
 def name_hosts(members: list[Member], folder: str) -> None:
@@ -85,6 +106,9 @@ def main(arguments: list[str]) -> NoReturn:
     name_hosts(members, folder)
     variables = environment(members, folder, archive)
     variables["PLAY_IMAGES"] = " ".join([make_image.NAME, *([SERVERS] if wanted == "load" else [])])
+    if os.environ.get("PLAY_DOCKER"):
+        say("starting Docker on n1")
+        variables.update(start_docker(members[0], folder, [archive] if wanted == "load" else []))
     Orders(members, folder).listen()
     reading = int(source)
     writing = reading if terminal else None

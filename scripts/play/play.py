@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A shell beside N real nodes (3) with real containers, in a world of its own. `./dev play` builds and runs it.
 
-    play.py [--servers] [N] [-- COMMAND...]
+    play.py [--servers] [--docker] [N] [-- COMMAND...]
 
 Whatever ends this process ends the world: nothing of this machine's containers, rules, bridges, settings
 or /var/lib/shoal is seen or changed, and nothing is left. With COMMAND that runs instead of a shell, and
@@ -23,12 +23,13 @@ IMAGES = os.path.join(ROOT, "tests/images/real_images.py")
 NODES = "3"
 NODES_MAX = 10
 USAGE = f"""\
-usage: ./dev play [--servers] [N] [-- COMMAND...]
+usage: ./dev play [--servers] [--docker] [N] [-- COMMAND...]
 
 Opens a shell with N nodes that run real containers (default {NODES}, at most {NODES_MAX}). Needs root.
 In that shell, `help` lists the commands that stop, start and disconnect nodes.
 
   --servers    also load images of nginx, redis, postgres and other servers
+  --docker     also run a private Docker on n1, with the same images; needs ./dev setup test
   -- COMMAND   run COMMAND instead of a shell, and exit with its status"""
 
 sys.path[:0] = PATHS
@@ -40,6 +41,7 @@ class Wish(NamedTuple):
     nodes: int
     servers: bool
     command: list[str]
+    docker: bool
 
 
 def refuse(text: str, code: int = 2) -> NoReturn:
@@ -55,13 +57,13 @@ def parse(words: list[str]) -> Wish:
         if not command:
             refuse("expected a command after --; omit -- to get a shell")
     servers = "--servers" in words
-    numbers = [word for word in words if word != "--servers"] or [NODES]
+    numbers = [word for word in words if word not in ("--servers", "--docker")] or [NODES]
     count = numbers[0]
     if count not in map(str, range(1, NODES_MAX + 1)):
         refuse(f"'{count}' is not a valid number of nodes; expected 1 to {NODES_MAX}, such as: ./dev play 3")
     if numbers[1:]:
         refuse(f"unexpected argument '{numbers[1]}'; put a command after --: ./dev play {count} -- {numbers[1]}")
-    return Wish(int(count), servers, command)
+    return Wish(int(count), servers, command, "--docker" in words)
 
 
 def refuse_early(shoal: str) -> None:
@@ -104,7 +106,8 @@ def main(words: list[str]) -> int:
             [sys.executable, os.path.join(HERE, "inside.py"), str(wish.nodes), str(source),
              "terminal" if terminal else "files", "load" if wish.servers else "offer", archive, *wish.command],
             pass_fds=[source],
-            env={"SHOAL": os.path.abspath(shoal), "PYTHONPATH": ":".join(PATHS), "PYTHONDONTWRITEBYTECODE": "1"})
+            env={"SHOAL": os.path.abspath(shoal), "PYTHONPATH": ":".join(PATHS), "PYTHONDONTWRITEBYTECODE": "1",
+                 "PLAY_DOCKER": "yes" if wish.docker else ""})
     finally:
         if terminal:
             terminal.give_back()

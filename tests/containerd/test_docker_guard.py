@@ -51,12 +51,10 @@ class BesideDocker(OneNode):
 
         self.docker.shell("docker stop shop-db-1")
         until(lambda: "'restart: always'" in self.shoal(6, *up).err, "the stopped container is refused")
-        self.docker.shell(re.search(r"try: (.*); or", refusal)[1])
+        self.docker.shell(re.search(r"try: add --from-docker .*?; or (.*); or", refusal)[1])
         source = re.search(r"warning: Docker's volume shop_files .* stays in (.*)", self.shoal(0, *up, "--dry-run").err)
 
-        # This is the copy that docs/guides/from-docker.md describes.
-        self.shoal(0, "run", "--rm", "--ignore-docker", "-u", "0", "-v", f"{source[1]}:/from:ro",
-                   "-v", "shop_files:/to", NAME, "busybox", "cp", "-a", "/from/.", "/to")
+        self.shoal(0, "volume", "import", "shop_files", source[1])
         self.assertNotIn("Docker", self.shoal(0, *up).err)
         until(lambda: self.healthy_on(self.agent, "shop/db"), "the service runs", self.agent)
         self.assertEqual(self.shoal(0, "exec", "shop/db", "cat", "/db/row", "/files/row").out, "1\n2\n")

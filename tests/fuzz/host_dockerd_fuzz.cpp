@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     namespace host = shoal::host;
     const std::string text{data, data + size};
     (void)host::parse_docker_platform(text);
-    (void)host::parse_docker_restart_policy(text);
+    (void)host::parse_docker_details(text);
     if (const auto containers = host::parse_docker_containers(text)) {
         for (const auto& container : *containers) {
             SHOAL_CHECK(!container.id.empty());

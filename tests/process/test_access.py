@@ -23,7 +23,7 @@ DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*
                     r"|releases/.*|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*|POST /v1/volumes/.*/restore")
 OF_A_PROJECT = re.compile(r"/(jobs|diffs|rollbacks|rollouts|releases|logs|slots|kv|history|volumes|secrets)/")
 # These routes admit and revoke nodes, or inspect the host, which no token may do.
-SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*)")
+SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*|imports.*)")
 # An administrator's request would end the test's cluster.
 NOT_FOR_ADMIN = re.compile(r"\w+ /v1/(leave|reset|shutdown/.*)")
 # It takes a code instead of a token.

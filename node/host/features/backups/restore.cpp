@@ -1,7 +1,7 @@
 // Restores one group into a new copy, and makes that copy current.
-#include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/actions.h"
+#include "node/host/features/backups/install.h"
 #include "node/host/features/backups/team_restore.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
@@ -16,7 +16,6 @@
 namespace shoal::host::backup {
 namespace {
 
-using placement::CopyAction;
 using Volumes = std::vector<VolumeId>;
 
 // The excluded volumes that have to arrive empty, because their group changes its node.
@@ -106,62 +105,6 @@ Result<void> make_empty_root(const std::string& path, const std::string& attribu
     return {};
 }
 
-Result<void> request_copy(Worker& worker, const placement::CopyRequest& request) {
-    return worker.await<void>([&](Member& member, const Reply<void>& reply) {
-        const auto done = [reply](const placement::CopyResponse& response) {
-            if (response.status == placement::CopyStatus::Accepted) return reply({});
-            reply(fail(Errc::Conflict, response.message));
-        };
-        if (request.action != CopyAction::Register) return member.copies().request(request, done);
-        member.copies().adopt(request.copy, request.volumes, done);
-    });
-}
-
-// Installing a copy gives its volumes a new lineage.
-Result<bool> is_installed(const placement::View& view, const placement::CopyRequest& use,
-                          WallTime began) {
-    const auto& known = placement::copy_index(view).copies();
-    if (const auto copy = known.find({use.copy, view.self}); copy != known.end()) {
-        if (copy->second.error.empty()) return false;
-        return fail(Errc::Io, "the restored copy is not installed yet: " + copy->second.error);
-    }
-    return std::all_of(use.volumes.begin(), use.volumes.end(), [&](const VolumeId& id) {
-        return view.holder(id) == view.self &&
-               view.volumes.at(id).at(view.self).since.ms >= began.ms;
-    });
-}
-
-Result<void> install(Worker& worker, const std::string& directory, Volumes volumes) {
-    std::sort(volumes.begin(), volumes.end());
-    const auto copy = copies::Copies::new_id();
-    const auto path =
-        worker.on_loop<std::string>([&](Member& member) { return member.copies().path_of(copy); });
-    if (!path) return fail(path.error());
-    if (::rename(directory.c_str(), path->c_str()) != 0) return fail(io_error("creating", *path));
-    const auto began = Clock{}.wall();
-    const placement::CopyRequest use{
-        .action = CopyAction::Use, .volumes = volumes, .copy = copy, .force = true};
-    auto done =
-        request_copy(worker, {.action = CopyAction::Register, .volumes = volumes, .copy = copy});
-    if (!done) {
-        if (done.error().code == Errc::Conflict) (void)copier::remove_copy(*path);
-        return done;
-    }
-    done = request_copy(worker, use);
-    if (!done) {
-        (void)request_copy(worker, {.action = CopyAction::Remove, .copy = copy});
-        return done;
-    }
-    for (int attempt = 0; attempt < 18'000 && worker.sleep(std::chrono::milliseconds{100});
-         ++attempt) {
-        const auto installed = worker.on_loop<bool>(
-            [&](Member& member) { return is_installed(member.cluster().view(), use, began); });
-        if (!installed) return fail(installed.error());
-        if (*installed) return {};
-    }
-    return fail(Errc::TimedOut, "the restored copy is not installed yet; shoal volume ls");
-}
-
 Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Report& report) {
     Volumes restored;
     for (const auto& backup : run) {
@@ -198,7 +141,9 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
     }
     const auto installed =
         record_restored_owner(*task.worker, run[0].volume, restored.front()).and_then([&] {
-            return install(*task.worker, scratch.path, restored);
+            return install_volumes(
+                *task.worker, scratch.path,
+                {.volumes = restored, .copy = copies::Copies::new_id(), .force = true});
         });
     if (!installed) return fail(installed.error());
     return report.to_json();

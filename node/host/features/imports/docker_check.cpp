@@ -1,6 +1,7 @@
 #include "node/host/features/imports/docker_check.h"
 
 #include "node/host/features/imports/docker_daemon.h"
+#include "node/host/features/imports/host_paths.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,38 +11,6 @@ namespace shoal::host {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool has_entries(const std::string& directory) {
-    std::error_code unreadable;
-    return !fs::is_empty(directory, unreadable) && !unreadable;
-}
-
-// Compares inodes, so that neither a symbolic link nor a bind mount hides the identity.
-bool is_same_file(const fs::path& one, const fs::path& other) {
-    std::error_code ignored;
-    return one == other || fs::equivalent(one, other, ignored);
-}
-
-fs::path resolved_path(const std::string& path) {
-    std::error_code unresolved;
-    const auto resolved = fs::weakly_canonical(path, unresolved);
-    return unresolved ? fs::path{path} : resolved;
-}
-
-bool is_at_or_below(const std::string& path, const std::string& directory) {
-    for (auto at = resolved_path(path);; at = at.parent_path()) {
-        if (is_same_file(at, directory)) return true;
-        if (!at.has_relative_path()) return false;
-    }
-}
-
-// Many containers mount the same sockets, devices and kernel files, and none of those holds data.
-bool can_hold_data(const std::string& path) {
-    std::error_code ignored;
-    if (!path.starts_with('/') || fs::is_other(path, ignored)) return false;
-    const auto top = path.substr(0, path.find('/', 1));
-    return top != "/dev" && top != "/proc" && top != "/sys";
-}
 
 bool is_of_project(const DockerContainer& container, const DockerQuery& query) {
     if (!query.project.empty() && container.project == query.project) return true;
@@ -64,7 +33,8 @@ void add_path_overlaps(const DockerQuery& query, const DockerContainer& containe
 std::vector<DockerWriter> overlaps_of(const DockerQuery& query, const DockerContainer& container,
                                       const DockerVolumes& volumes) {
     std::vector<DockerWriter> overlaps;
-    for (const auto& mount : container.writable_mounts) {
+    for (const auto& mount : container.mounts) {
+        if (!mount.writable) continue;
         const auto volume = volumes.find(mount.volume);
         const auto& source = volume == volumes.end() ? mount.source : volume->second;
         if (query.new_volumes.contains(mount.volume)) {

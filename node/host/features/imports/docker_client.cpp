@@ -1,5 +1,6 @@
 #include "node/host/features/imports/docker_client.h"
 
+#include "node/api/json.h"
 #include "node/base/ascii.h"
 #include "node/host/http/answer_parser.h"
 #include "node/host/router/field_reader.h"
@@ -22,7 +23,8 @@ constexpr std::size_t kDockerResponseMax = 8U << 20U;  // enough for thousands o
 // A parsed list or object takes far more memory than its text.
 constexpr std::ptrdiff_t kDockerBracketsMax = 200'000;
 
-Result<os::Descriptor> send_to_docker(const std::string& path, const std::string& target) {
+Result<os::Descriptor> send_to_docker(const std::string& path, const std::string& line,
+                                      const std::string& body) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     if (path.size() >= sizeof address.sun_path) return fail(Errc::TooLarge, "the path is too long");
@@ -33,14 +35,18 @@ Result<os::Descriptor> send_to_docker(const std::string& path, const std::string
         return fail(io_error("connecting to", "the socket"));
     }
     // The target has no API version, because no single version is accepted by all daemons.
-    const auto request = "GET " + target + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n";
+    const auto request =
+        line + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n" +
+        "Content-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) +
+        "\r\n\r\n" + body;
     if (::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) {
         return fail(io_error("writing to", "the socket"));
     }
     return socket;
 }
 
-Result<http::Response> receive_from_docker(int socket, DockerClient::Deadline deadline) {
+Result<http::Response> receive_from_docker(int socket, DockerClient::Deadline deadline,
+                                           std::ostream* sink) {
     http::AnswerParser parser{"GET", kDockerResponseMax};
     std::array<char, 16384> buffer{};
     while (true) {
@@ -55,6 +61,8 @@ Result<http::Response> receive_from_docker(int socket, DockerClient::Deadline de
         if (count == 0) return parser.finish();
         auto response = parser.push({buffer.data(), static_cast<std::size_t>(count)});
         if (response) return std::move(*response);
+        if (sink != nullptr && !(*sink << parser.take_body()))
+            return fail(io_error("writing", "the archive"));
     }
 }
 
@@ -74,6 +82,10 @@ DockerContainer read_docker_container(const json& item, std::string& problem) {
                               .service = labels.text("com.docker.swarm.service.name")};
     if (container.id.empty()) fields.refuse("Id", "it is missing");
     if (container.project.empty()) container.project = labels.text("com.docker.stack.namespace");
+    if (labels.text("com.docker.compose.oneoff") != "True")
+        container.compose_service = labels.text("com.docker.compose.service");
+    container.number =
+        parse_number<std::uint32_t>(labels.text("com.docker.compose.container-number")).value_or(1);
     container.name = container.id.substr(0, 12);
     for (const auto& name : fields.texts("Names")) {
         // The other names, such as "/web/db", are those of links.
@@ -81,8 +93,8 @@ DockerContainer read_docker_container(const json& item, std::string& problem) {
     }
     for (const auto& one : docker_list(fields, "Mounts")) {
         FieldReader mount{one, problem, "Mounts: "};
-        if (!mount.flag("RW")) continue;
-        container.writable_mounts.push_back({mount.text("Source"), mount.text("Name")});
+        container.mounts.push_back({mount.text("Source"), mount.text("Name"),
+                                    mount.text("Destination"), mount.flag("RW")});
     }
     return container;
 }
@@ -136,34 +148,56 @@ Result<DockerVolumes> parse_docker_volumes(const std::string& text) {
     return all;
 }
 
-Result<std::string> parse_docker_restart_policy(const std::string& text) {
+Result<DockerDetails> parse_docker_details(const std::string& text) {
     const auto body = parse_docker_json(text);
     if (!body) return fail(body.error());
     std::string problem;
-    auto policy =
-        FieldReader{*body, problem}.nested("HostConfig").nested("RestartPolicy").text("Name");
+    FieldReader fields{*body, problem};
+    auto host = fields.nested("HostConfig");
+    auto options = fields.nested("Options");
+    DockerDetails details{
+        .restart_policy = host.nested("RestartPolicy").text("Name"),
+        .restart_retries = host.nested("RestartPolicy").number("MaximumRetryCount", UINT32_MAX),
+        .started = fields.nested("State").text("StartedAt"),
+        .running = fields.nested("State").flag("Running"),
+        .auto_remove = host.flag("AutoRemove"),
+        .image_id = fields.text("Image"),
+        .image_name = fields.nested("Config").text("Image"),
+        .declared_volumes = fields.nested("Config").nested("Volumes").names(),
+        .is_plain_volume = fields.text("Driver") == "local" &&
+                           (options.text("device").empty() ||
+                            options.text("o").find("bind") != std::string::npos)};
     if (!problem.empty()) return fail(Errc::Malformed, problem);
-    return policy;
+    return details;
 }
 
-Error DockerClient::failure(const std::string& target, const std::string& problem,
+Error DockerClient::failure(const std::string& request, const std::string& problem,
                             Errc code) const {
-    return {code, "GET " + target + " at " + socket_ + ": " + problem};
+    return {code, request + " at " + socket_ + ": " + problem};
+}
+
+Result<std::string> DockerClient::call(const std::string& request, const std::string& body,
+                                       std::ostream* sink) const {
+    const auto socket = send_to_docker(socket_, request, body);
+    if (!socket) return fail(failure(request, socket.error().detail, Errc::Unavailable));
+    auto response = receive_from_docker(socket->get(), deadline_, sink);
+    if (!response) return fail(failure(request, response.error().detail, Errc::Unavailable));
+    // 304 means that the container has already started or stopped.
+    if (response->status < 300 || response->status == 304) return std::move(response->body);
+    auto problem = "status " + std::to_string(response->status);
+    if (const auto told = parse_docker_json(response->body); told && told->contains("message"))
+        problem += ": " + api::text_at(*told, "message").substr(0, 500);
+    return fail(
+        failure(request, problem, response->status == 404 ? Errc::NotFound : Errc::Refused));
 }
 
 template <class Value>
 Result<Value> DockerClient::get(const std::string& target,
                                 Result<Value> (*parse)(const std::string&)) const {
-    const auto socket = send_to_docker(socket_, target);
-    if (!socket) return fail(failure(target, socket.error().detail, Errc::Unavailable));
-    const auto response = receive_from_docker(socket->get(), deadline_);
-    if (!response) return fail(failure(target, response.error().detail, Errc::Unavailable));
-    if (response->status != 200) {
-        return fail(failure(target, "status " + std::to_string(response->status),
-                            response->status == 404 ? Errc::NotFound : Errc::Refused));
-    }
-    auto value = parse(response->body);
-    if (!value) return fail(failure(target, value.error().detail));
+    const auto body = call("GET " + target);
+    if (!body) return fail(body.error());
+    auto value = parse(*body);
+    if (!value) return fail(failure("GET " + target, value.error().detail));
     return value;
 }
 
@@ -184,10 +218,27 @@ Result<DockerVolumes> DockerClient::volumes() const {
 }
 
 Result<bool> DockerClient::restarts_always(const std::string& id) const {
-    const auto policy =
-        get("/containers/" + url_escaped(id.substr(0, 64)) + "/json", parse_docker_restart_policy);
-    if (!policy && policy.error().code != Errc::NotFound) return fail(policy.error());
-    return policy && *policy == "always";
+    const auto details = inspect("containers", id.substr(0, 64));
+    if (!details && details.error().code != Errc::NotFound) return fail(details.error());
+    return details && details->restart_policy == "always";
+}
+
+Result<DockerDetails> DockerClient::inspect(const std::string& kind, const std::string& id) const {
+    return get("/" + kind + "/" + url_escaped(id) + (kind == "volumes" ? "" : "/json"),
+               parse_docker_details);
+}
+
+Result<void> DockerClient::change(const std::string& id, const std::string& action,
+                                  const std::string& body) const {
+    const auto done = call("POST /containers/" + url_escaped(id) + "/" + action, body);
+    return done ? Result<void>{} : fail(done.error());
+}
+
+Result<void> DockerClient::save_image(const std::string& id, std::ostream& archive) const {
+    const auto end = call("GET /images/" + url_escaped(id) + "/get", {}, &archive);
+    if (!end) return fail(end.error());
+    if (!(archive << *end << std::flush)) return fail(io_error("writing", "the archive"));
+    return {};
 }
 
 }  // namespace shoal::host

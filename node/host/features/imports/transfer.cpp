@@ -1,0 +1,121 @@
+#include "node/host/features/imports/transfer.h"
+
+#include "node/api/image_name.h"
+#include "node/host/copier/copier.h"
+#include "node/host/copies/worker.h"
+#include "node/host/core/member_images.h"
+#include "node/host/features/images/naming.h"
+
+#include <fstream>
+#include <future>
+#include <list>
+#include <poll.h>
+
+namespace shoal::host::imports {
+namespace {
+
+Result<void> set_policy(const DockerClient& docker, const Container& container) {
+    const nlohmann::json policy{{"Name", container.policy},
+                                {"MaximumRetryCount", container.retries}};
+    return docker.change(container.id, "update", nlohmann::json{{"RestartPolicy", policy}}.dump());
+}
+
+}  // namespace
+
+Result<void> copy_round(const Survey& found, const std::string& stage,
+                        const std::function<bool()>& goes_on) {
+    if (found.sources.empty()) return {};
+    copier::SendOptions send{.index_file = stage + "/index", .spool_directory = stage};
+    copier::ReceiveOptions receive{.directory = stage + "/copy"};
+    for (const auto& [id, path] : found.sources) {
+        send.roots.push_back({to_string(id), path});
+        receive.names.push_back(to_string(id));
+    }
+    auto sockets = copies::make_socket_pair();
+    if (!sockets) return fail(sockets.error());
+    const auto receiver = copier::Child::start(receive, std::exchange(sockets->first, {}).get());
+    if (!receiver) return fail(receiver.error());
+    const auto sender = copier::Child::start(send, std::exchange(sockets->second, {}).get());
+    if (!sender) return fail(sender.error());
+    while (goes_on()) {
+        pollfd control{sender->control(), POLLIN, 0};
+        (void)::poll(&control, 1, 100);
+        const auto event = sender->next_event();
+        if (event && event->kind == copier::EventKind::WantsFreeze) sender->freeze({});
+        if (!event || event->kind != copier::EventKind::Done) continue;
+        return event->error.empty() ? Result<void>{} : fail(Errc::Io, event->error);
+    }
+    return fail(Errc::Conflict, "the import was cancelled");
+}
+
+Result<std::string> load_image(backup::Worker& worker, const DockerClient& docker,
+                               const Container& container, const std::string& name, bool is_taken) {
+    backup::Scratch::remove_stale(worker);
+    const backup::Scratch scratch{worker};
+    const auto path = scratch.path + "/image.tar";
+    std::ofstream archive{path, std::ios::binary};
+    if (auto saved = docker.save_image(container.image_id, archive); !saved)
+        return fail(saved.error());
+    const auto loaded =
+        worker.await<std::vector<HeldImage>>([&](Member& member, const auto& reply) {
+            if (member.images().store() == nullptr)
+                return reply(fail(Errc::Conflict, "this node cannot hold images"));
+            member.images().store()->load(path, {.name = name}, reply);
+        });
+    if (!loaded) return fail(loaded.error());
+    ImageMeaning meaning{name, images::record_of(loaded->at(0))};
+    const auto& digest = meaning.record.digest;
+    const auto named = worker.await<void>([&](Member& member, const auto& reply) {
+        const auto known = images::named(member.cluster(), name);
+        if (known && known->digest != digest &&
+            (is_taken || !images::jobs_using(member.cluster(), known->digest).empty()))
+            meaning.name += "-docker-" + digest.substr(digest.size() - 8);
+        member.images().keeper()->look([&member, meaning, reply] {
+            write_names(member, member.clock().wall(), {meaning}, reply);
+        });
+    });
+    if (!named) return fail(named.error());
+    auto pinned = api::pinned(meaning.name, digest);
+    const auto unpacked = worker.await<void>([&](Member& member, const auto& reply) {
+        member.images().store()->get_unpacked(
+            pinned, [] { return true; }, reply);
+    });
+    return unpacked.map([&] { return pinned; });
+}
+
+Result<void> stop_containers(const DockerClient& docker, const std::vector<Container>& containers) {
+    std::map<std::uint32_t, std::vector<std::string>, std::greater<>> by_depth;
+    for (const auto& one : containers) {
+        if (auto done = set_policy(docker, {.id = one.id, .policy = "no"}); !done) return done;
+        by_depth[one.depth].push_back(one.id);
+    }
+    for (const auto& [depth, ids] : by_depth) {
+        std::list<std::future<Result<void>>> stops;
+        for (const auto& id : ids) {
+            stops.push_back(
+                std::async(std::launch::async, [&] { return docker.change(id, "stop"); }));
+        }
+        for (auto& stop : stops) {
+            if (auto done = stop.get(); !done) return done;
+        }
+    }
+    return {};
+}
+
+Result<void> restore_containers(const DockerClient& docker,
+                                const std::vector<Container>& containers, bool may_be_stopping) {
+    Result<void> out;
+    for (const auto& one : containers) {
+        const auto now = docker.inspect("containers", one.id);
+        if (!now && now.error().code == Errc::NotFound) continue;
+        // Docker ignores the start of a container that it is still stopping.
+        const bool stops_first = may_be_stopping && now && now->started == one.started;
+        auto done = stops_first ? docker.change(one.id, "stop") : Result<void>{};
+        if (done) done = set_policy(docker, one);
+        if (done && one.running) done = docker.change(one.id, "start");
+        if (!done) out = done;
+    }
+    return out;
+}
+
+}  // namespace shoal::host::imports
