@@ -20,9 +20,8 @@ bool have_same_tag(const std::string& one, const std::string& other) {
 Outcome<void> check_docker_image(const compose::Project& project, const Json& container) {
     const auto image = text_at(container, "image");
     for (const auto& service : project.services) {
-        const auto& wanted = service.spec.container.image;
-        if (service.spec.name != text_at(container, "job") || service.build ||
-            api::is_digest(image))
+        const auto& wanted = service.job.container.image;
+        if (service.name != text_at(container, "service") || service.build || api::is_digest(image))
             continue;
         if (have_same_tag(image, wanted) && api::digest_in(image) == api::digest_in(wanted))
             continue;
@@ -76,8 +75,8 @@ void DockerImport::show_plan() const {
     auto& err = context_.world.err;
     err << "from Docker:\n";
     for (const auto& one : items_at(report_, "containers")) {
-        err << printable(fmt::format("  container {} becomes {}, with its image {}",
-                                     text_at(one, "name"), text_at(one, "job"),
+        err << printable(fmt::format("  container {} becomes service {}, with its image {}",
+                                     text_at(one, "name"), text_at(one, "service"),
                                      text_at(one, "image")))
             << '\n';
     }
@@ -91,13 +90,13 @@ void DockerImport::show_plan() const {
 
 void DockerImport::use_images(compose::Project& project) const {
     for (auto& service : project.services) {
-        auto& image = service.spec.container.image;
-        const auto loaded = text_at(member(report_, "images"), service.spec.name);
+        auto& image = service.job.container.image;
+        const auto loaded = text_at(member(report_, "images"), service.name);
         if (loaded.empty()) continue;
         if (!have_same_tag(loaded, image)) {
             warn(context_, fmt::format("{}: other jobs run another version of {}, to which the "
                                        "next 'up' would change; to keep Docker's, set 'image: {}'",
-                                       service.spec.name, image, api::unpinned(loaded)));
+                                       service.name, image, api::unpinned(loaded)));
         }
         image = loaded;
         service.build.reset();

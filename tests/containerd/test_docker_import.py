@@ -40,7 +40,7 @@ class DockerImport(DockerProject):
         self.assertIn("volume shop_data.0", self.take_over(0, "--dry-run"))
         self.assert_undone()
         output = self.take_over(0)
-        self.assertIn("shop/web: other jobs run another version", output)
+        self.assertIn("web: other jobs run another version", output)
         self.serves("named", "last")
         self.assertEqual([self.state("db"), self.state("web")], ["exited no"] * 2)
         ended = self.docker.shell("docker inspect -f {{.State.FinishedAt}} shop-web-1 shop-db-1").split()
@@ -57,6 +57,15 @@ class DockerImport(DockerProject):
         self.serves("named", "last")
         self.assertEqual([self.state("db"), self.state("web")], ["running always", "running on-failure"])
         self.assertIn("never replaces a volume", self.take_over(6))
+
+    def test_a_companion_keeps_its_data(self):
+        self.run_service("Side.car", f"--network container:shop-db-1 --stop-signal KILL -v /listed {NAME}")
+        self.docker.shell("docker exec shop-Side.car-1 sh -c 'echo side >/listed/rows'")
+        side = {"image": NAME, "network_mode": "service:db", "volumes": ["/listed", "data:/named"],
+                "stop_signal": "SIGKILL", "command": ["sh", "-c", "cat /listed/rows >>/named/rows; sleep 1000"]}
+        self.write(db=self.db, **{"Side.car": side})
+        self.take_over(0, "-d")
+        self.serves("named", "last", "side")
 
     def test_obstacles_are_found_before_anything_stops(self):
         for change, reason in (({"volumes": ["data:/named", "./host:/host"]}, "does not mount at /listed"),
@@ -120,7 +129,7 @@ class DockerImport(DockerProject):
 
         self.remove_from_shoal()
         self.docker.shell("docker rm -f shop-db-1")
-        self.assertIn("only named volumes are copied", self.take_over(0))
+        self.assertIn("only named volumes are copied", self.take_over(0, "-d"))
         self.serves("named", "last", "last")
 
 

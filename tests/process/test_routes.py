@@ -378,7 +378,7 @@ class Routes(DataRouteExamples, RouteTest):
             CONTAINERS: [container("old", "", labels=labels, Name="data", Destination="/data")],
             "/containers/old/json": {"Image": "i"}, "/images/i/json": {}, "/volumes/data": {"Driver": "local"},
             "/volumes": {"Volumes": [{"Name": "data", "Mountpoint": str(docker.dir)}]}})
-        job = {"name": "shop/db", "image": "x", "labels": {"shoal.service": "db"},
+        job = {"name": "shop/db", "image": "x",
                "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
         for source in ({"name": "shop", "jobs": [job], "directories": {}, "release": "1" * 32},
                        {"name": "data.0", "path": str(docker.dir)}):

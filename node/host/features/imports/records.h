@@ -19,7 +19,9 @@ enum class Phase : std::uint8_t { Copying = 0, Stopping = 1, Installing = 2, Don
 struct Container {
     std::string id{};
     std::string name{};
-    std::string job{};
+    std::string service{};
+    // The name of its image in the job. It is empty for a digest, which is exact already.
+    std::string tag{};
     std::string image_id{};
     std::string image_name{};
     std::string started{};
@@ -30,8 +32,8 @@ struct Container {
 };
 
 auto fields(Is<Container> auto& v) {
-    return std::tie(v.id, v.name, v.job, v.image_id, v.image_name, v.started, v.running, v.policy,
-                    v.retries, v.depth);
+    return std::tie(v.id, v.name, v.service, v.tag, v.image_id, v.image_name, v.started, v.running,
+                    v.policy, v.retries, v.depth);
 }
 
 struct Record {

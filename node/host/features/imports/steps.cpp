@@ -1,6 +1,5 @@
 #include "node/host/features/imports/steps.h"
 
-#include "node/api/image_name.h"
 #include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/copy_files.h"
@@ -164,17 +163,8 @@ private:
         return done.and_then([&] { return install(); });
     }
 
-    // The name of the container's image in its job; empty if that is a digest, and so exact
-    // already.
-    [[nodiscard]] std::string tag_of(const Container& container) const {
-        const auto spec = std::ranges::find(request_.jobs, container.job, &job::Spec::name);
-        if (spec == request_.jobs.end()) return {};
-        const auto image = api::parse_image_name(spec->container.image);
-        return image && image->digest.empty() ? image->name : "";
-    }
-
     Result<void> load_image_of(const Container& container) {
-        const auto name = tag_of(container);
+        const auto& name = container.tag;
         const auto key = name + " " + container.image_id;
         if (name.empty() || record_.images.contains(key)) return {};
         if (request_.step != "copy")
@@ -184,7 +174,7 @@ private:
         const auto pinned = announce("loading the image of " + container.name)
                                 .and_then([&] { return docker(); })
                                 .and_then([&](const auto& client) {
-                                    return load_image(worker_, client, container, name, is_taken);
+                                    return load_image(worker_, client, container, is_taken);
                                 });
         if (!pinned) return fail(pinned.error());
         record_.images[key] = *pinned;
@@ -315,12 +305,12 @@ private:
         for (const auto& one : record_.containers) {
             const auto retries = one.retries == 0 ? "" : ":" + std::to_string(one.retries);
             out["containers"].push_back({{"name", one.name},
-                                         {"job", one.job},
+                                         {"service", one.service},
                                          {"image", one.image_name},
                                          {"restart", one.policy + retries},
                                          {"running", one.running}});
-            const auto image = record_.images.find(tag_of(one) + " " + one.image_id);
-            if (image != record_.images.end()) out["images"][one.job] = image->second;
+            const auto image = record_.images.find(one.tag + " " + one.image_id);
+            if (image != record_.images.end()) out["images"][one.service] = image->second;
         }
         for (const auto& [id, size] : sizes_) {
             out["volumes"].push_back(

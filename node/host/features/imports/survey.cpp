@@ -1,5 +1,7 @@
 #include "node/host/features/imports/survey.h"
 
+#include "node/api/image_name.h"
+#include "node/base/ascii.h"
 #include "node/host/features/imports/docker_check.h"
 #include "node/host/features/imports/docker_daemon.h"
 #include "node/host/features/imports/host_paths.h"
@@ -17,31 +19,42 @@ namespace {
 
 constexpr std::chrono::seconds kSurveyPatience{60};
 
-const job::Mount* mount_at(const job::Spec& spec, const std::string& target) {
+const job::Mount* mount_at(const job::Spec& spec, const std::string& companion,
+                           const std::string& target) {
     const auto normal = [](const std::filesystem::path& path) {
         return (path / "").lexically_normal();
     };
     for (const auto& mount : spec.container.mounts) {
-        if (normal(mount.target) == normal(target)) return &mount;
+        if (mount.container == companion && normal(mount.target) == normal(target)) return &mount;
     }
     return nullptr;
+}
+
+std::string job_name_for(const DockerContainer& container) {
+    auto name = lower(container.project + "/" + container.compose_service);
+    std::ranges::replace(name, '.', '-');
+    return name;
 }
 
 // Collects all obstacles, so that the user can remove them at once.
 class ProjectSurvey {
 public:
-    ProjectSurvey(const Request& request, const DockerClient& docker)
-        : request_(request), docker_(docker) {}
+    ProjectSurvey(const Request& request, const DockerClient& docker, const SubmissionId& release,
+                  const NodeId& self)
+        : request_(request),
+          docker_(docker),
+          release_(release),
+          global_slot_(placement::slot_of(self)) {}
 
-    Result<Survey> run(const SubmissionId& release, const NodeId& self) {
+    Result<Survey> run() {
         containers_ = value_of(docker_.containers());
         volumes_ = value_of(docker_.volumes());
         std::ranges::stable_sort(containers_, {}, &DockerContainer::number);
         for (const auto& spec : request_.jobs) {
-            add_job(spec, release, spec.global ? placement::slot_of(self) : 0);
+            if (!job::is_hook(spec)) add_job(spec);
         }
         for (const auto& spec : request_.jobs) {
-            add_namesakes(spec, spec.global ? placement::slot_of(self) : 0);
+            add_namesakes(spec);
         }
         for (const auto& container : containers_) {
             if (std::ranges::count(out_.containers, container.id, &Container::id) == 0)
@@ -68,36 +81,50 @@ private:
         return std::move(result).value_or(Value{});
     }
 
-    void add_job(job::Spec spec, const SubmissionId& release, std::uint32_t index) {
+    void add_job(job::Spec spec) {
         auto& depth = depths_[spec.name];
         for (const auto& after : spec.after) {
             depth = std::max(depth, depths_[after.job] + 1);
         }
-        const auto service = spec.container.labels["shoal.service"];
-        if (job::is_hook(spec) || service.empty()) return;
-        std::string image;
+        const auto first = std::ranges::find(containers_, spec.name, job_name_for);
+        if (first != containers_.end()) {
+            const auto image = value_of(docker_.inspect("containers", first->id)).image_id;
+            auto folders = value_of(docker_.inspect("images", image)).declared_volumes;
+            std::erase_if(folders, std::not_fn(job::is_plain_path));
+            placement::imply(
+                spec, {.folders = images::unkept(folders, spec.container), .submission = release_});
+        }
+        add_service(spec, {}, spec.container.image);
+        for (const auto& companion : spec.container.containers) {
+            ++depth;
+            add_service(spec, companion.name, companion.image);
+        }
+        out_.jobs.push_back(std::move(spec));
+    }
+
+    // `companion` is empty for the job's main container.
+    void add_service(const job::Spec& spec, const std::string& companion,
+                     const std::string& image) {
+        const auto name = companion.empty() ? spec.name : request_.name + "/" + companion;
+        const auto wanted = value_of(api::parse_image_name(image));
+        const auto tag = wanted.digest.empty() ? wanted.name : "";
+        auto index = spec.global ? global_slot_ : 0;
+        std::set<std::string> image_ids;
         for (const auto& one : containers_) {
-            if (one.project != request_.name || one.compose_service != service) continue;
+            if (job_name_for(one) != name) continue;
             const auto details = value_of(docker_.inspect("containers", one.id));
-            if (image.empty()) {
-                image = details.image_id;
-                auto folders = value_of(docker_.inspect("images", image)).declared_volumes;
-                std::erase_if(folders, std::not_fn(job::is_plain_path));
-                placement::imply(spec, {.folders = images::unkept(folders, spec.container),
-                                        .submission = release});
-            }
-            if (details.image_id != image)
-                refuse("the containers of {} run different images", service);
+            image_ids.insert(details.image_id);
             if (details.auto_remove) refuse("Docker would delete {} when it stops", one.name);
-            out_.containers.push_back({one.id, one.name, spec.name, image, details.image_name,
-                                       details.started, details.running, details.restart_policy,
-                                       details.restart_retries, depth});
+            out_.containers.push_back({one.id, one.name, one.compose_service, tag, details.image_id,
+                                       details.image_name, details.started, details.running,
+                                       details.restart_policy, details.restart_retries,
+                                       depths_[spec.name]});
             for (const auto& mount : one.mounts) {
-                match(one.name, mount, mount_at(spec, mount.target), index);
+                match(one.name, mount, mount_at(spec, companion, mount.target), index);
             }
             ++index;
         }
-        out_.jobs.push_back(std::move(spec));
+        if (image_ids.size() > 1) refuse("the containers of {} run different images", name);
     }
 
     void match(const std::string& container, const DockerMount& theirs, const job::Mount* ours,
@@ -145,8 +172,9 @@ private:
     }
 
     // `docker compose down` leaves named volumes without a container.
-    void add_namesakes(const job::Spec& spec, std::uint32_t index) {
-        for (const auto& id : job::volumes_of(spec.container.mounts, index)) {
+    void add_namesakes(const job::Spec& spec) {
+        for (const auto& id :
+             job::volumes_of(spec.container.mounts, spec.global ? global_slot_ : 0)) {
             if (volumes_.contains(id.name) && !out_.sources.contains(id) &&
                 !request_.directories.contains(id.name))
                 add_volume(id, id.name);
@@ -171,6 +199,8 @@ private:
 
     const Request& request_;
     const DockerClient& docker_;
+    SubmissionId release_;
+    std::uint32_t global_slot_;
     std::vector<DockerContainer> containers_;
     DockerVolumes volumes_;
     std::map<std::string, job::VolumeId> targets_;  // by the name in Docker
@@ -215,7 +245,7 @@ Result<Survey> survey(const Request& request, const SubmissionId& release, const
     if (request.volume) return survey_directory(request, *request.volume);
     return connect_to_docker(request.docker_config, kSurveyPatience)
         .and_then([&](const auto& docker) {
-            return ProjectSurvey{request, docker}.run(release, self);
+            return ProjectSurvey{request, docker, release, self}.run();
         });
 }
 

@@ -49,7 +49,8 @@ Result<void> copy_round(const Survey& found, const std::string& stage,
 }
 
 Result<std::string> load_image(backup::Worker& worker, const DockerClient& docker,
-                               const Container& container, const std::string& name, bool is_taken) {
+                               const Container& container, bool is_taken) {
+    const auto& name = container.tag;
     backup::Scratch::remove_stale(worker);
     const backup::Scratch scratch{worker};
     const auto path = scratch.path + "/image.tar";
