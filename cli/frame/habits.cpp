@@ -28,7 +28,7 @@ constexpr std::array kHabits = {
     Habit{"container", {}, kJobs},
     Habit{"cordon", {}, "shoal node cordon NAME"},
     Habit{"create", {}, "shoal run -d IMAGE, shoal up -d FILE"},
-    Habit{"delete", {}, "shoal rm web"},
+    Habit{"delete", {}, "shoal rm web (a job), shoal restart web-0 (a pod)"},
     Habit{"deploy", {}, "shoal up FILE"},
     Habit{"describe", {}, "shoal inspect web, shoal explain web, shoal node inspect NAME"},
     Habit{"drain", {}, "shoal node drain NAME"},

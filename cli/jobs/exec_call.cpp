@@ -61,7 +61,7 @@ Outcome<Replica> replica_that_runs(Context& context, const std::string& job,
 
 Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
                                 const std::string& wanted) {
-    const auto word = replica_word(name);
+    const auto word = replica_or_pod(context, name);
     if (!word.is_one()) return replica_that_runs(context, word.job, wanted);
     auto replica = find_replica(context, word, wanted);
     if (replica && replica->node.empty()) return failed(without_node(*replica, wanted));

@@ -77,7 +77,7 @@ std::string troubles_of(Context& context, const api::Explanation& explanation) {
 }
 
 Outcome<View> explain_view(Context& context, const std::string& word) {
-    const auto subject = replica_word(word);
+    const auto subject = replica_or_pod(context, word);
     Replica slot;
     if (subject.is_one()) {
         auto found = find_replica(context, subject, "explain " + word);

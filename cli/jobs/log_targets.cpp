@@ -17,7 +17,7 @@ std::vector<std::string> listed_jobs(Context& context) {
 }
 
 Outcome<LogTarget> log_target(Context& context, const std::string& name) {
-    const auto replica = replica_word(name);
+    const auto replica = replica_or_pod(context, name);
     LogTarget out{.name = replica.job, .slot = replica.slot};
     if (!replica.node.empty() || replica.canary) {
         const auto found = find_replica(context, replica, "read logs");

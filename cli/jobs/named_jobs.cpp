@@ -6,11 +6,74 @@
 #include "cli/jobs/job.h"
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
+#include "node/base/ascii.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::cli {
+namespace {
+
+std::vector<std::string> visible_jobs(Context& context) {
+    return column(fetch_jobs(context.client).value_or(std::vector<JobLine>{}), &JobLine::name);
+}
+
+// Compose's containers have names such as "web-1" too, but count from 1. So only host names count.
+bool has_pod_names(Context& context, const std::string& name) {
+    const auto job = fetch_job(context.client, name);
+    return job && text_at(member(job->json, "process"), "hostname").ends_with("-{{.Replica.Index}}");
+}
+
+// The error of a command for jobs that was given a replica.
+std::optional<Failure> refusal_of_replica(Context& context, const std::string& word,
+                                          const std::string& wanted) {
+    const auto named = replica_or_pod(context, word);
+    if (!named.is_one()) return std::nullopt;
+    const auto meant = jobs_meant(context, visible_jobs(context), named.job);
+    if (meant.size() != 1) return std::nullopt;
+    return Failure{Exit::Failed, wanted,
+                   "that is one replica of " + meant.front() + ", and this command takes whole jobs",
+                   fmt::format("'shoal restart {}' replaces it, and 'shoal scale {}=N' stops the "
+                               "replicas from number N on",
+                               word, meant.front()),
+                   Cause::NoSuchJob};
+}
+
+Failure unknown_job_failure(Context& context, const std::vector<std::string>& jobs,
+                            const std::string& word, const std::string& wanted) {
+    if (auto refusal = refusal_of_replica(context, word, wanted)) return std::move(*refusal);
+    const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
+    return {Exit::Failed, wanted,
+            "there is no such job" + (near ? "; did you mean '" + std::string{*near} + "'?" : ""),
+            "shoal ls"};
+}
+
+}  // namespace
+
+ReplicaWord replica_or_pod(Context& context, const std::string& word) {
+    auto plain = replica_word(word);
+    auto name = plain.job;
+    // `logs -p` puts a project before the name.
+    if (const auto kind = ("/" + name).rfind("/pod/"); kind != std::string::npos) name.erase(kind, 4);
+    const auto dash = name.rfind('-');
+    const auto index = dash == std::string::npos ? std::nullopt : parse_number(name.substr(dash + 1));
+    if (plain.is_one() || !index) return plain;
+    auto jobs = visible_jobs(context);
+    if (!jobs_meant(context, jobs, plain.job).empty()) return plain;
+    name.resize(dash);
+    std::erase_if(jobs, [&](const std::string& job) {
+        return !("/" + job).ends_with("/" + name) || !has_pod_names(context, job);
+    });
+    if (jobs.empty()) return plain;
+    return {.job = jobs.size() == 1 ? jobs.front() : name, .slot = index};
+}
+
+bool names_replica(Context& context, const std::string& word) {
+    return replica_or_pod(context, word).is_one() &&
+           jobs_meant(context, visible_jobs(context), job_word(word)).empty();
+}
 
 std::vector<std::string> jobs_in_project(const std::vector<std::string>& jobs,
                                          const std::string& project) {
@@ -50,13 +113,7 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
         const auto wanted = verb + " '" + word + "'";
         auto meant = jobs_meant(context, jobs, job_word(word));
         remove_hook_jobs(meant, *answer);  // Restarting a project repeats no migration.
-        if (meant.empty()) {
-            const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
-            return failed({Exit::Failed, wanted,
-                           "there is no such job" +
-                               (near ? "; did you mean '" + std::string{*near} + "'?" : ""),
-                           "shoal ls"});
-        }
+        if (meant.empty()) return failed(unknown_job_failure(context, jobs, word, wanted));
         if (auto several = ambiguity_of(meant); !several.empty()) {
             return failed(
                 {Exit::Usage, wanted, std::move(several), "use the full name of one job"});
@@ -89,6 +146,7 @@ Outcome<std::string> whole_name(Context& context, const std::string& name, const
         return failed(
             {Exit::Failed, why.wanted, std::move(several), "use the full name of one job"});
     }
+    if (meant.empty()) return failed(refusal_of_replica(context, name, why.wanted).value_or(why));
     if (meant.size() != 1 || meant.front() == name) return failed(why);
     return std::move(meant.front());
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "cli/jobs/job.h"
 
 #include <string>
 #include <vector>
@@ -40,6 +41,12 @@ auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
     const auto whole = whole_name(context, name, out.error());
     return whole ? ask(*whole) : decltype(out){failed(whole.error())};
 }
+
+// Like replica_word(), but also for the name of a pod, "etcd-0" or "pod/etcd-0", unless a job has it.
+[[nodiscard]] ReplicaWord replica_or_pod(Context& context, const std::string& word);
+
+// For commands that also take jobs: "web.1" means the job "web-1" if there is one.
+[[nodiscard]] bool names_replica(Context& context, const std::string& word);
 
 // Reads the job that the name means, which may be a service without its project.
 Outcome<Job> fetch_named_job(Context& context, const std::string& name, const std::string& wanted);

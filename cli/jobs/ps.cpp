@@ -28,6 +28,10 @@ std::vector<Replica> those_of(Context& context, const std::vector<Replica>& slot
 // The replicas of a job, or of whatever else has this name.
 Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& word) {
     if (word.empty()) return fetch_slots(context.client, "list the replicas");
+    if (names_replica(context, word)) {
+        return find_replica(context, replica_or_pod(context, word), "list replica '" + word + "'")
+            .map([](const Replica& one) { return std::vector<Replica>(1, one); });
+    }
     const auto job = job_word(word);
     const auto answer = fetch_job(context.client, job, "list the replicas of '" + word + "'");
     if (answer) return slots_of(*answer);
@@ -56,7 +60,7 @@ void add_ps_command(Program& program) {
             return show(context, [&](Context& c) { return replicas_view(c, *job); });
         },
         {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME", *job, "job, service or project (default: all jobs)");
+    command.add_option("NAME", *job, "job, service, project or replica (default: all jobs)");
     command.add_flag("-a,--all", *all, "include replicas that have exited, which is the default");
 }
 

@@ -17,11 +17,17 @@
 
 namespace shoal::cli {
 
+struct RestartedReplica {
+    std::uint64_t index = 0;
+    std::uint64_t epoch = 0;  // of the one that was stopped
+};
+
 struct Awaited {
     std::string name{};
     std::uint64_t generation = 0;  // what was written; an older view says nothing yet
     bool any_version = false;      // only the number of replicas was changed
     bool is_restored = false;      // its release is known to have been rolled back
+    std::optional<RestartedReplica> restarted{};  // only its successor is waited for
 };
 
 class Settling {

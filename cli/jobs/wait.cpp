@@ -43,6 +43,18 @@ bool is_on_probation(const Job& job) {
     });
 }
 
+Job with_successor_only(Job job, const RestartedReplica& old) {
+    std::erase_if(job.slots, [&](const api::Slot& slot) { return slot.index != old.index; });
+    job.release.reset();
+    job.replicas = job.slots.size();
+    for (auto& slot : job.slots) {
+        slot.outdated = false;
+        if (slot.epoch > old.epoch || slot.node.empty()) continue;
+        static_cast<api::Replica&>(slot) = {.state = "restarting", .node = slot.node};
+    }
+    return job;
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending,
@@ -204,6 +216,7 @@ private:
         for (std::size_t i = 0; i < jobs_.size(); ++i) {
             ahead_[i] = looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i])
                                                               : with_canaries_only(jobs_[i]));
+            if (const auto& old = awaited_[i].restarted) ahead_[i] = with_successor_only(jobs_[i], *old);
         }
         skip_waiting_verify_jobs(ahead_);
         settling_.observe(now(), ahead_);

@@ -102,6 +102,7 @@ std::uint64_t WaitMessages::still_serving() const {
 
 std::string WaitMessages::hint() const {
     const auto& name = lacking();
+    if (awaited_.front().restarted) return "shoal explain " + name + "; shoal keeps trying";
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
         if (awaited_[i].name != name || count_well(ahead_[i]) == 0) continue;
         return hint_beside_healthy_replicas(name, ahead_[i]);
@@ -199,6 +200,7 @@ Failure WaitMessages::not_settled(Exit exit) const {
 }
 
 std::string WaitMessages::interrupted() const {
+    if (awaited_.front().restarted) return "stopped waiting; the restart continues";
     return fmt::format(
         "stopped waiting; {} continues in the background. To check: shoal ps {}. To remove: {}",
         join(names(), " "), lacking(), removal());

@@ -3,6 +3,7 @@
 #include "cli/jobs/job.h"
 #include "cli/nodes/node.h"
 #include "cli/text/text.h"
+#include "cli/jobs/named_jobs.h"
 
 #include <memory>
 #include <string>
@@ -27,9 +28,9 @@ Outcome<View> inspect_view(Context& context, const std::string& name) {
     if (is_there(node) || node.error().exit != Exit::Failed) return node;
     const auto& one = job.error().happened;
     const auto& other = node.error().happened;
-    if (const auto replica = replica_word(name); replica.slot) {
-        return failed({Exit::Failed, wanted, "there is no job or node '" + name + "'",
-                       "for a replica, inspect its job: shoal inspect " + replica.job});
+    if (const auto word = replica_or_pod(context, name); word.is_one()) {
+        const auto replica = find_replica(context, word, wanted);
+        return replica ? job_view(context, replica->job) : failed(replica.error());
     }
     return failed({Exit::Failed, wanted, one == other ? one : one + "\n" + other,
                    "shoal ls and shoal node ls list the jobs and nodes"});
@@ -45,7 +46,7 @@ void add_inspect_command(Program& program) {
             return show(context, [&](Context& c) { return inspect_view(c, *name); });
         },
         {.watch = true, .objects = Objects::JobsAndNodes});
-    command.add_option("NAME", *name, "name of the job or node").required();
+    command.add_option("NAME", *name, "job or node; a replica stands for its job").required();
 }
 
 }  // namespace shoal::cli

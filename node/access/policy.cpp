@@ -109,6 +109,8 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
 
     {"GET", "/v1/slots", Permission::ViewState},
     {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
+    {"POST", "/v1/slots/{name}/restart", Permission::ManageJob},
+    {"POST", "/v1/slots/{name}/empty", Permission::ManageJob},
     {"GET", "/v1/stats", Permission::ViewState},
     {"GET", "/v1/logs", Permission::Deploy},
     {"GET", "/v1/logs/{name}", Permission::ManageJob},

@@ -25,7 +25,7 @@ bool allows_linger(StopReason reason) {
     using enum StopReason;
     return reason == Superseded || reason == Replaced || reason == Cancelled ||
            reason == LostToWinner || reason == ScaledDown || reason == ConstraintBroken ||
-           reason == JobDeleted;
+           reason == JobDeleted || reason == Restarted;
 }
 
 std::string_view image_repository(const job::Spec& spec) {

@@ -100,6 +100,15 @@ Result<void> make_copies_directory(const std::string& root) {
     return {};
 }
 
+Result<void> make_empty_copy(const std::string& root, CopyId copy, const Volumes& ids) {
+    for (const auto& id : ids) {
+        const auto path = copy_path(root, copy, id);
+        if (auto made = make_durably(path); !made) return made;
+        if (::chmod(path.c_str(), 0755) != 0) return fail(io_error("creating", path));
+    }
+    return {};
+}
+
 Result<void> keep_as_copy(const std::string& root, const std::string& directory, CopyId copy,
                           const job::VolumeId& id) {
     auto marked = make_durably(fs::path{copy_path(root, copy)} / kDisplacedMarker);
