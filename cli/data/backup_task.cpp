@@ -106,7 +106,7 @@ Outcome<Json> read_backup_target(Context& context, const BackupArguments& argume
 }
 
 Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
-                                const std::string& id) {
+                                const std::string& id, const std::function<void(const Json&)>& progress) {
     const auto began = context.world.now();
     context.world.heed_interrupt();
     for (;;) {
@@ -118,6 +118,7 @@ Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
             if (limit) *limit -= context.world.now() - began;
             return member(state->body, "result");
         }
+        if (progress) progress(items_at(state->body, "saved"));
         const bool is_late = limit && context.world.now() - began >= *limit;
         if (is_late || !context.world.pause(std::chrono::milliseconds{200})) {
             return failed({is_late ? Exit::TimedOut : Exit::Interrupted, wanted,
@@ -164,7 +165,13 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
                "and a new cluster needs it.\n"
             << std::flush;
     }
-    auto result = await_backup_task(context, task.wanted, *started);
+    std::size_t printed = 0;  // The text of the result begins with that of the progress.
+    auto result = await_backup_task(context, task.wanted, *started, [&](const Json& saved) {
+        if (saved.empty() || !context.talkative()) return;
+        auto text = backup_text(context, task, saved);
+        const auto known = std::exchange(printed, text.size());
+        context.world.out << text.erase(0, known) << std::flush;
+    });
     if (!result && !task.password.empty() && result.error().exit == Exit::Failed) {
         context.world.err << "note: if the target was used before, ignore the password above, and "
                              "pass its own with --password-file\n";
@@ -173,9 +180,10 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     if (!task.password.empty()) (*result)["password"] = task.password;
     const auto problems = texts_at(*result, "problems");
     const Json& backups = items_at(*result, "backups");
-    print(arguments.state ? saved_states_view(context, items_at(*result, "states"))
-                          : backup_view(context, task, *result),
-          context.flags.shape, context.world.out);
+    auto view = arguments.state ? saved_states_view(context, items_at(*result, "states"))
+                                : backup_view(context, task, *result);
+    view.text.erase(0, printed);
+    print(view, context.flags.shape, context.world.out);
     print_backup_notes(context, *result);
     if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
     if (!task.await) return Exit::Ok;

@@ -48,7 +48,9 @@ Outcome<std::string> backup_moment(const Context& context, const std::string& at
 // Returns the ID of the task.
 Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
                                        const BackupArguments& arguments, Json body);
-Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id);
+// While the task runs, `progress` gets all backups that it has made so far.
+Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id,
+                                const std::function<void(const Json&)>& progress = {});
 void print_backup_notes(Context& context, const Json& result);
 
 // Starts the task, waits for it and prints its result.

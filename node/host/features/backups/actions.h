@@ -37,6 +37,7 @@ struct Task {
     bool state = false;            // A list shows the exports instead of the backups of volumes.
     std::optional<WallTime> at{};  // Later backups are ignored.
     Selection selection{};
+    std::shared_ptr<json> saved{};  // the backups so far, for the client; only the loop uses it
 
     [[nodiscard]] bool admits(const Snapshot& snapshot) const {
         return (id.empty() || snapshot.id == id) && (!at || snapshot.run() <= *at);

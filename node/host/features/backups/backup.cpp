@@ -29,7 +29,7 @@ constexpr const char* kTestFailed = "the test restore failed: ";
 
 Result<std::vector<Plan>> plans_of(const Task& task) {
     return task.worker->on_loop<std::vector<Plan>>([&](Member& member) {
-        auto all = plans(member.cluster().view(), task.volume);
+        auto all = requested_plans(member.cluster().view(), task.volume);
         std::erase_if(all, [&](const Plan& plan) {
             return task.here && plan.holder != member.cluster().self();
         });
@@ -60,6 +60,13 @@ void publish_records(const Task& task, Records records, const std::string& failu
                 {placement::backup_key(id), Blob{placement::encode_backup(record)}});
         }
         member.publish(std::move(out));
+        return Result<void>{};
+    });
+}
+
+void publish_progress(const Task& task, const Report& report) {
+    (void)task.worker->on_loop<void>([&](Member& /*member*/) {
+        if (task.saved) *task.saved = report.backups;
         return Result<void>{};
     });
 }
@@ -125,9 +132,16 @@ public:
             records_[backup.volume].time = time_;
             report.add(backup);
         }
+        if (plan_.unscheduled) {
+            report.note("no job asks for backups of " + plan_.unscheduled->name + ", so this one is neither repeated nor pruned");
+        }
         done = test_and_prune();
         if (!done || exported) return done;
         return fail(Errc::Io, "the export of the cluster failed: " + exported.error().detail);
+    }
+
+    void remove_unscheduled_copy() const {
+        if (plan_.unscheduled) (void)copier::remove_copy(local_copy());
     }
 
 private:
@@ -149,7 +163,7 @@ private:
             });
         });
         if (!is_sound) return fail(is_sound.error());
-        may_prune_ = *is_sound;
+        may_prune_ = *is_sound && !plan_.unscheduled;
         Result<void> done;
         for (const auto& id : plan_.volumes) {
             if (done) done = check_no_mounts_below(volumes::path_of(volume_root_, id));
@@ -310,23 +324,23 @@ Result<json> back_up(const Task& task) {
     if (all->empty() && task.volume.empty()) return back_up_state(task);
     if (all->empty()) {
         if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
-        return fail(Errc::NotFound,
-                    fmt::format("no job asks for a backup of {}; set x-shoal: {{backup: true}}, or "
-                                "use run --backup",
-                                task.volume));
+        return fail(Errc::NotFound, "volume " + task.volume + (task.here ? " has no data on this node" : " has no data yet"));
     }
     Report report;
     for (const auto& plan : *all) {
         Task one = task;
-        one.volume = job::to_string(plan.volumes.front());
+        one.volume = job::to_string(plan.unscheduled.value_or(plan.volumes.front()));
         if (!task.here) {
             report.add(placement::show_volumes(plan.volumes),
                        task.worker->run_at(plan.holder, "now", {{"volume", one.volume}}));
+            publish_progress(task, report);
             continue;
         }
         auto records = records_of(task, plan.volumes);
         if (!records) return fail(records.error());
-        const auto done = GroupBackup{one, plan, *records}.run(report);
+        GroupBackup group{one, plan, *records};
+        const auto done = group.run(report);
+        group.remove_unscheduled_copy();
         publish_records(task, *records, done ? "" : done.error().detail);
         if (!done) report.add(placement::show_volumes(plan.volumes), fail(done.error()));
     }

@@ -43,7 +43,7 @@ constexpr auto kBackupRoutes = std::to_array<Route>({
     {"POST", "/v1/backup/try", Who::Member, "", "volume:text id?:text at?:text cluster?:text here?:flag", "id:text", "starts a test restore", start_backup_task},
     {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text at?:text cluster?:text as?:text here?:flag dry_run?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
     {"POST", "/v1/backup/restore-all", Who::Member, "", "target?:BackupTarget cluster?:text id?:text at?:text jobs?:[text] values?:[text] secrets?:[text] allow_empty?:flag dry_run?:flag", "id:text", "starts to restore another cluster, or what this one has deleted", start_backup_task},
-    {"GET", "/v1/backup/tasks/{id}", Who::Member, "", "", "id:text result?:BackupReport", "returns the result of a backup task of this node", show_backup_task},
+    {"GET", "/v1/backup/tasks/{id}", Who::Member, "", "", "id:text saved:[BackupSnapshot] result?:BackupReport", "returns the result of a backup task of this node", show_backup_task},
 });
 
 // clang-format on
@@ -131,6 +131,7 @@ void BackupsFeature::start_task(const Call& call) {
     const auto started =
         std::make_shared<Started>(Started{placement::show_copy_id(random_u64()), grant});
     tasks_.push_back(started);
+    task->saved = {started, &started->saved};
     task->worker = worker_;
     backup::run_task(
         call.member(), action, std::move(*task),
@@ -142,9 +143,9 @@ void BackupsFeature::show_task(const Call& call) const {
     const auto& grant = call.caller.grant;
     for (const auto& task : tasks_) {
         if (task->id != call.name || !(grant.is_admin() || task->grant == grant)) continue;
-        if (!task->result) return call.respond(answer({{"id", task->id}}));
+        if (!task->result) return call.respond(answer({{"id", task->id}, {"saved", task->saved}}));
         const auto& result = *task->result;
-        return call.respond(result ? answer({{"id", task->id}, {"result", *result}})
+        return call.respond(result ? answer({{"id", task->id}, {"saved", task->saved}, {"result", *result}})
                                    : error(result.error()));
     }
     if (!grant.is_admin()) {

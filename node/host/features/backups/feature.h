@@ -31,6 +31,7 @@ private:
         std::string id{};
         access::Grant grant{};
         std::optional<Result<nlohmann::json>> result{};
+        nlohmann::json saved = nlohmann::json::array();
     };
 
     asio::io_context& loop_;

@@ -26,7 +26,7 @@ bool is_asked_for(const placement::View& view, const VolumeId& id) {
 Plan plan_around(const placement::View& view, const NodeId& holder, const VolumeId& volume) {
     Plan plan{.holder = holder};
     for (const auto& id : placement::group_around(view, holder, volume)) {
-        (is_excluded(view, id) ? plan.excluded : plan.volumes).push_back(id);
+        (id != volume && is_excluded(view, id) ? plan.excluded : plan.volumes).push_back(id);
     }
     for (const auto& id : plan.volumes) {
         plan.lineages.push_back(view.volumes.at(id).at(holder).since);
@@ -97,6 +97,22 @@ std::vector<Plan> plans(const placement::View& view, const std::string& volume) 
                         [&](const VolumeId& one) { return is_named(one, volume); })) {
             out.push_back(std::move(plan));
         }
+    }
+    return out;
+}
+
+std::vector<Plan> requested_plans(const placement::View& view, const std::string& volume) {
+    auto out = plans(view, volume);
+    if (volume.empty()) return out;
+    for (const auto& entry : view.volumes) {
+        const VolumeId& id = entry.first;
+        const auto saves_it = [&](const Plan& plan) { return std::ranges::count(plan.volumes, id) != 0; };
+        const auto holder = view.holder(id);
+        if (!is_named(id, volume) || !holder || std::ranges::any_of(out, saves_it)) continue;
+        if (!entry.second.at(*holder).used) continue;
+        Plan& plan = out.emplace_back(plan_around(view, *holder, id));
+        plan.unscheduled = id;
+        if (!plan.options.enabled) plan.max_pause_ms = job::StandbyOptions{}.max_pause_ms;
     }
     return out;
 }
