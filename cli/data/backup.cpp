@@ -1,9 +1,9 @@
 // `shoal backup init`, `now`, `ls`, `try` and `restore`.
 #include "cli/data/backup_restore.h"
 #include "cli/data/backup_task.h"
-#include "cli/frame/commands.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
+#include "cli/frame/commands.h"
 #include "cli/text/text.h"
 
 #include <algorithm>
@@ -34,7 +34,8 @@ Outcome<Exit> run_backup_init(Context& context, const BackupArguments& arguments
 
 // Explains a failure for the name of a job or a project. It is tried as a volume first, because a
 // deleted volume of that name may have backups.
-Outcome<Exit> with_volumes_of_job(Context& context, const std::string& name, Outcome<Exit> outcome) {
+Outcome<Exit> with_volumes_of_job(Context& context, const std::string& name,
+                                  Outcome<Exit> outcome) {
     if (outcome || name.empty() || outcome.error().exit > Exit::Usage) return outcome;
     const auto is_meant = [&](const std::string& slot) {
         return slot.starts_with(name + "/") || slot.starts_with(name + ".");
@@ -44,7 +45,8 @@ Outcome<Exit> with_volumes_of_job(Context& context, const std::string& name, Out
         if (is_volume_named(volume, name)) return outcome;
         if (std::ranges::any_of(volume.slots, is_meant)) names.push_back(volume.name);
     }
-    if (!names.empty()) outcome.error().hint = "name one of the volumes of " + name + ": " + join(names, ", ");
+    if (!names.empty())
+        outcome.error().hint = "name one of the volumes of " + name + ": " + join(names, ", ");
     return outcome;
 }
 
@@ -104,7 +106,10 @@ void add_backup_commands(Program& program) {
     auto& group = program.group("backup", "back up and restore volumes, or the whole cluster");
     const auto arguments = std::make_shared<BackupArguments>();
     const auto running = [arguments](const BackupTask& task) -> Action {
-        return [=](Context& context) { return with_volumes_of_job(context, arguments->volume, run_backup_task(context, task, *arguments)); };
+        return [=](Context& context) {
+            return with_volumes_of_job(context, arguments->volume,
+                                       run_backup_task(context, task, *arguments));
+        };
     };
     auto init =
         program.command(group, "init", "set the target of the cluster's backups",
@@ -133,7 +138,10 @@ void add_backup_commands(Program& program) {
     auto restore = program.command(
         group, "restore",
         "restore a volume on its node or on --node, a deleted job, or a whole cluster",
-        [=](Context& context) { return with_volumes_of_job(context, arguments->volume, run_backup_restore(context, *arguments)); });
+        [=](Context& context) {
+            return with_volumes_of_job(context, arguments->volume,
+                                       run_backup_restore(context, *arguments));
+        });
     add_restore_options(restore, *arguments);
     for (auto* command : {&list, &test, &restore}) {
         command->add_option("--cluster", arguments->cluster, "read the backups of this cluster")

@@ -105,8 +105,8 @@ Outcome<Json> read_backup_target(Context& context, const BackupArguments& argume
     return out;
 }
 
-Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
-                                const std::string& id, const std::function<void(const Json&)>& progress) {
+Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id,
+                                const std::function<void(const Json&)>& progress) {
     const auto began = context.world.now();
     context.world.heed_interrupt();
     for (;;) {

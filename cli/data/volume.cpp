@@ -210,16 +210,19 @@ Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& nam
 struct VolumeRemoval {
     std::vector<std::string> names{};
     bool kept = false;
+    bool all = false;
     std::string copy{};
 };
 
 Outcome<Exit> run_volume_removal(Context& context, const VolumeRemoval& removal) {
-    if (!removal.kept && removal.copy.empty()) return remove_named(context, removal.names);
+    if (!removal.kept && !removal.all && removal.copy.empty())
+        return remove_named(context, removal.names);
     if (!removal.kept || removal.names.size() != 1) {
         return failed({Exit::Usage, "remove a copy", "this needs --kept and exactly one volume",
                        "shoal volume rm VOLUME --node NODE --kept [--copy ID]"});
     }
     return show(context, [&](Context& c) {
+        if (removal.all) return remove_kept_copies(c, removal.names.front());
         return remove_volume_copy(c, removal.names.front(), removal.copy);
     });
 }
@@ -344,10 +347,12 @@ CLI::App& add_volume_commands(Program& program) {
         .required();
     removal.add_flag("--kept", arguments->kept,
                      "remove the kept copy on --node instead of the volume");
+    const auto all = removal.add_flag("--all", arguments->all, "with --kept: all its kept copies");
     removal
         .add_option("--copy", arguments->copy,
                     "with --kept: which copy, which may also be a standby's")
-        .type_name("ID");
+        .type_name("ID")
+        .not_with(all);
     add_volume_move_commands(program, group);
     add_volume_use_command(program, group);
     add_volume_recovery_commands(program, group);

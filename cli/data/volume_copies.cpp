@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 
@@ -147,6 +148,32 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
     return View{now->json, {volume->name}, printable(text) + "\n", {}};
 }
 
+Outcome<View> remove_copies(Context& context, const std::string& wanted, const Volume& volume,
+                            const std::vector<api::VolumeCopy>& copies) {
+    std::vector<std::string> what;
+    const char* loss = " is lost";
+    for (const auto& copy : copies) {
+        what.push_back(printable(describe_volume_copy(copy) + " of " + join(copy.volumes, ", ")));
+        if (!copy.host_directories.empty())
+            loss = " is lost, except that host directories stay untouched";
+    }
+    const auto sure = confirm(context, wanted, "all data in " + join(what, " and ") + loss);
+    if (!sure) return failed(sure.error());
+    for (const auto& copy : copies) {
+        const auto begun = context.client.call_at(
+            copy.node_id,
+            {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(copy.id)});
+        if (!begun && begun.error().cause == Cause::TokenRefused) {
+            return failed({Exit::Failed, wanted, begun.error().happened, "ask an administrator"});
+        }
+        if (!begun) return failed(begun.error());
+        const auto gone = await_copy_gone(context, wanted, volume.name, copy.id);
+        if (!gone) return failed(gone.error());
+    }
+    const auto ids = column(copies, &api::VolumeCopy::id);
+    return View{Json(ids), ids, join(what, " removed\n") + " removed\n", {}};
+}
+
 }  // namespace
 
 Outcome<View> remove_volume_copy(Context& context, const std::string& name,
@@ -159,22 +186,26 @@ Outcome<View> remove_volume_copy(Context& context, const std::string& name,
             return one.state == "kept" || (has_only_copies(*volume) && one.state != "deleting");
         });
     if (!copy) return failed(copy.error());
-    const auto what = printable(describe_volume_copy(*copy) + " of " + join(copy->volumes, ", "));
-    const char* loss = copy->host_directories.empty()
-                           ? " is lost"
-                           : " is lost, except that host directories stay untouched";
-    const auto sure = confirm(context, wanted, "all data in " + what + loss);
-    if (!sure) return failed(sure.error());
-    const auto begun = context.client.call_at(
-        copy->node_id,
-        {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(copy->id)});
-    if (!begun && begun.error().cause == Cause::TokenRefused) {
-        return failed({Exit::Failed, wanted, begun.error().happened, "ask an administrator"});
+    return remove_copies(context, wanted, *volume, {*copy});
+}
+
+Outcome<View> remove_kept_copies(Context& context, const std::string& name) {
+    const auto wanted = "remove the kept copies of volume " + name;
+    const auto volume = find_one_volume(context, wanted, name);
+    if (!volume) return failed(volume.error());
+    auto copies = volume->kept;
+    const auto& node = context.flags.node;
+    std::erase_if(copies, [&](const api::VolumeCopy& copy) {
+        return copy.state != "kept" || (!node.empty() && !is_on_node(copy, node));
+    });
+    if (copies.empty()) return failed({Exit::Failed, wanted, "there are none", "shoal volume ls"});
+    const auto is_absent = [](const api::VolumeCopy& copy) { return !is_on_present_node(copy); };
+    if (const auto absent = std::ranges::find_if(copies, is_absent); absent != copies.end()) {
+        return failed({Exit::Unreachable, wanted,
+                       absent->node + " has one, and is " + absent->standing,
+                       "--node NODE removes only those of one node"});
     }
-    if (!begun) return failed(begun.error());
-    const auto gone = await_copy_gone(context, wanted, volume->name, copy->id);
-    if (!gone) return failed(gone.error());
-    return View{Json::array({copy->id}), {copy->id}, what + " removed\n", {}};
+    return remove_copies(context, wanted, *volume, copies);
 }
 
 void add_volume_use_command(Program& program, CLI::App& group) {

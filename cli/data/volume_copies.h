@@ -11,6 +11,9 @@ namespace shoal::cli {
 Outcome<View> remove_volume_copy(Context& context, const std::string& name,
                                  const std::string& copy_id);
 
+// Those on all nodes, unless `--node` is set.
+Outcome<View> remove_kept_copies(Context& context, const std::string& name);
+
 void add_volume_use_command(Program& program, CLI::App& group);
 
 }  // namespace shoal::cli

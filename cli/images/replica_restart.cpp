@@ -30,10 +30,10 @@ Outcome<Json> empty_replica(Context& context, const std::string& wanted, const R
     const auto volumes = texts_at(*plan, "volumes");
     const auto before = find_one_volume(context, wanted, volumes.empty() ? "" : volumes.front());
     if (!before) return failed(before.error());
-    const auto sure =
-        confirm(context, wanted,
-                printable(fmt::format("it restarts without the data in {}, which {} keeps as a copy",
-                                      join(volumes, ", "), replica.node)));
+    const auto sure = confirm(
+        context, wanted,
+        printable(fmt::format("it restarts without the data in {}, which {} keeps as a copy",
+                              join(volumes, ", "), replica.node)));
     if (!sure) return failed(sure.error());
     auto begun = ask_replica_node(context, wanted, replica, "empty", Json::object());
     if (!begun) return begun;
@@ -50,7 +50,8 @@ Outcome<Json> empty_replica(Context& context, const std::string& wanted, const R
 }  // namespace
 
 Outcome<Exit> restart_replica(Context& context, const ReplicaRestart& restart) {
-    const auto wanted = (restart.empty ? "empty replica '" : "restart replica '") + restart.name + "'";
+    const auto wanted =
+        (restart.empty ? "empty replica '" : "restart replica '") + restart.name + "'";
     const auto replica = replica_to_ask(context, restart.name, wanted);
     if (!replica) return failed(replica.error());
     if (replica->canary) {

@@ -1,10 +1,10 @@
 #include "cli/images/restart.h"
 
 #include "cli/images/pull.h"
+#include "cli/images/replica_restart.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/scale.h"
 #include "node/api/image_name.h"
-#include "cli/images/replica_restart.h"
 
 #include <algorithm>
 #include <memory>
@@ -42,8 +42,10 @@ Outcome<Exit> run_restart(Context& context, const ScaleArguments& arguments, boo
     if (std::ranges::any_of(words, is_replica)) {
         if (words.size() == 1 && !arguments.pull)
             return restart_replica(context, {words.front(), empty, arguments.detach});
-        return failed({Exit::Usage, "restart a replica",
-                       "a replica cannot be combined with other names or with --pull", {}});
+        return failed({Exit::Usage,
+                       "restart a replica",
+                       "a replica cannot be combined with other names or with --pull",
+                       {}});
     }
     if (empty) {
         return failed({Exit::Usage, "empty '" + words.front() + "'",
@@ -59,12 +61,15 @@ Outcome<Exit> run_restart(Context& context, const ScaleArguments& arguments, boo
 void add_restart_command(Program& program) {
     auto arguments = std::make_shared<ScaleArguments>();
     auto empty = std::make_shared<bool>(false);
-    auto command =
-        program.command(program.root(), "restart", "restart jobs with a rolling update, or one replica",
-                        [=](Context& context) { return run_restart(context, *arguments, *empty); },
-                        {.acks = true, .objects = Objects::Jobs});
-    command.add_option("NAME", arguments->words, "job, project, or one replica such as db.1 or db-1").required();
-    command.add_flag("--empty", *empty, "start the replica with empty volumes, and keep their data as a copy");
+    auto command = program.command(
+        program.root(), "restart", "restart jobs with a rolling update, or one replica",
+        [=](Context& context) { return run_restart(context, *arguments, *empty); },
+        {.acks = true, .objects = Objects::Jobs});
+    command
+        .add_option("NAME", arguments->words, "job, project, or one replica such as db.1 or db-1")
+        .required();
+    command.add_flag("--empty", *empty,
+                     "start the replica with empty volumes, and keep their data as a copy");
     command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas");
     command.add_flag("--pull", arguments->pull,
                      "use the images that the jobs' tags now have in their registries");

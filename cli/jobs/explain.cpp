@@ -17,6 +17,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -117,9 +118,16 @@ Outcome<Explanation> explanation(Context& context, const std::string& job) {
 
 std::vector<std::string> pending_sentences(const api::Explanation& explanation) {
     std::vector<std::string> out;
+    std::map<std::string, std::size_t> counts;
     for (const auto& slot : explanation.pending) {
+        ++counts[slot.sentence.text];
+    }
+    for (const auto& slot : explanation.pending) {
+        const auto count = std::exchange(counts[slot.sentence.text], 0);
+        if (count == 0) continue;
         const auto& owner = slot.of;
-        const auto which = owner.empty() ? fmt::format("replica {}", slot.index) : "on " + owner;
+        auto which = owner.empty() ? fmt::format("replica {}", slot.index) : "on " + owner;
+        if (count > 1) which += fmt::format(" and {} more", count - 1);
         out.push_back(which + ": " + slot.sentence.text);
     }
     return out;

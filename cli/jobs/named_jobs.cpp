@@ -23,7 +23,8 @@ std::vector<std::string> visible_jobs(Context& context) {
 // Compose's containers have names such as "web-1" too, but count from 1. So only host names count.
 bool has_pod_names(Context& context, const std::string& name) {
     const auto job = fetch_job(context.client, name);
-    return job && text_at(member(job->json, "process"), "hostname").ends_with("-{{.Replica.Index}}");
+    return job &&
+           text_at(member(job->json, "process"), "hostname").ends_with("-{{.Replica.Index}}");
 }
 
 // The error of a command for jobs that was given a replica.
@@ -33,12 +34,13 @@ std::optional<Failure> refusal_of_replica(Context& context, const std::string& w
     if (!named.is_one()) return std::nullopt;
     const auto meant = jobs_meant(context, visible_jobs(context), named.job);
     if (meant.size() != 1) return std::nullopt;
-    return Failure{Exit::Failed, wanted,
-                   "that is one replica of " + meant.front() + ", and this command takes whole jobs",
-                   fmt::format("'shoal restart {}' replaces it, and 'shoal scale {}=N' stops the "
-                               "replicas from number N on",
-                               word, meant.front()),
-                   Cause::NoSuchJob};
+    return Failure{
+        Exit::Failed, wanted,
+        "that is one replica of " + meant.front() + ", and this command takes whole jobs",
+        fmt::format("'shoal restart {}' replaces it, and 'shoal scale {}=N' stops the "
+                    "replicas from number N on",
+                    word, meant.front()),
+        Cause::NoSuchJob};
 }
 
 Failure unknown_job_failure(Context& context, const std::vector<std::string>& jobs,
@@ -56,9 +58,11 @@ ReplicaWord replica_or_pod(Context& context, const std::string& word) {
     auto plain = replica_word(word);
     auto name = plain.job;
     // `logs -p` puts a project before the name.
-    if (const auto kind = ("/" + name).rfind("/pod/"); kind != std::string::npos) name.erase(kind, 4);
+    if (const auto kind = ("/" + name).rfind("/pod/"); kind != std::string::npos)
+        name.erase(kind, 4);
     const auto dash = name.rfind('-');
-    const auto index = dash == std::string::npos ? std::nullopt : parse_number(name.substr(dash + 1));
+    const auto index =
+        dash == std::string::npos ? std::nullopt : parse_number(name.substr(dash + 1));
     if (plain.is_one() || !index) return plain;
     auto jobs = visible_jobs(context);
     if (!jobs_meant(context, jobs, plain.job).empty()) return plain;

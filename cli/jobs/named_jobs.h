@@ -42,7 +42,8 @@ auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
     return whole ? ask(*whole) : decltype(out){failed(whole.error())};
 }
 
-// Like replica_word(), but also for the name of a pod, "etcd-0" or "pod/etcd-0", unless a job has it.
+// Like replica_word(), but also for the name of a pod, "etcd-0" or "pod/etcd-0", unless a job has
+// it.
 [[nodiscard]] ReplicaWord replica_or_pod(Context& context, const std::string& word);
 
 // For commands that also take jobs: "web.1" means the job "web-1" if there is one.

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 namespace shoal::cli {
 namespace {
@@ -111,6 +112,18 @@ Progress::Line progress_line(const std::string& job, const api::Slot& slot,
     }
     if (slot.restarts > 0) text += fmt::format(" ({})", counted(slot.restarts, "restart"));
     return {slot_name(job, slot), state, std::move(text)};
+}
+
+std::vector<Progress::Line> progress_lines(
+    const std::string& job, const std::vector<api::Slot>& slots,
+    const std::function<std::string(const api::Slot&)>& why) {
+    std::vector<Progress::Line> out;
+    std::set<std::string> given;
+    for (const auto& slot : slots) {
+        const auto reason = slot.detail.empty() ? why(slot) : "";
+        out.push_back(progress_line(job, slot, given.insert(reason).second ? reason : ""));
+    }
+    return out;
 }
 
 }  // namespace shoal::cli

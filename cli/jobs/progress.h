@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -45,5 +46,10 @@ private:
 // What there is to say of one slot; `why` explains one that waits.
 [[nodiscard]] Progress::Line progress_line(const std::string& job, const api::Slot& slot,
                                            const std::string& why);
+
+// The same for several slots. A reason that they share is given only for the first.
+[[nodiscard]] std::vector<Progress::Line> progress_lines(
+    const std::string& job, const std::vector<api::Slot>& slots,
+    const std::function<std::string(const api::Slot&)>& why);
 
 }  // namespace shoal::cli

@@ -43,10 +43,26 @@ Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& wo
     return failed(answer.error());
 }
 
+// Adds the replicas that their jobs no longer want, but that still run for their callers.
+std::vector<Replica> with_lingering(Context& context, std::vector<Replica> slots,
+                                    const std::string& word) {
+    if (!context.talkative() || names_replica(context, word)) return slots;
+    const auto ending = received_list<Replica>(
+        context.client.call({.path = "/v1/slots", .query = {{"ending", "1"}}}));
+    for (const auto& one : ending.value_or(std::vector<Replica>{})) {
+        if (one.detail.code.cause != Cause::Lingering || !is_set(one.json, "reachable")) continue;
+        const auto last = std::ranges::find(slots.rbegin(), slots.rend(), one.job, &Replica::job);
+        if (last != slots.rend() || word.empty() || one.job.starts_with(word + "/"))
+            slots.insert(last.base(), one);
+    }
+    return slots;
+}
+
 Outcome<View> replicas_view(Context& context, const std::string& job) {
     auto slots = slots_from(context, job);
     if (!slots) return failed(slots.error());
-    return View{json_of(*slots), names_of(*slots), replica_table(context, *slots), {}};
+    const auto table = replica_table(context, with_lingering(context, *slots, job));
+    return View{json_of(*slots), names_of(*slots), table, {}};
 }
 
 }  // namespace

@@ -88,8 +88,6 @@ public:
 
     [[nodiscard]] const std::vector<Job>& jobs() const { return jobs_; }
 
-    [[nodiscard]] const Reasons& reasons() const { return reasons_; }
-
     [[nodiscard]] WaitMessages messages() const {
         return {awaited_, ending_, jobs_, ahead_, reasons_};
     }
@@ -216,7 +214,8 @@ private:
         for (std::size_t i = 0; i < jobs_.size(); ++i) {
             ahead_[i] = looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i])
                                                               : with_canaries_only(jobs_[i]));
-            if (const auto& old = awaited_[i].restarted) ahead_[i] = with_successor_only(jobs_[i], *old);
+            if (const auto& old = awaited_[i].restarted)
+                ahead_[i] = with_successor_only(jobs_[i], *old);
         }
         skip_waiting_verify_jobs(ahead_);
         settling_.observe(now(), ahead_);
@@ -227,11 +226,14 @@ private:
 
     void show() {
         std::vector<Progress::Line> lines;
+        // The error is about to give the reasons.
+        const bool gives_up = !context_.flags.timeout && reasons_.nobody_bids();
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            for (const auto& slot : ahead_[i].slots) {
-                lines.push_back(progress_line(awaited_[i].name, slot,
-                                              reasons_.sentence(awaited_[i].name, slot)));
-            }
+            const auto& name = awaited_[i].name;
+            const auto more = progress_lines(name, ahead_[i].slots, [&](const api::Slot& slot) {
+                return gives_up ? "" : reasons_.sentence(name, slot);
+            });
+            lines.insert(lines.end(), more.begin(), more.end());
         }
         std::string remark;
         if (settling_.stage() == Stage::Steady) remark = "; confirming for 5 s";
@@ -316,7 +318,7 @@ void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
     const auto& jobs = waiting.jobs();
     View view{ending == Ending::One ? jobs.front().json : json_of(jobs),
               waiting.messages().names(),
-              replica_table(context, slots) + waiting.reasons().tables(),
+              replica_table(context, slots),
               {}};
     const auto has_trigger = [](const Job& job) { return !job.trigger.empty(); };
     if (slots.empty() && std::ranges::all_of(jobs, has_trigger)) view.text.clear();

@@ -119,9 +119,10 @@ std::string WaitMessages::hint() const {
 // Adds a line for each replica of the job at `index` that is not healthy.
 void WaitMessages::add_problems(std::size_t index, std::vector<std::string>& lines) const {
     const auto& name = awaited_[index].name;
-    for (const auto& slot : ahead_[index].slots) {
-        if (is_well(slot)) continue;
-        const auto line = progress_line(name, slot, reasons_.sentence(name, slot));
+    auto slots = ahead_[index].slots;
+    std::erase_if(slots, is_well);
+    const auto why = [&](const api::Slot& slot) { return reasons_.sentence(name, slot); };
+    for (const auto& line : progress_lines(name, slots, why)) {
         lines.push_back(line.name + " " + line.text);
     }
 }

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -39,17 +40,41 @@ void print_drain_line(Context& context, const std::string& line) {
     if (context.talkative()) context.world.out << printable(line) << std::endl;
 }
 
-// Prints a line for each replica that has left the node since `before`, and for each that the
+// The node to which a volume takes the replica; empty if none does.
+std::string volume_target_of(Context& context, const std::string& label, const std::string& from) {
+    for (const auto& volume : main_volume_rows(context, {}).value_or(std::vector<Volume>{})) {
+        if (std::ranges::count(volume.replicas, label, &api::VolumeReplica::slot) == 0) continue;
+        if (volume.move.from == from && (volume.move.active || volume.node != from))
+            return volume.move.to;
+    }
+    return {};
+}
+
+struct DrainLog {
+    Drain last{};
+    std::set<std::string> departed{};  // A slot may have had several replicas on the node.
+    bool reports_moves = true;         // Moves of volumes get lines of their own.
+};
+
+void print_departure(Context& context, DrainLog& log, const api::RemainingReplica& replica) {
+    const auto label = replica_label(replica);
+    if (std::ranges::count(log.last.replicas, label, replica_label) != 0) return;
+    if (!log.departed.insert(label).second) return;
+    auto node = volume_target_of(context, label, log.last.name);
+    if (!node.empty() && log.reports_moves) return;
+    if (!node.empty()) return print_drain_line(context, label + " is moving to " + node);
+    node = current_node_of(context, replica);
+    const bool moved = !node.empty() && node != log.last.name;
+    print_drain_line(context, label + (moved ? " moved to " + node : " has stopped"));
+}
+
+// Prints a line for each replica that has left the node since the last call, and for each that the
 // drain begins to wait for.
-void print_drain_changes(Context& context, const Drain& before, const Drain& status) {
+void print_drain_changes(Context& context, DrainLog& log, const Drain& status) {
     if (!context.talkative()) return;
+    const auto before = std::exchange(log.last, status);
     for (const auto& replica : before.replicas) {
-        if (find_remaining(status, replica) != nullptr) continue;
-        const auto node = current_node_of(context, replica);
-        const bool moved = !node.empty() && node != status.name;
-        print_drain_line(context, moved
-                                      ? fmt::format("{} moved to {}", replica_label(replica), node)
-                                      : replica_label(replica) + " has stopped");
+        print_departure(context, log, replica);
     }
     for (const auto& replica : status.replicas) {
         const api::RemainingReplica* earlier = find_remaining(before, replica);
@@ -92,16 +117,12 @@ bool is_drain_over(const Drain& status, milliseconds idle) {
     return api::any_in_state(status.replicas, {"no-place"}) && idle >= kNoPlacePatience;
 }
 
-Outcome<Drain> await_drain(Context& context, const std::string& wanted,
-                           const api::NodeDetails& node) {
-    Drain before;
-    for (const api::NodeReplica& replica : node.slots) {
-        before.replicas.push_back({replica});
-    }
+Outcome<Drain> await_drain(Context& context, const std::string& wanted, const api::Node& node,
+                           DrainLog& log) {
     auto last_progress = context.world.now();
     auto restart_ends = last_progress;
     return await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& status) {
-        print_drain_changes(context, std::exchange(before, status), status);
+        print_drain_changes(context, log, status);
         const auto now = context.world.now();
         if (!is_node_absent(status)) restart_ends = now + kAgentRestartPatience;
         if (!status.applied || api::any_in_state(status.replicas, {"moving", "stopping"})) {
@@ -168,15 +189,14 @@ void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Js
 
 // The volume of a batch or a hook cannot move while that runs, so it moves afterwards.
 Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
-                                      const api::Node& node) {
+                                      const api::Node& node, DrainLog& log) {
     auto moved = move_volumes_away(context, wanted, node);
     if (moved || moved.error().cause != Cause::RunInProgress) {
         return moved;
     }
-    Drain before;
     const auto idle =
         await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& now) {
-            print_drain_changes(context, std::exchange(before, now), now);
+            print_drain_changes(context, log, now);
             return now.mode != "drained" || !api::any_in_state(now.replicas, {"running"});
         });
     if (!idle) return failed(idle.error());
@@ -234,15 +254,20 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         show_written(context, *answer, name, printable(name) + " is being drained");
         return Exit::Ok;
     }
+    DrainLog log;
+    for (const api::NodeReplica& replica : node->slots) {
+        log.last.replicas.push_back({replica});
+    }
     if (arguments.volumes) {
-        if (auto moved = move_volumes_after_runs(context, wanted, *node); !moved)
+        if (auto moved = move_volumes_after_runs(context, wanted, *node, log); !moved)
             return failed(moved.error());
     }
-    const auto status = await_drain(context, wanted, *node);
+    const auto status = await_drain(context, wanted, *node, log);
     warn_of_failed_stop_hooks(context, *node, events);
     if (!status) return failed(status.error());
-    if (auto running = await_moved_volumes(context, wanted, node->id, *volumes); !running)
-        return failed(running.error());
+    const auto running =
+        await_moved_volumes(context, wanted, node->id, *volumes, !arguments.volumes);
+    if (!running) return failed(running.error());
     return conclude_drain(context, wanted, *status);
 }
 
@@ -340,10 +365,10 @@ Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
         return Exit::Ok;
     }
     const milliseconds most{static_cast<std::int64_t>(count_at(begun->body, "drain_ms"))};
-    Drain before;
+    DrainLog log{.reports_moves = false};
     const auto status =
         await_node(local, request.wanted, id, most + kShutdownSlack, [&](const Drain& now) {
-            print_drain_changes(local, std::exchange(before, now), now);
+            print_drain_changes(local, log, now);
             return now.shutdown == "finished";
         });
     if (!status) return failed(status.error());

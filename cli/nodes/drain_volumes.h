@@ -22,6 +22,7 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted, con
 // Waits until the replicas are healthy whose volumes have left the node. `before` has the main rows
 // of all volumes from before the drain.
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
-                                  const std::string& node_id, const std::vector<Volume>& before);
+                                  const std::string& node_id, const std::vector<Volume>& before,
+                                  bool reports_moves);
 
 }  // namespace shoal::cli

@@ -1,9 +1,9 @@
 // `shoal inspect NAME`: all about a job or a node, whichever has that name.
 #include "cli/frame/commands.h"
 #include "cli/jobs/job.h"
+#include "cli/jobs/named_jobs.h"
 #include "cli/nodes/node.h"
 #include "cli/text/text.h"
-#include "cli/jobs/named_jobs.h"
 
 #include <memory>
 #include <string>

@@ -14,6 +14,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -57,7 +58,26 @@ Cell trust_cell(const Status& status) {
     return {mode + ", DISPUTE with " + join(status.disputes, ", "), Tone::Bad};
 }
 
-Table table_of(const Status& status) {
+// "blog/db 0/1, shop/web 2/3"; empty if no service lacks replicas.
+std::string degraded_jobs(Context& context, const Status& status) {
+    constexpr std::size_t kShownMax = 5;
+    if (!context.talkative() || status.replicas_healthy >= status.replicas_wanted) return {};
+    auto jobs = fetch_jobs(context.client).value_or(std::vector<JobLine>{});
+    std::erase_if(jobs, [](const JobLine& job) {
+        return job.healthy >= job.replicas || !job.trigger.empty() || job.state == "complete" ||
+               job.state == "healthy" || job.state == "in-progress";
+    });
+    std::ranges::stable_sort(jobs, {}, &JobLine::healthy);
+    std::vector<std::string> parts;
+    for (const auto& job : jobs) {
+        if (parts.size() == kShownMax)
+            return fmt::format("{} and {} more", join(parts, ", "), jobs.size() - kShownMax);
+        parts.push_back(fmt::format("{} {}/{}", job.name, job.healthy, job.replicas));
+    }
+    return join(parts, ", ");
+}
+
+Table table_of(const Status& status, const std::string& degraded) {
     Table table;
     table.row({{"node"}, {status.node}});
     table.row({{"id"}, {status.id}});
@@ -78,6 +98,7 @@ Table table_of(const Status& status) {
                {fmt::format("{}, {} of {} healthy", status.jobs, status.replicas_healthy,
                             counted(status.replicas_wanted, "replica")),
                 status.replicas_healthy >= status.replicas_wanted ? Tone::Plain : Tone::Warning}});
+    if (!degraded.empty()) table.row({{"degraded"}, {degraded, Tone::Bad}});
     for (const auto& release : status.releases) {
         Cell cell = release_cell(release);
         cell.text.insert(0, release.job + ": ");
@@ -114,7 +135,8 @@ Outcome<View> status_view(Context& context) {
         status.warnings.push_back(warning);
         status.json["warnings"] = status.warnings;
     }
-    View view{status.json, {status.node}, context.printed(table_of(status)), {}};
+    const auto table = table_of(status, degraded_jobs(context, status));
+    View view{status.json, {status.node}, context.printed(table), {}};
     view.text += remarks(status);
     if (clocks.skipped > 0) {
         view.text += fmt::format("the clocks of {} were not checked in time\n",

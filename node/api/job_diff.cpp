@@ -262,8 +262,18 @@ const char* word_of_change(FieldChange::Kind kind) {
     return kind == FieldChange::Kind::Removed ? "removed" : "changed";
 }
 
-std::string ttl_text(std::uint64_t ms) {
-    if (ms == 0) return "none";
+bool is_duration_change(const FieldChange& change) {
+    return change.field.ends_with("_ms") && (change.before.is_number() || change.after.is_number());
+}
+
+std::string field_label(const FieldChange& change) {
+    if (change.field == "ttl_ms") return "time to live";
+    return is_duration_change(change) ? change.field.substr(0, change.field.rfind('_'))
+                                      : change.field;
+}
+
+std::string milliseconds_text(std::uint64_t ms) {
+    if (ms == 0) return "0s";
     if (ms % 3'600'000 == 0) return std::to_string(ms / 3'600'000) + "h";
     if (ms % 60'000 == 0) return std::to_string(ms / 60'000) + "m";
     return ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms";
@@ -302,9 +312,9 @@ std::string text_of_file(const json& file) {
 
 std::string text_of_value(const FieldChange& change, const json& value) {
     if (change.field == "schedule") return schedules_text(value);
-    if (change.field == "ttl_ms" && value.is_number()) {
-        return ttl_text(value.get<std::uint64_t>());
-    }
+    if (change.field == "ttl_ms" && value == 0) return "none";
+    if (is_duration_change(change) && value.is_number())
+        return milliseconds_text(value.get<std::uint64_t>());
     if (value.is_object() && change.field.starts_with("files.")) return text_of_file(value);
     const bool has_text = value.is_string() && !value.get_ref<const std::string&>().empty();
     if (!has_text || change.visibility != Visibility::Always) {
@@ -363,7 +373,7 @@ std::string change_text(const FieldChange& change, bool show_values) {
         return change.kind == FieldChange::Kind::Added ? "the job is stopped"
                                                        : "the job is no longer stopped";
     }
-    const auto head = (change.field == "ttl_ms" ? "time to live" : change.field) + ": ";
+    const auto head = field_label(change) + ": ";
     const std::string word = word_of_change(change.kind);
     if (!shows_values(change, show_values)) {
         return head + word + (change.visibility == Visibility::Never ? " (secret)" : "");

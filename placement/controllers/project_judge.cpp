@@ -21,6 +21,12 @@ Duration wait_for_lingering(const View& view, const job::Spec& spec) {
     return std::chrono::milliseconds{job::set_or(spec.linger_ms, ms)};
 }
 
+const char* unproven_words(const job::Spec& spec, MemberState state) {
+    if (state == MemberState::Ready) return " was still being monitored, and ";
+    if (state != MemberState::Held) return " is not ready, and ";
+    return spec.hold.canary != 0 ? " was not promoted, and " : " was paused, and ";
+}
+
 }  // namespace
 
 bool ProjectJudge::review(const std::string& job) {
@@ -156,8 +162,8 @@ ReleaseOutcome ProjectJudge::fail_unproven(Instant now, const StatusText& why,
         const job::Spec* spec = view_.spec(name);
         const bool is_replaced = member.progress.state == MemberState::Replaced;
         if (member.proven_at <= now || is_replaced || spec == nullptr) continue;
-        const auto verdict =
-            failed_verdict(view_, *spec, own_words(name + " is not ready, and ") + why);
+        const auto verdict = failed_verdict(
+            view_, *spec, own_words(name + unproven_words(*spec, member.progress.state)) + why);
         if (outcome.job.empty() || !waits_for(view_, *spec)) {
             outcome.job = name;
             outcome.failure = verdict;

@@ -1,8 +1,8 @@
 #include "placement/copies/takeover.h"
 
 #include "node/base/mutant.h"
-#include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
@@ -112,21 +112,6 @@ TakeoverVerdict judge_lost_directory(const TakeoverStep& step, const Published<G
 }
 
 }  // namespace
-
-std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
-    const auto volumes = ids_of(group.volumes);
-    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
-    const auto jobs = jobs_mounting(view, volumes);
-    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
-        return spec->on_volume_loss == OnVolumeLoss::Recreate;
-    });
-    if (recreates || wants_takeover(view, volumes))
-        return std::chrono::milliseconds{group.options.after_ms};
-    const bool is_anonymous =
-        std::all_of(group.volumes.begin(), group.volumes.end(),
-                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
-    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
-}
 
 TakeoverVerdict judge_takeover(const TakeoverStep& step, const CopyRecord& copy,
                                std::optional<Instant> fresh_at) {

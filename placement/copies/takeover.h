@@ -28,10 +28,6 @@ struct TakeoverVerdict {
     bool lacks_witnesses = false;  // the obstacle is that the holder may still be running
 };
 
-// How long the jobs wait for a lost holder; nothing if they wait for a user. Those that would
-// otherwise start with empty volumes use the copy instead.
-[[nodiscard]] std::optional<Duration> holder_patience(const View& view, const GroupRecord& group);
-
 // `fresh_at` is the start of the copy's last round, if that was since the agent started.
 [[nodiscard]] TakeoverVerdict judge_takeover(const TakeoverStep& step, const CopyRecord& copy,
                                              std::optional<Instant> fresh_at);

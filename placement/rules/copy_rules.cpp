@@ -1,6 +1,7 @@
 #include "placement/rules/copy_rules.h"
 
 #include "node/base/mutant.h"
+#include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/volume_identity.h"
 
@@ -40,6 +41,18 @@ std::string move_wait_reason(const View& view, const GroupRecord& group, const V
            (view.is_present(target) ? " --force" : "");
 }
 
+// How long after its holder's death the copy takes over; nothing if a user has to decide.
+std::optional<Duration> automatic_takeover_after(const View& view,
+                                                 const Published<CopyRecord>& copy) {
+    const auto group = copy_index(view).group(copy->history);
+    const auto holder = group ? view.peers.find(group->node) : view.peers.end();
+    if (!group || holder == view.peers.end() || holder->second.standing != Standing::Dead ||
+        copy->state != CopyState::Standby || !view.is_present(copy.node)) {
+        return std::nullopt;
+    }
+    return holder_patience(view, *group->record);
+}
+
 // The volume has no present holder, and `copies` is not empty.
 std::string use_wait_reason(const View& view, const VolumeId& volume,
                             std::vector<Published<CopyRecord>> copies) {
@@ -56,6 +69,10 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
     const auto node = view.name_of(best.node);
     if (!best->takeover_obstacle.empty()) {
         text += "; there is no automatic takeover because " + best->takeover_obstacle;
+    } else if (const auto after = automatic_takeover_after(view, best)) {
+        return text + "; the standby on " + node +
+               " takes over by itself once that node has been dead for " +
+               std::to_string(std::chrono::ceil<std::chrono::seconds>(*after).count()) + "s";
     }
     const bool is_older = holder && best->state == CopyState::Kept;
     text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
@@ -147,6 +164,21 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
         return "volume " + to_string(volume) + ", which is being replaced by a copy";
     }
     return use_wait_reason(view, volume, copies);
+}
+
+std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
+    const auto volumes = ids_of(group.volumes);
+    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
+    const auto jobs = jobs_mounting(view, volumes);
+    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
+        return spec->on_volume_loss == OnVolumeLoss::Recreate;
+    });
+    if (recreates || wants_takeover(view, volumes))
+        return std::chrono::milliseconds{group.options.after_ms};
+    const bool is_anonymous =
+        std::all_of(group.volumes.begin(), group.volumes.end(),
+                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
+    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
 }
 
 Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {

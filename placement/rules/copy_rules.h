@@ -47,4 +47,8 @@ enum class StandbyHealth : std::uint8_t { Copying, Ready, Late };
 [[nodiscard]] StandbyHealth standby_health(const GroupRecord& group, const CopyRecord* copy,
                                            WallTime now);
 
+// How long the jobs wait for a lost holder; nothing if they wait for a user. Those that would
+// otherwise start with empty volumes use the copy instead.
+[[nodiscard]] std::optional<Duration> holder_patience(const View& view, const GroupRecord& group);
+
 }  // namespace shoal::placement

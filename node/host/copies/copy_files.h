@@ -24,7 +24,8 @@ using Volumes = std::vector<job::VolumeId>;
 [[nodiscard]] Result<void> make_copies_directory(const std::string& root);
 
 // Its directories count as untouched, so the next start gives them the image's owner and mode.
-[[nodiscard]] Result<void> make_empty_copy(const std::string& root, CopyId copy, const Volumes& ids);
+[[nodiscard]] Result<void> make_empty_copy(const std::string& root, CopyId copy,
+                                           const Volumes& ids);
 
 // Both can be repeated after a crash. Data that is in their way becomes the new copy `spare`.
 [[nodiscard]] Result<void> set_aside(const std::string& root, CopyId copy, const Volumes& ids,

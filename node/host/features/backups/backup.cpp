@@ -133,7 +133,8 @@ public:
             report.add(backup);
         }
         if (plan_.unscheduled) {
-            report.note("no job asks for backups of " + plan_.unscheduled->name + ", so this one is neither repeated nor pruned");
+            report.note("no job asks for backups of " + plan_.unscheduled->name +
+                        ", so this one is neither repeated nor pruned");
         }
         done = test_and_prune();
         if (!done || exported) return done;
@@ -324,7 +325,9 @@ Result<json> back_up(const Task& task) {
     if (all->empty() && task.volume.empty()) return back_up_state(task);
     if (all->empty()) {
         if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
-        return fail(Errc::NotFound, "volume " + task.volume + (task.here ? " has no data on this node" : " has no data yet"));
+        return fail(Errc::NotFound,
+                    "volume " + task.volume +
+                        (task.here ? " has no data on this node" : " has no data yet"));
     }
     Report report;
     for (const auto& plan : *all) {

@@ -145,8 +145,9 @@ void BackupsFeature::show_task(const Call& call) const {
         if (task->id != call.name || !(grant.is_admin() || task->grant == grant)) continue;
         if (!task->result) return call.respond(answer({{"id", task->id}, {"saved", task->saved}}));
         const auto& result = *task->result;
-        return call.respond(result ? answer({{"id", task->id}, {"saved", task->saved}, {"result", *result}})
-                                   : error(result.error()));
+        return call.respond(
+            result ? answer({{"id", task->id}, {"saved", task->saved}, {"result", *result}})
+                   : error(result.error()));
     }
     if (!grant.is_admin()) {
         const auto denied =

@@ -106,7 +106,9 @@ std::vector<Plan> requested_plans(const placement::View& view, const std::string
     if (volume.empty()) return out;
     for (const auto& entry : view.volumes) {
         const VolumeId& id = entry.first;
-        const auto saves_it = [&](const Plan& plan) { return std::ranges::count(plan.volumes, id) != 0; };
+        const auto saves_it = [&](const Plan& plan) {
+            return std::ranges::count(plan.volumes, id) != 0;
+        };
         const auto holder = view.holder(id);
         if (!is_named(id, volume) || !holder || std::ranges::any_of(out, saves_it)) continue;
         if (!entry.second.at(*holder).used) continue;

@@ -45,7 +45,8 @@ struct Plan {
 [[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});
 
 // The same, but a named volume is saved with its group even if no job asks for that.
-[[nodiscard]] std::vector<Plan> requested_plans(const placement::View& view, const std::string& volume);
+[[nodiscard]] std::vector<Plan> requested_plans(const placement::View& view,
+                                                const std::string& volume);
 
 // The time is in the past if a backup was missed. A failure is tried again after `retry_ms`.
 // `last_attempt` stands in for the time of a failure that is dated in the future.

@@ -198,7 +198,9 @@ void describe_absent(const ClusterView& cluster, const Held& held, const std::st
     out.since = show_time(held.claim.since);
     if (standing != Standing::Left) out.last_node = name;
     auto was = "was on " + name + ", which is " + std::string{to_string(standing)};
-    if (standing == Standing::AgentDown && is_live(held.claim.state)) {
+    if (has_shut_down(cluster, held.node)) {
+        was = "was on " + name + ", which has shut down";
+    } else if (standing == Standing::AgentDown && is_live(held.claim.state)) {
         was += "; the container may still be running";
     }
     out.detail = own_words(waits.empty() ? was : waits);

@@ -161,6 +161,13 @@ void add_missing_volumes(const placement::View& view, const job::Spec& spec, api
 
 }  // namespace
 
+bool has_shut_down(const ClusterView& cluster, const NodeId& node) {
+    const auto facts = cluster.view().facts.find(node);
+    return standing_of(cluster, node) == Standing::AgentDown &&
+           facts != cluster.view().facts.end() && !facts->second.draining &&
+           facts->second.availability.departure == placement::Departure::Finished;
+}
+
 std::string volume_away(const ClusterView& agent, const std::string& job, std::uint32_t index) {
     const auto& view = agent.view();
     const auto* spec = view.spec(job);
@@ -182,6 +189,9 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
             return std::string{"waiting for "}.append(reason);
         }
+        if (has_shut_down(agent, *holder))
+            return fmt::format("waiting for {}, which holds volume {} and has shut down", name,
+                               to_string(id));
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}{}", name,
                            to_string(id), to_string(standing),

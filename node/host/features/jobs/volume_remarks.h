@@ -11,6 +11,9 @@
 
 namespace shoal::host {
 
+// True if the node's agent has stopped after the drain for a shutdown of its host.
+[[nodiscard]] bool has_shut_down(const ClusterView& cluster, const NodeId& node);
+
 // Why a replica lacks a volume, or can start only on a node that is away or drained; or empty.
 [[nodiscard]] std::string volume_away(const ClusterView& agent, const std::string& job,
                                       std::uint32_t index);

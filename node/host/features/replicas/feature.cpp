@@ -2,8 +2,8 @@
 
 #include "node/host/features/replicas/exec_routes.h"
 #include "node/host/features/replicas/log_routes.h"
-#include "node/host/features/replicas/stats_route.h"
 #include "node/host/features/replicas/restart_routes.h"
+#include "node/host/features/replicas/stats_route.h"
 
 #include <array>
 

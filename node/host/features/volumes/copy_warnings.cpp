@@ -54,11 +54,23 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
     }
 }
 
-std::string describe_kept_copy(const placement::CopyRecord& copy) {
-    const auto origin = kept_copy_origin(copy);
-    if (origin == "found") return "that was found or restored at " + show_time(copy.as_of);
-    if (origin == "standby") return "that was a standby until " + show_time(copy.as_of);
-    return "that was once current there and was set aside at " + show_time(copy.as_of);
+using KeptCopies = std::vector<std::pair<std::string, const placement::CopyRecord*>>;  // by node
+
+std::string describe_kept_copies(const std::string& volume, const KeptCopies& copies) {
+    if (copies.size() > 1) {
+        return fmt::format(
+            "volume {0}: {1} copies of earlier data are kept; if you need none of their "
+            "writes: shoal volume rm {0} --kept --all",
+            volume, copies.size());
+    }
+    const auto& [node, copy] = copies.front();
+    const auto origin = kept_copy_origin(*copy);
+    const char* past = origin == "standby" ? "a standby" : "once current there";
+    return fmt::format(
+        "volume {0}: {1} keeps a copy that was {2}; if you need none of its writes: "
+        "shoal volume rm {0} --node {1} --kept --copy {3}",
+        volume, node, origin == "found" ? "found or restored" : past,
+        placement::show_copy_id(copy->id));
 }
 
 void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
@@ -66,17 +78,6 @@ void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
     const auto node = display_name(cluster, owner);
     const auto& id = copy.volumes.front().id;
     const auto name = to_string(id);
-    if (copy.state == CopyState::Kept) {
-        out.push_back({.kind = "kept-copy",
-                       .text = fmt::format("volume {0}: {1} keeps a copy {3}, and may hold writes "
-                                           "that exist nowhere else; see "
-                                           "'shoal volume inspect {0}', and remove it with 'shoal "
-                                           "volume rm {0} --node {1} --kept "
-                                           "--copy {2}'",
-                                           name, node, placement::show_copy_id(copy.id),
-                                           describe_kept_copy(copy)),
-                       .volume = id.name});
-    }
     if (!copy.error.empty()) {
         out.push_back({.kind = "copy-failed",
                        .text = fmt::format(
@@ -111,9 +112,18 @@ api::Warnings volume_copy_warnings(const Member& member) {
             warn_of_group(member, key.second, group, out);
         }
     }
+    std::map<job::VolumeId, KeptCopies> kept;
     for (const auto& [key, copy] : index.copies()) {
         if (view.has_left(key.second)) continue;
         warn_of_copy(member.cluster(), key.second, copy, out);
+        if (copy.state != CopyState::Kept) continue;
+        kept[copy.volumes.front().id].emplace_back(display_name(member.cluster(), key.second),
+                                                   &copy);
+    }
+    for (const auto& [id, copies] : kept) {
+        out.push_back({.kind = "kept-copy",
+                       .text = describe_kept_copies(to_string(id), copies),
+                       .volume = id.name});
     }
     return out;
 }
