@@ -43,6 +43,8 @@ class DataRouteExamples:
         node, = self.cluster("trash")
         self.apply(node, name="db", image="x", mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
         self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        self.ask(node, "POST /v1/slots/{name}/empty", "db.0", body={"dry_run": True})
+        self.ask(node, "POST /v1/slots/{name}/restart", "db.0", body={"epoch": 1})
         node.kill()
         (volume_root(node) / f".trash/old.0@{int(time.time() * 1000)}/rows").mkdir(parents=True)
         self.settles(node.start(), "GET /v1/deleted-volumes", len)

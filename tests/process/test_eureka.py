@@ -112,6 +112,7 @@ class Eureka(FacesTest):
             self.enter(a, "CC", hostName=name)
         self.send(a.eureka, "PUT", f"{own}/status?value=OUT_OF_SERVICE")
         until(lambda: self.services(b) == {("cc", "c1"): "in maintenance", ("cc", "c2"): "passing"}, "b knows", b)
+        self.shows(b, ["service", "ls"], "in maintenance: OUT_OF_SERVICE")
         a.kill()
         until(lambda: b.standings()["a"] != "alive", "b misses the holder", b)
         self.send(b.eureka, "PUT", f"{own}/metadata?weight=2", status=503)

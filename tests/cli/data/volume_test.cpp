@@ -38,6 +38,21 @@ TEST_F(VolumeCommands, AMoveIgnoresTheFailureOfAnEarlierOneAndPrintsTheDowntime)
               "moved data.0 from n1 to n2; db.0 was down for 4.7s\n");
 }
 
+TEST_F(VolumeCommands, ABackupPrintsEachVolumeOnceAsSoonAsItIsSaved) {
+    const std::string first = R"({"volume": "a.0", "id": "1", "time": "T"})";
+    const std::string line = "saved a.0: backup 1 of T\n";
+    node_.answers("POST /v1/backup/now", R"({"id": "slow"})");
+    node_.answers("POST /v1/backup/now", R"({"id": "done"})");
+    for (const std::string id : {"slow", "done"}) {
+        node_.answers("GET /v1/backup/tasks/" + id, R"({"saved": [)" + first + "]}");
+    }
+    node_.answers("GET /v1/backup/tasks/done",
+                  R"({"result": {"backups": [)" + first +
+                      R"(, {"volume": "b.0", "id": "2", "time": "T"}]}})");
+    EXPECT_EQ(run({"backup", "now", "--timeout", "2s"}).out, line);
+    EXPECT_EQ(run({"backup", "now"}).out, line + "saved b.0: backup 2 of T\n");
+}
+
 TEST_F(VolumeCommands, AMoveFailsIfTheReplicaDoesNotBecomeHealthy) {
     accepts_move();
     lists(R"({"node": "n2", "node_id": "2222",

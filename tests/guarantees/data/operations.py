@@ -42,6 +42,22 @@ def scale(run, project, _draw):
         run.shoal("scale", "-d", f"{project.job}=1")
 
 
+@action()
+def restart_member(run, project, _draw):
+    with run.restarting(project):
+        run.shoal("restart", f"{project.job}.0")
+
+
+@action(storage("named", "anonymous"), lambda _, project: not project.settings.reader, weight=0.5)
+def empty_member(run, project, _draw):
+    """The checks still look for the earlier records, which must be in a kept copy."""
+    earlier = set(project.checker().current.records)
+    project.checker().allow_older()
+    with run.restarting(project):
+        run.shoal("restart", "--empty", "-y", f"{project.job}.0")
+    assert not earlier & project.checker().current.records, f"True listing: {project.name} was not emptied"
+
+
 @action(storage("named", "host"))
 def down_and_up(run, project, _draw):
     run.shoal("down", "-y", "-p", project.name)

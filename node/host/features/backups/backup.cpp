@@ -132,8 +132,8 @@ public:
             records_[backup.volume].time = time_;
             report.add(backup);
         }
-        if (plan_.unscheduled) {
-            report.note("no job asks for backups of " + plan_.unscheduled->name +
+        if (!plan_.options.enabled) {
+            report.note("no job asks for backups of " + plan_.volumes.front().name +
                         ", so this one is neither repeated nor pruned");
         }
         done = test_and_prune();
@@ -142,7 +142,7 @@ public:
     }
 
     void remove_unscheduled_copy() const {
-        if (plan_.unscheduled) (void)copier::remove_copy(local_copy());
+        if (!plan_.options.enabled) (void)copier::remove_copy(local_copy());
     }
 
 private:
@@ -164,7 +164,7 @@ private:
             });
         });
         if (!is_sound) return fail(is_sound.error());
-        may_prune_ = *is_sound && !plan_.unscheduled;
+        may_prune_ = *is_sound && plan_.options.enabled;
         Result<void> done;
         for (const auto& id : plan_.volumes) {
             if (done) done = check_no_mounts_below(volumes::path_of(volume_root_, id));
@@ -332,7 +332,7 @@ Result<json> back_up(const Task& task) {
     Report report;
     for (const auto& plan : *all) {
         Task one = task;
-        one.volume = job::to_string(plan.unscheduled.value_or(plan.volumes.front()));
+        one.volume = job::to_string(plan.volumes.front());
         if (!task.here) {
             report.add(placement::show_volumes(plan.volumes),
                        task.worker->run_at(plan.holder, "now", {{"volume", one.volume}}));

@@ -26,7 +26,7 @@ bool is_asked_for(const placement::View& view, const VolumeId& id) {
 Plan plan_around(const placement::View& view, const NodeId& holder, const VolumeId& volume) {
     Plan plan{.holder = holder};
     for (const auto& id : placement::group_around(view, holder, volume)) {
-        (id != volume && is_excluded(view, id) ? plan.excluded : plan.volumes).push_back(id);
+        (is_excluded(view, id) ? plan.excluded : plan.volumes).push_back(id);
     }
     for (const auto& id : plan.volumes) {
         plan.lineages.push_back(view.volumes.at(id).at(holder).since);
@@ -42,6 +42,15 @@ Plan plan_around(const placement::View& view, const NodeId& holder, const Volume
         merged.keep_monthly = std::max(merged.keep_monthly, spec->backup.keep_monthly);
         merged.from = std::min(merged.from, spec->backup.from);
     }
+    return plan;
+}
+
+// An excluded volume is saved alone, so that the backups of its group do not depend on it.
+Plan unscheduled_plan(const placement::View& view, const NodeId& holder, const VolumeId& id) {
+    Plan plan{
+        .holder = holder, .volumes = {id}, .lineages = {view.volumes.at(id).at(holder).since}};
+    if (!is_excluded(view, id)) plan = plan_around(view, holder, id);
+    plan.max_pause_ms = placement::standby_options(view, plan.volumes).max_pause_ms;
     return plan;
 }
 
@@ -112,9 +121,7 @@ std::vector<Plan> requested_plans(const placement::View& view, const std::string
         const auto holder = view.holder(id);
         if (!is_named(id, volume) || !holder || std::ranges::any_of(out, saves_it)) continue;
         if (!entry.second.at(*holder).used) continue;
-        Plan& plan = out.emplace_back(plan_around(view, *holder, id));
-        plan.unscheduled = id;
-        if (!plan.options.enabled) plan.max_pause_ms = job::StandbyOptions{}.max_pause_ms;
+        out.push_back(unscheduled_plan(view, *holder, id));
     }
     return out;
 }

@@ -27,7 +27,6 @@ struct Plan {
     std::vector<WallTime> lineages{};  // VolumeRecord::since of each of `volumes`
     job::BackupOptions options{};      // the longest retention and the safest source of its jobs
     std::uint32_t max_pause_ms = 0;
-    std::optional<VolumeId> unscheduled{};  // a volume that only a request has asked for
 
     // Names the local copy. It changes when a volume is added, removed or replaced.
     [[nodiscard]] std::string key() const;
@@ -44,7 +43,8 @@ struct Plan {
 // The groups of all nodes, or only those that save a volume of that name.
 [[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});
 
-// The same, but a named volume is saved with its group even if no job asks for that.
+// The same, but a named volume is saved even if no job asks for that. `options.enabled` is false
+// then.
 [[nodiscard]] std::vector<Plan> requested_plans(const placement::View& view,
                                                 const std::string& volume);
 
