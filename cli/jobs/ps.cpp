@@ -28,6 +28,10 @@ std::vector<Replica> those_of(Context& context, const std::vector<Replica>& slot
 // The replicas of a job, or of whatever else has this name.
 Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& word) {
     if (word.empty()) return fetch_slots(context.client, "list the replicas");
+    if (names_replica(context, word)) {
+        return find_replica(context, replica_or_pod(context, word), "list replica '" + word + "'")
+            .map([](const Replica& one) { return std::vector<Replica>(1, one); });
+    }
     const auto job = job_word(word);
     const auto answer = fetch_job(context.client, job, "list the replicas of '" + word + "'");
     if (answer) return slots_of(*answer);
@@ -39,10 +43,26 @@ Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& wo
     return failed(answer.error());
 }
 
+// Adds the replicas that their jobs no longer want, but that still run for their callers.
+std::vector<Replica> with_lingering(Context& context, std::vector<Replica> slots,
+                                    const std::string& word) {
+    if (!context.talkative() || names_replica(context, word)) return slots;
+    const auto ending = received_list<Replica>(
+        context.client.call({.path = "/v1/slots", .query = {{"ending", "1"}}}));
+    for (const auto& one : ending.value_or(std::vector<Replica>{})) {
+        if (one.detail.code.cause != Cause::Lingering || !is_set(one.json, "reachable")) continue;
+        const auto last = std::ranges::find(slots.rbegin(), slots.rend(), one.job, &Replica::job);
+        if (last != slots.rend() || word.empty() || one.job.starts_with(word + "/"))
+            slots.insert(last.base(), one);
+    }
+    return slots;
+}
+
 Outcome<View> replicas_view(Context& context, const std::string& job) {
     auto slots = slots_from(context, job);
     if (!slots) return failed(slots.error());
-    return View{json_of(*slots), names_of(*slots), replica_table(context, *slots), {}};
+    const auto table = replica_table(context, with_lingering(context, *slots, job));
+    return View{json_of(*slots), names_of(*slots), table, {}};
 }
 
 }  // namespace
@@ -56,7 +76,7 @@ void add_ps_command(Program& program) {
             return show(context, [&](Context& c) { return replicas_view(c, *job); });
         },
         {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME", *job, "job, service or project (default: all jobs)");
+    command.add_option("NAME", *job, "job, service, project or replica (default: all jobs)");
     command.add_flag("-a,--all", *all, "include replicas that have exited, which is the default");
 }
 
