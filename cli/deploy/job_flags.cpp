@@ -203,6 +203,14 @@ Result<Json> swap_limit(const std::string& word) {
     return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, such as 64MiB or 2g");
 }
 
+// Turns "/dev/sda:1mb" into "/dev/sda:1048576".
+Result<Json> disk_byte_rate(const std::string& word) {
+    const auto size_at = word.rfind(':') + 1;
+    const auto bytes = api::parse_memory(word.substr(size_at));
+    if (bytes) return Json(word.substr(0, size_at) + std::to_string(*bytes));
+    return fail(Errc::Malformed, "'" + word + "' is not a disk and a size, such as /dev/sda:10mb");
+}
+
 // Docker's names of restart policies mean what they mean in a Compose file.
 Result<Json> restart_policy(const std::string& word) {
     return Json(word == "unless-stopped" ? "always" : word == "no" ? "never" : word);
@@ -250,6 +258,7 @@ struct JobFlags::Collector {
                          .read = std::move(read)});
         auto& flag = flags.back();
         if (flag.member == "memswap_limit") flag.read = one(swap_limit).read;
+        if (flag.member.ends_with("_bps")) flag.read = each(disk_byte_rate).read;
         if (flag.member == "restart") {
             flag.read = one(restart_policy).read;
             flag.words.insert(flag.words.end(), {"unless-stopped", "no"});

@@ -50,15 +50,6 @@ void queue_writes(auto& errands, std::vector<store::Write> writes) {
     }
 }
 
-bool completes_devices_of_pod(const placement::View& view, const placement::HostDevices& now) {
-    return view.devices && std::ranges::any_of(view.jobs, [&](const auto& item) {
-               const auto& spec = item.second.spec;
-               if (!spec || !job::is_pod(spec->container)) return false;
-               const auto devices = job::devices_of(spec->container);
-               return !lacking(*view.devices, devices).empty() && lacking(now, devices).empty();
-           });
-}
-
 }  // namespace
 
 Agent::Agent(Identity identity, const Config& config, Random random, const Signer& signer,
@@ -466,8 +457,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         publish_facts();
     }
     if (!told.devices) return;
-    if (placement_.view().is_helped_by(*told.devices) ||
-        completes_devices_of_pod(placement_.view(), *told.devices)) {
+    if (placement_.view().is_helped_by(*told.devices)) {
         ++facts_.devices_came;
         publish_facts();
     }

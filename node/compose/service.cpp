@@ -6,6 +6,7 @@
 #include "node/base/no_words.h"
 #include "node/compose/batch.h"
 #include "node/compose/companions.h"
+#include "node/compose/device_limits.h"
 #include "node/compose/fields/environment.h"
 #include "node/compose/fields/health.h"
 #include "node/compose/fields/on_change.h"
@@ -142,6 +143,7 @@ public:
         }
         container_.process =
             read_process(member_, container_.need.memory_bytes, out_.privileges, problems_);
+        read_device_limits(from_, around_.ignored, out_, problems_);
         if (container_.process.host_network) listen_on_the_host();
         read_what_is_mounted();
         out_.job.naming = read_names(member_, around_.project, problems_);

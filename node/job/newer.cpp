@@ -60,6 +60,17 @@ void add_newer_routes(std::uint32_t level, const Spec& spec, std::vector<std::st
         out.emplace_back("move_sticky");
 }
 
+void add_newer_containers(std::uint32_t level, const Spec& spec, std::vector<std::string>& out) {
+    if (level < kReservationLevel) return;  // Lower levels know no additional containers.
+    for (const PodContainer& container : spec.container.containers) {
+        Spec alone;
+        alone.container.process = container.process;
+        for (const auto& name : members_above(level, alone)) {
+            out.push_back("containers." + name);
+        }
+    }
+}
+
 void add_newer_mounts(const std::vector<Mount>& mounts, std::vector<std::string>& out) {
     const auto is_scratch = [](const Mount& mount) { return mount.kind == MountKind::Scratch; };
     const auto has_subpath = [](const Mount& mount) { return !mount.subpath.empty(); };
@@ -107,6 +118,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         add_newer_names_and_constraints(spec, out);
     }
     add_newer_routes(level, spec, out);
+    add_newer_containers(level, spec, out);
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
         out.emplace_back("port range");

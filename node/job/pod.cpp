@@ -1,6 +1,7 @@
 #include "node/job/pod.h"
 
 #include "node/base/ascii.h"
+#include "node/job/device_limits.h"
 
 #include <algorithm>
 #include <set>
@@ -81,8 +82,10 @@ bool needs_privilege(const Template& pod) {
 
 std::vector<std::string> devices_of(const Template& pod) {
     auto out = pod.process.devices;
+    append_new_items(out, limited_disks(pod.process));
     for (const PodContainer& container : pod.containers) {
         append_new_items(out, container.process.devices);
+        append_new_items(out, limited_disks(container.process));
     }
     return out;
 }
@@ -178,7 +181,7 @@ Result<void> validate_pod(const Spec& spec) {
             return fail(Errc::Malformed, where + fault);
         }
     }
-    if (is_pod(pod) && devices_of(pod).size() > kProcessListMax) {
+    if (devices_of(pod).size() > kProcessListMax) {
         return fail(Errc::TooLarge,
                     "containers: more than " + std::to_string(kProcessListMax) + " devices in all");
     }

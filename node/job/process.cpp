@@ -1,9 +1,11 @@
 #include "node/job/process.h"
 
 #include "node/job/device.h"
+#include "node/job/device_limits.h"
 #include "node/job/words.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 namespace shoal::job {
@@ -19,6 +21,14 @@ bool has(const std::vector<std::string>& list, std::string_view word) {
 Result<void> bad(std::string_view member, const std::string& value, std::string_view allowed) {
     return fail(Errc::Malformed, "process." + std::string{member} + ": '" + value.substr(0, 64) +
                                      "' is not valid; expected " + std::string{allowed});
+}
+
+auto process_lists(const ProcessWish& wish) {
+    return std::to_array({&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs,
+                          &wish.extra_hosts, &wish.dns, &wish.dns_search, &wish.dns_opt,
+                          &wish.devices, &wish.device_cgroup_rules, &wish.blkio_weight_device,
+                          &wish.device_read_bps, &wish.device_write_bps, &wish.device_read_iops,
+                          &wish.device_write_iops});
 }
 
 bool is_extra_host(std::string_view text) {
@@ -101,6 +111,25 @@ Result<void> validate_kernel(const ProcessWish& wish) {
     return {};
 }
 
+Result<void> validate_device_limits(const ProcessWish& wish) {
+    for (const auto& rule : wish.device_cgroup_rules) {
+        if (!parse_device_rule(rule)) return bad("device_cgroup_rules", rule, kDeviceRuleForm);
+    }
+    const auto weight = wish.blkio_weight;
+    if (weight != 0 && (weight < kIoWeightMin || weight > kIoWeightMax)) {
+        return bad("blkio_weight", std::to_string(weight), "10 to 1000");
+    }
+    for (const DiskSetting& setting : kDiskSettings) {
+        for (const auto& text : wish.*setting.list) {
+            if (parse_disk_limit(setting, text)) continue;
+            return bad(setting.name, text,
+                       "/dev/DISK:N, with N from " + std::to_string(setting.min) + " to " +
+                           std::to_string(setting.max));
+        }
+    }
+    return {};
+}
+
 Result<void> validate_network(const ProcessWish& wish) {
     for (const auto& one : wish.extra_hosts) {
         if (!is_extra_host(one))
@@ -154,9 +183,7 @@ bool is_apparmor_profile(std::string_view name) {
 }
 
 Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
-    for (const auto* list :
-         {&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs, &wish.extra_hosts, &wish.dns,
-          &wish.dns_search, &wish.dns_opt, &wish.devices}) {
+    for (const auto* list : process_lists(wish)) {
         if (list->size() > kProcessListMax) {
             return fail(Errc::TooLarge, "process: a list has more than 128 entries");
         }
@@ -164,8 +191,8 @@ Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
     if (wish.sysctls.size() > kProcessListMax) {
         return fail(Errc::TooLarge, "process.sysctls: more than 128 entries");
     }
-    for (const auto check :
-         {validate_identity, validate_capabilities, validate_kernel, validate_network}) {
+    for (const auto check : {validate_identity, validate_capabilities, validate_kernel,
+                             validate_device_limits, validate_network}) {
         if (auto good = check(wish); !good) return good;
     }
     return validate_sizes(wish, memory);
@@ -173,9 +200,7 @@ Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
 
 std::size_t text_of(const ProcessWish& wish) {
     std::size_t out = wish.user.size() + wish.working_dir.size() + wish.apparmor.size();
-    for (const auto* list :
-         {&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs, &wish.extra_hosts, &wish.dns,
-          &wish.dns_search, &wish.dns_opt, &wish.devices}) {
+    for (const auto* list : process_lists(wish)) {
         for (const auto& item : *list) {
             out += item.size();
         }
@@ -216,6 +241,9 @@ std::vector<std::string> reach_of(const ProcessWish& wish) {
     if (wish.oom_score_adj < 0) out.emplace_back("others are killed first");
     for (const auto& device : wish.devices) {
         out.push_back("device " + device);
+    }
+    for (const auto& rule : wish.device_cgroup_rules) {
+        out.push_back("devices " + rule);
     }
     for (const auto& one : capabilities_of(wish)) {
         if (!wish.privileged && !stays_inside(one)) out.push_back("capability " + one);

@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/base/mutant.h"
+#include "node/job/pod.h"
 #include "placement/model/image_group.h"
 
 namespace shoal::placement {
@@ -303,7 +304,7 @@ std::string View::order_key(const std::string& job) const {
 bool View::is_helped_by(const HostDevices& now) const {
     return devices && std::any_of(jobs.begin(), jobs.end(), [&](const auto& job) {
                if (!job.second.spec) return false;
-               const auto& wishes = job.second.spec->container.process.devices;
+               const auto wishes = job::devices_of(job.second.spec->container);
                return !lacking(*devices, wishes).empty() && lacking(now, wishes).empty();
            });
 }

@@ -301,7 +301,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.oom_kill_disable", Treatment::Refused, "a container that exceeds its memory limit is always killed", "false"},
     {"services.*.oom_score_adj", Treatment::Honoured},
     {"services.*.pids_limit", Treatment::Honoured},
-    {"services.*.blkio_config.**", Treatment::NotYet, "block I/O limits are not implemented"},
+    {"services.*.blkio_config.**", Treatment::Honoured},
     {"services.*.shm_size", Treatment::Honoured},
     {"services.*.ulimits.**", Treatment::Honoured},
 
@@ -314,7 +314,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.security_opt.[]", Treatment::Refused, "custom seccomp profiles and SELinux labels cannot be set", "no-new-privileges|no-new-privileges:true|no-new-privileges=true|no-new-privileges:false|no-new-privileges=false|apparmor:*|apparmor=*|label:disable|label=disable|seccomp:unconfined|seccomp=unconfined"},
     {"services.*.sysctls.**", Treatment::Honoured},
     {"services.*.devices.**", Treatment::Honoured},
-    {"services.*.device_cgroup_rules.**", Treatment::NotYet, "device cgroup rules are not implemented; list each device under 'devices'"},
+    {"services.*.device_cgroup_rules.**", Treatment::Honoured},
     {"services.*.gpus.**", Treatment::Honoured},
     {"services.*.cgroup", Treatment::Refused, "the node manages the cgroups", "private"},
     {"services.*.cgroup_parent", Treatment::Refused, "the node manages the cgroups"},

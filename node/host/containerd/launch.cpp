@@ -14,6 +14,7 @@
 #include "node/host/oci/cgroup_parent.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/device.h"
+#include "node/job/device_limits.h"
 #include "node/job/docker_socket.h"
 #include "node/job/words.h"
 
@@ -135,6 +136,9 @@ Result<oci::SpecWish> with_mounts(const Site& site, const placement::StartContai
     auto devices = oci::devices_named(wished.devices);
     if (!devices) return fail(devices.error());
     wish.devices = wished.privileged ? oci::host_devices() : std::move(*devices);
+    auto disks = oci::disks_named(job::limited_disks(wished));
+    if (!disks) return fail(disks.error());
+    wish.disks = std::move(*disks);
     auto files = write_files(site, wish.id, request.container);
     if (!files) return fail(files.error());
     wish.files = std::move(*files);

@@ -89,4 +89,22 @@ Result<std::vector<Device>> devices_named(const std::vector<std::string>& wishes
     return out;
 }
 
+Result<std::vector<Device>> disks_named(const std::vector<std::string>& paths) {
+    std::vector<Device> out;
+    for (const auto& path : paths) {
+        std::error_code error;
+        auto disk = device_at(fs::canonical(path, error).string());
+        if (!disk || !disk->block) {
+            return fail(Errc::NotFound, path + " on this node is not a block device");
+        }
+        const auto number = std::to_string(disk->major) + ":" + std::to_string(disk->minor);
+        if (fs::exists("/sys/dev/block/" + number + "/partition", error)) {
+            return fail(Errc::Malformed, path + " is a partition; I/O limits need the whole disk");
+        }
+        disk->path = path;
+        out.push_back(std::move(*disk));
+    }
+    return out;
+}
+
 }  // namespace shoal::host::oci

@@ -6,6 +6,7 @@
 #include "node/host/oci/process.h"
 #include "node/host/oci/seccomp.h"
 #include "node/host/oci/spec_mounts.h"
+#include "node/job/device_limits.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -114,19 +115,47 @@ Json mounts(const SpecWish& wish) {
     return out;
 }
 
+Json device_cgroup(const SpecWish& wish) {
+    const auto& wished = wish.container.process;
+    auto out = Json::array();
+    out.push_back({{"allow", wished.privileged}, {"access", "rwm"}});
+    if (wished.privileged) return out;
+    const auto allow = [&](const job::DeviceRule& rule) {
+        out.push_back({{"allow", true}, {"type", std::string{rule.type}}, {"access", rule.access}});
+        if (rule.major) out.back()["major"] = *rule.major;
+        if (rule.minor) out.back()["minor"] = *rule.minor;
+    };
+    for (const auto& one : wish.devices) {
+        allow({one.block ? 'b' : 'c', one.major, one.minor, one.access});
+    }
+    for (const auto& text : wished.device_cgroup_rules) {
+        if (const auto rule = job::parse_device_rule(text)) allow(*rule);
+    }
+    return out;
+}
+
+Json block_io(const SpecWish& wish) {
+    const auto& wished = wish.container.process;
+    auto out = Json::object();
+    if (wished.blkio_weight != 0) out["weight"] = wished.blkio_weight;
+    for (const auto& setting : job::kDiskSettings) {
+        for (const auto& text : wished.*setting.list) {
+            const auto limit = job::parse_disk_limit(setting, text).value_or(job::DiskLimit{});
+            const auto disk = std::ranges::find(wish.disks, limit.path, &Device::path);
+            if (disk == wish.disks.end()) continue;
+            out[setting.oci_name].push_back({{"major", disk->major},
+                                             {"minor", disk->minor},
+                                             {setting.number_name, limit.number}});
+        }
+    }
+    return out;
+}
+
 Json resources(const SpecWish& wish) {
     const auto& wished = wish.container.process;
     const auto pids = wished.pids_limit != 0 ? wished.pids_limit : std::uint64_t{kPidsMax};
-    Json out = {{"devices", {{{"allow", wished.privileged}, {"access", "rwm"}}}},
-                {"pids", {{"limit", pids}}}};
-    for (const auto& one : wish.devices) {
-        if (wished.privileged) break;
-        out["devices"].push_back({{"allow", true},
-                                  {"type", one.block ? "b" : "c"},
-                                  {"major", one.major},
-                                  {"minor", one.minor},
-                                  {"access", one.access}});
-    }
+    Json out = {{"devices", device_cgroup(wish)}, {"pids", {{"limit", pids}}}};
+    if (auto limits = block_io(wish); !limits.empty()) out["blockIO"] = std::move(limits);
     const auto& need = wish.container.need;
     if (need.memory_bytes != 0) {
         const auto limit = std::min<std::uint64_t>(need.memory_bytes, INT64_MAX);
@@ -279,6 +308,7 @@ HostFacts detect_host(const std::string& cgroups, const std::string& processors)
     out.swap_accounting =
         out.unified ? !lacks_swap(cgroups)
                     : fs::exists(cgroups + "/memory/memory.memsw.limit_in_bytes", ignored);
+    out.io_weights = out.unified || fs::exists(cgroups + "/blkio/blkio.bfq.io_serviced", ignored);
     for (const auto& folder : folders_in(processors)) {
         auto sensor = folder + "/thermal_throttle";
         if (fs::exists(sensor, ignored)) out.sensors.push_back(std::move(sensor));
@@ -318,6 +348,12 @@ Result<std::string> make_spec(const SpecWish& wish) {
         return fail(Errc::Malformed, "neither the job nor the image names a program to run");
     }
     if (const auto fit = check_switches(wish); !fit) return fail(fit.error());
+    const auto& wished = wish.container.process;
+    if (!wish.host.io_weights &&
+        (wished.blkio_weight != 0 || !wished.blkio_weight_device.empty())) {
+        return fail(Errc::Malformed,
+                    "block I/O weights need the BFQ scheduler, which this node has not loaded");
+    }
     Json spec = {{"ociVersion", "1.0.2"},
                  {"process", process_section(wish, std::move(words))},
                  {"root", {{"path", "rootfs"}, {"readonly", wish.container.process.read_only}}},
