@@ -1,7 +1,8 @@
-// The annotation `x-shoal`, which holds the keys for standbys, backups and `linger` of a Compose
-// service.
+// The annotation `x-shoal`, which holds the keys for standbys, backups, `linger` and `ulimits` of a
+// Compose service.
 #include "node/compose/protection.h"
 
+#include "node/compose/fields/process.h"
 #include "node/compose/yaml/reading.h"
 #include "node/compose/yaml/yaml.h"
 #include "node/manifests/workload.h"
@@ -11,9 +12,21 @@
 namespace shoal::manifests {
 namespace {
 
-void read_protection_settings(const Value& settings, compose::Service& out, Report& report) {
+// Kubernetes has no field for these limits. They apply to every container of the pod.
+void read_pod_ulimits(const Value& ulimits, compose::Service& out, Report& report) {
+    compose::Member service{out.name, {}, Value{Value::Kind::Map, {}}};
+    service.value.members.push_back({"ulimits", {}, ulimits});
+    auto& pod = out.job.container;
+    pod.process.ulimits =
+        compose::read_process(service, 0, out.privileges, report.problems).ulimits;
+    for (auto& container : pod.containers) {
+        container.process.ulimits = pod.process.ulimits;
+    }
+}
+
+void read_protection_settings(Value settings, compose::Service& out, Report& report) {
     const Field field{report, settings, {"its value"}, {}};
-    field.accept_keys("standby backup");
+    field.accept_keys("standby backup ulimits");
     const auto policy = field["on_volume_node_loss"].choice("wait recreate standby");
     if (policy == "recreate") out.job.on_volume_loss = job::OnVolumeLoss::Recreate;
     if (policy == "standby") out.job.on_volume_loss = job::OnVolumeLoss::Standby;
@@ -25,6 +38,8 @@ void read_protection_settings(const Value& settings, compose::Service& out, Repo
     }
     report.report_unknown_keys();
     if (!report.problems.empty()) return;
+    read_pod_ulimits(compose::at(settings, "ulimits"), out, report);
+    std::erase_if(settings.members, [](const auto& one) { return one.key == "ulimits"; });
     compose::check_keys(settings, {"services", out.name, "x-shoal"}, report.problems);
     Value keys{Value::Kind::Map, {}};
     keys.members.push_back({"x-shoal", {}, settings});
@@ -52,8 +67,9 @@ void read_protection_annotation(Workload& workload) {
         annotation.error(problem.what);
     }
     const auto& mounts = workload.service.job.container.mounts;
-    const bool protects =
-        std::ranges::any_of(settings->members, [](const auto& one) { return one.key != "linger"; });
+    const bool protects = std::ranges::any_of(settings->members, [](const auto& one) {
+        return one.key != "linger" && one.key != "ulimits";
+    });
     if (protects && std::ranges::count(mounts, job::MountKind::Volume, &job::Mount::kind) == 0) {
         annotation.warn("the pod mounts no claim whose data shoal stores");
     }
