@@ -1,5 +1,8 @@
 #include "cli/deploy/project_upgrade.h"
 
+#include "cli/text/text.h"
+#include "node/api/quantities.h"
+#include "node/compose/mounts.h"
 #include "node/compose/render.h"
 #include "node/job/image_volumes.h"
 
@@ -7,6 +10,7 @@
 #include <string>
 
 namespace shoal::cli {
+namespace {
 
 Json with_released_modes(Json job, const compose::Project& project,
                          const std::vector<Job>& existing, const Digests& digests) {
@@ -32,6 +36,34 @@ Json with_released_modes(Json job, const compose::Project& project,
     const bool stays =
         steps && steps->front().kind != Step::Kind::Create && !changes_containers(steps->front());
     return stays ? released : job;
+}
+
+}  // namespace
+
+Json with_released_copies(Context& context, Json job, const compose::Project& project,
+                          const std::vector<Job>& existing, const Digests& digests) {
+    auto released = job;
+    released["mounts"] = Json::array();
+    std::vector<std::string> directories;
+    for (const Json& mount : items_at(job, "mounts")) {
+        if (is_set(mount, "read_only") &&
+            text_at(mount, "mode") == api::octal(compose::kEmptyDirectoryMode)) {
+            directories.push_back(text_at(mount, "target"));
+        } else {
+            released["mounts"].push_back(mount);
+        }
+    }
+    if (directories.empty()) return with_released_modes(std::move(job), project, existing, digests);
+    released = with_released_modes(std::move(released), project, existing, digests);
+    const auto steps =
+        plan_project(std::vector<Json>(1, released), existing, digests, project.name);
+    if (!steps || steps->front().kind == Step::Kind::Create || replaces_containers(steps->front()))
+        return job;
+    warn(context,
+         steps->front().name +
+             " gets its empty directories with the next change that replaces its containers: " +
+             join(directories, ", "));
+    return released;
 }
 
 Json with_released_cpus(Json job, const std::vector<Job>& existing) {

@@ -9,10 +9,10 @@
 namespace shoal::cli {
 
 // Releases gave every copied file to root, with mode 0444 or 0555. For a file that everybody may
-// read, that grants the same access as its own mode. So `job` stays that way until something else
-// replaces its containers.
-[[nodiscard]] Json with_released_modes(Json job, const compose::Project& project,
-                                       const std::vector<Job>& existing, const Digests& digests);
+// read, that grants the same access as its own mode. They also left out empty subdirectories. `job`
+// stays that way until something else replaces its containers.
+[[nodiscard]] Json with_released_copies(Context& context, Json job, const compose::Project& project,
+                                        const std::vector<Job>& existing, const Digests& digests);
 
 // Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
 [[nodiscard]] Json with_released_cpus(Json job, const std::vector<Job>& existing);

@@ -32,18 +32,21 @@ fs::path full_path(const fs::path& folder) {
     return error ? folder : out;
 }
 
-// The files in a folder and in those below it. More than one job can have are too many.
+// See compose::FolderReader. More files than one job can have are too many.
 Result<std::vector<std::string>> files_below(const fs::path& folder) {
     std::vector<std::string> out;
+    std::size_t files = 0;
     std::error_code error;
     fs::recursive_directory_iterator at{folder, error};
     for (const fs::recursive_directory_iterator end; !error && at != end; at.increment(error)) {
+        auto name = at->path().lexically_relative(folder).string();
         if (at->is_directory(error)) {
             if (at->is_symlink(error)) return fail(Errc::Refused, "a link to another directory");
+            if (fs::is_empty(at->path(), error)) out.push_back(name + "/");
             continue;
         }
-        if (out.size() == job::kFilesMax) return fail(Errc::TooLarge, "too many files");
-        out.push_back(at->path().lexically_relative(folder).string());
+        if (++files > job::kFilesMax) return fail(Errc::TooLarge, "too many files");
+        out.push_back(std::move(name));
     }
     if (error) return fail(Errc::Io, error.message());
     std::sort(out.begin(), out.end());

@@ -98,9 +98,41 @@ public:
             docker_socket(flag.mark, socket);
     }
 
+    // Adds the empty subdirectories of the copies, except where they would hide another mount.
+    void add_empty_directories(std::vector<std::string> targets) {
+        for (const Mount& mount : out_.mounts) {
+            targets.push_back(plain_path(mount.target));
+        }
+        for (const EmptyDirectory& directory : empty_directories_) {
+            const auto collides = [&](const std::string& target) {
+                return target.size() > directory.root.size() && overlap(target, directory.path);
+            };
+            if (std::ranges::any_of(targets, collides)) continue;
+            // The other containers of a pod, and the volumes of the image, need mounts too.
+            if (out_.mounts.size() >= job::kMountsMax / 2) {
+                out_.remarks.push_back(
+                    {directory.mark,
+                     "volumes: there are too many empty directories, so those from " +
+                         shown(directory.path) +
+                         " on are left out; put a file into those that are needed"});
+                return;
+            }
+            out_.mounts.push_back({.kind = MountKind::Tmpfs,
+                                   .target = directory.path,
+                                   .read_only = true,
+                                   .mode = kEmptyDirectoryMode});
+        }
+    }
+
     Mounts take() { return std::move(out_); }
 
 private:
+    struct EmptyDirectory {
+        Mark mark{};
+        std::string root{};  // the target of the copied directory
+        std::string path{};
+    };
+
     void short_form(const Value& item, const std::string& text) {
         const auto first = text.find(':');
         if (first == std::string::npos) {
@@ -359,6 +391,9 @@ private:
                         .read_only = true,
                         .mode = 0755});
         }
+        for (auto& path : handed->empty_directories) {
+            empty_directories_.push_back({mark, plain_path(mount.target), std::move(path)});
+        }
         std::move(handed->files.begin(), handed->files.end(), std::back_inserter(out_.files));
         return true;
     }
@@ -392,6 +427,7 @@ private:
     Path path_{};
     bool says_writable_ = false;  // what is being read, in so many words
     HandingOver handing_over_;
+    std::vector<EmptyDirectory> empty_directories_{};
     Mounts out_{};
 };
 
@@ -401,6 +437,11 @@ Mounts read_mounts(const Value& service, const MountPlace& place, Problems& prob
     MountReader reader{place, problems};
     reader.volumes(at(service, "volumes"));
     reader.api_socket(at(service, "use_api_socket"));
+    auto tmpfs = read_texts(at(service, "tmpfs"), "tmpfs", problems);
+    for (auto& text : tmpfs) {
+        text = plain_path(text.substr(0, text.find(':')));
+    }
+    reader.add_empty_directories(std::move(tmpfs));
     return reader.take();
 }
 

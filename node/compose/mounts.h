@@ -28,6 +28,9 @@ struct MountPlace {
     const std::vector<Path>& as_before;    // see first_release_paths()
 };
 
+// An empty subdirectory of a copied directory is a read-only tmpfs with this mode.
+inline constexpr std::uint32_t kEmptyDirectoryMode = 0555;
+
 struct Mounts {
     std::vector<job::Mount> mounts{};
     std::vector<job::File> files{};  // of this machine, handed over as they are now

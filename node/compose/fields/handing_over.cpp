@@ -1,6 +1,7 @@
 #include "node/compose/fields/handing_over.h"
 
 #include "node/api/limits.h"
+#include "node/compose/fields/mount_sources.h"
 
 #include <utility>
 
@@ -31,15 +32,19 @@ std::optional<HandingOver::Handed> HandingOver::take(const job::Mount& mount) {
         out.files.push_back(std::move(*file));
     } else {
         const auto names = from_.list ? from_.list(mount.source) : fail(Errc::NotFound, "none");
-        if (!names || names->empty()) return std::nullopt;
+        if (!names) return std::nullopt;
         out.is_folder = true;
         for (const auto& name : *names) {
+            if (name.ends_with('/')) {
+                out.empty_directories.push_back(plain_path(mount.target + "/" + name));
+                continue;
+            }
             auto one = file_at(mount.source + "/" + name, mount.target + "/" + name);
             if (!one) return std::nullopt;
             out.files.push_back(std::move(*one));
         }
     }
-    if (!has_room(out.files)) return std::nullopt;
+    if (out.files.empty() || !has_room(out.files)) return std::nullopt;
     count_ += out.files.size();
     for (const auto& file : out.files) {
         bytes_ += file.content.size();

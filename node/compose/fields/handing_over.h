@@ -28,6 +28,7 @@ public:
     struct Handed {
         std::vector<job::File> files{};
         bool is_folder = false;
+        std::vector<std::string> empty_directories{};  // by their paths in the container
     };
 
     // What the mount's source is, if it may travel: it is there, and all of the service together
