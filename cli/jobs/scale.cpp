@@ -23,6 +23,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -83,6 +84,29 @@ Outcome<Exit> await_written(Context& context, const Written& done, bool detach, 
     return wait_until_settled(context, awaited, Ending::List);
 }
 
+// Docker Compose shares a volume between the replicas of a service, so its users expect that.
+Outcome<void> confirm_separate_volumes(Context& context, const ScaleWord& word) {
+    if (word.replicas < 2) return {};
+    const auto wanted = "scale job '" + word.name + "'";
+    const auto job = fetch_named_job(context, word.name, wanted);  // The write reports a failure.
+    if (!job || is_global(*job) || word.replicas <= job->replicas) return {};
+    // Members with their own host names, as those of a StatefulSet, are meant to have their own
+    // data.
+    if (text_at(member(job->json, "process"), "hostname").find("{{") != std::string::npos)
+        return {};
+    std::set<std::string> volumes;
+    for (const auto& mount : job->mounts) {
+        if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);
+    }
+    if (volumes.empty()) return {};
+    warn(context,
+         fmt::format("the replicas of {} do not share {}: each has its own volume, which is empty "
+                     "when new; for common files, use an NFS share or 'external: true'",
+                     job->name, join({volumes.begin(), volumes.end()}, ", ")));
+    if (!context.world.in_is_terminal || !context.world.err_is_terminal) return {};
+    return confirm(context, wanted, "add replicas with separate data");
+}
+
 Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
     auto texts = arguments.words;
     // "web 3" says it as well.
@@ -94,6 +118,9 @@ Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
         auto word = parse_scale(text);
         if (!word) return failed(word.error());
         words.push_back(std::move(*word));
+    }
+    for (const auto& word : words) {
+        if (auto sure = confirm_separate_volumes(context, word); !sure) return failed(sure.error());
     }
     Written done;
     for (const auto& word : words) {
