@@ -22,6 +22,7 @@ void add_commands(Program& program) {
     add_up_command(program);
     add_down_command(program);
     add_run_command(program);
+    add_run_service_command(program);
     add_services_command(program);
     add_service_commands(program);
     add_ps_command(program);

@@ -12,6 +12,8 @@
 #include "cli/jobs/ending.h"
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
+#include "node/compose/render.h"
+#include "node/job/one_off.h"
 
 #include <fmt/format.h>
 
@@ -126,8 +128,11 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     }
     const auto project = project_name(context, arguments.words);
     if (!project) return failed(project.error());
-    const auto existing = jobs_of_project(context, project->name);
+    auto existing = jobs_of_project(context, project->name);
     if (!existing) return failed(existing.error());
+    for (Job& one : *existing) {  // One-off jobs lack the label, so that `up` leaves them alone.
+        if (job::is_one_off(one.name)) one.labels[compose::kProjectLabel] = project->name;
+    }
     if (!project->folder.empty()) {
         const auto same = check_folder(*existing, project->name, project->folder);
         if (!same) return failed(same.error());

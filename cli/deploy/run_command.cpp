@@ -17,6 +17,7 @@
 #include "cli/gateway/deployed_routes.h"
 #include "cli/gateway/route_wait.h"
 #include "cli/images/pull.h"
+#include "cli/jobs/folder_project.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/port_text.h"
@@ -199,6 +200,12 @@ Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Mad
 }
 
 Outcome<Exit> run_job(Context& context, const RunWords& words) {
+    const bool is_bare = words.image.find_first_of(":/") == std::string::npos;
+    if (is_bare && is_service_of_folder(context, job_word(words.image))) {
+        warn(context, fmt::format("'{0}' is taken for an image; for the service with its variables "
+                                  "and volumes: shoal run-service {0} CMD",
+                                  words.image));
+    }
     auto job = prepare_job(context, words);
     if (!job) return failed(job.error());
     const bool waits_for_end = words.remove && !words.detach;

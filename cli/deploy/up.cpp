@@ -173,6 +173,8 @@ Outcome<void> prepare_release(Context& context, const ComposeFile& file, const U
     return {};
 }
 
+}  // namespace
+
 Outcome<Exit> up(Context& context, UpArguments arguments) {
     arguments.words = with_service_arguments(context, arguments.words);
     const auto file = load_for_up(context, arguments);
@@ -205,8 +207,6 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
         return failed(good.error());
     return release_steps(context, *file, arguments, steps);
 }
-
-}  // namespace
 
 void add_up_command(Program& program) {
     auto arguments = std::make_shared<UpArguments>();

@@ -26,6 +26,9 @@ struct UpArguments {
     CanaryFlags canary{};
 };
 
+// The whole command.
+Outcome<Exit> up(Context& context, UpArguments arguments);
+
 [[nodiscard]] std::string bringing_up(const ComposeFile& file);
 
 Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpArguments& arguments,

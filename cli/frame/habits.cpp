@@ -63,6 +63,7 @@ constexpr std::array kHabits = {
     Habit{"wait", "run, up and scale already wait for the job",
           "shoal run --rm IMAGE CMD (waits until it exits)"},
 
+    Habit{"compose run", {}, "shoal run-service SERVICE CMD"},
     Habit{"container prune", {}, "shoal rm web"},
     Habit{"context create", {}, "shoal context add NAME ssh://USER@HOST"},
     Habit{"context list", {}, "shoal context ls"},
@@ -104,6 +105,9 @@ constexpr std::string_view kNoInput = "a job cannot read the standard input of t
 constexpr std::string_view kPipe =
     "shoal run -d --name web IMAGE sleep 1d, then shoal exec -i web CMD < FILE (-it for a shell)";
 
+constexpr std::string_view kServiceShell =
+    "shoal run-service -d SERVICE sleep 1h, then shoal exec -it JOB sh";
+
 struct FlagHabit {
     std::string_view command{};
     Habit habit{};  // `word`: the flag
@@ -117,6 +121,8 @@ constexpr std::array kFlagHabits = {
     FlagHabit{"run",
               {"--network", "each project gets its own network automatically", "shoal up FILE"}},
     FlagHabit{"run", {"--gpus", {}, "--device nvidia.com/gpu=all"}},
+    FlagHabit{"run-service", {"-i", kNoInput, kServiceShell}},
+    FlagHabit{"run-service", {"-t", kNobodyThere, kServiceShell}},
     FlagHabit{"ps", {"--format", {}, "-o json, -o name"}},
     FlagHabit{"ps", {"--filter", {}, "shoal ps web"}},
 };

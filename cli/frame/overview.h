@@ -13,7 +13,7 @@ inline constexpr std::string_view kOverview =
   shoal ps                         list the replicas and their nodes
 
 Run and manage jobs
-  run, job                         run an image; manage JSON and scheduled jobs
+  run, run-service, job            run an image or a command; manage JSON jobs
   up, down, build, config          manage the services of a Compose file
   scale, stop, start, restart, rm  change or remove existing jobs
   pause, resume, promote, abort    hold, continue or end a release

@@ -10,10 +10,12 @@ namespace shoal::cli {
 std::vector<std::string> cut_tail(const CLI::App& command, std::vector<std::string>& words) {
     bool named = false;  // has the command's own name come?
     bool begun = false;  // has its first argument?
+    // In `docker compose run`, every word after the service is the container's.
+    const bool has_late_flags = command.get_name() != "run-service";
     for (std::size_t i = 0; i < words.size();) {
         const auto& word = words[i];
         const auto length = is_flag(word) ? length_of_flag(command, word) : 0;
-        if (length > 0) {
+        if (length > 0 && (has_late_flags || !begun)) {
             i += length;
         } else if (!named) {
             // A flag nobody knows is CLI11's to complain of.

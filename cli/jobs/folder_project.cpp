@@ -73,16 +73,25 @@ bool is_from_folder(Context& context, const ProjectName& project, const std::str
     return matches_files(context, *project.source, *job);
 }
 
+Outcome<ProjectName> project_of_folder(Context& context) {
+    const auto place = find_compose_files(context, {});
+    // Standard input belongs to the command.
+    const bool has_files = place && std::count(place->files.begin(), place->files.end(), "-") == 0;
+    return has_files ? project_name(context, {}) : Outcome<ProjectName>{};
+}
+
 }  // namespace
+
+bool is_service_of_folder(Context& context, const std::string& service) {
+    const auto source = project_of_folder(context).value_or(ProjectName{}).source;
+    return source && declares_service(*source, service);
+}
 
 std::vector<std::string> jobs_in_folder_project(Context& context,
                                                 const std::vector<std::string>& jobs,
                                                 const std::string& service) {
-    const auto place = find_compose_files(context, {});
     const auto variable = context.world.variable("COMPOSE_PROJECT_NAME");
-    // Standard input belongs to the command.
-    const bool has_files = place && std::count(place->files.begin(), place->files.end(), "-") == 0;
-    const auto project = has_files ? project_name(context, {}) : Outcome<ProjectName>{};
+    const auto project = project_of_folder(context);
     const bool of_manifests = project && project->source && has_manifests(*project->source);
     if (of_manifests && std::ranges::count(jobs, compose::job_name(project->name, service)) > 0) {
         return {compose::job_name(project->name, service)};

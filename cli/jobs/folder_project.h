@@ -16,4 +16,7 @@ namespace shoal::cli {
                                                               const std::vector<std::string>& jobs,
                                                               const std::string& service);
 
+// Whether this folder's Compose file declares the service. No node is asked.
+[[nodiscard]] bool is_service_of_folder(Context& context, const std::string& service);
+
 }  // namespace shoal::cli

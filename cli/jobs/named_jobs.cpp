@@ -6,6 +6,7 @@
 #include "cli/jobs/job.h"
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
+#include "node/job/one_off.h"
 
 #include <algorithm>
 #include <utility>
@@ -50,6 +51,7 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
         const auto wanted = verb + " '" + word + "'";
         auto meant = jobs_meant(context, jobs, job_word(word));
         remove_hook_jobs(meant, *answer);  // Restarting a project repeats no migration.
+        if (!job::is_one_off(word)) std::erase_if(meant, job::is_one_off);
         if (meant.empty()) {
             const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
             return failed({Exit::Failed, wanted,

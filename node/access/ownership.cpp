@@ -2,6 +2,7 @@
 
 #include "node/access/shared_names.h"
 #include "node/job/docker_socket.h"
+#include "node/job/one_off.h"
 #include "node/job/pod.h"
 #include "node/job/route_rules.h"
 #include "node/job/shares.h"
@@ -228,6 +229,9 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
     auto checked = check_job_name(grant, view, spec.name);
     if (checked && job::is_hook(spec)) {
         checked = check_job_name(grant, view, job::service_of_hook(spec));
+    }
+    if (checked && job::is_one_off(spec.name)) {  // It has the network access of its service.
+        checked = check_job_name(grant, view, job::service_of_one_off(spec.name));
     }
     if (checked) checked = check_host_access(grant, view, spec);
     if (checked) checked = check_mounted_secrets(grant, view, spec);

@@ -2,6 +2,8 @@
 
 #include "node/compose/pods.h"
 #include "node/job/docker_socket.h"
+#include "node/job/image_volumes.h"
+#include "node/job/one_off.h"
 #include "node/job/pod.h"
 
 #include <algorithm>
@@ -37,10 +39,6 @@ const char* verify_fault(const Project& project, const Service& service, const S
                "dependency";
     }
     return nullptr;
-}
-
-bool is_volume_of_replica(const job::Mount& mount) {
-    return mount.kind == job::MountKind::Volume && !mount.shared;
 }
 
 // The hooks with `per_replica` come last.
@@ -152,6 +150,41 @@ job::Template pre_start_container(const Service& service, const PreStartHook& ho
     out.process.privileged = out.process.privileged || hook.privileged;
     for (const auto& [name, value] : hook.process.environment) {
         out.environment[name] = value;
+    }
+    return out;
+}
+
+bool is_volume_of_replica(const job::Mount& mount) {
+    return mount.kind == job::MountKind::Volume && !mount.shared;
+}
+
+Service one_off_service(const Service& service, const PreStartHook& command, const std::string& id,
+                        bool is_running) {
+    constexpr std::uint32_t kKeptMs = 3'600'000;  // if no client removes it
+    Service out;
+    out.name = (service.name + std::string{job::kOneOffInfix}).append(id, 0, job::kOneOffDigits);
+    out.mark = service.mark;
+    out.pull_policy = service.pull_policy;
+    out.build = service.build;
+    out.privileges = service.privileges;
+    out.travelling = service.travelling;
+    out.job.constraints = service.job.constraints;
+    out.job.naming = service.job.naming;
+    mark_as_hook(out, job::HookKind::None, {});
+    out.job.on_partition = job::OnPartition::Keep;  // It must not run twice.
+    out.job.remove_after_ms = kKeptMs;
+    auto& container = out.job.container = pre_start_container(service, command);
+    container.labels[job::kImageVolumesLabel] = job::kScratchImageVolumes;
+    container.process.hostname = service.job.container.process.hostname;
+    container.process.tty = false;
+    container.process.stdin_open = false;
+    if (is_running) {  // The node of the volumes may have no room for a second reservation.
+        const auto within = [](auto limit, auto usual) {
+            return limit == 0 ? usual : std::min(limit, usual);
+        };
+        container.reservation = {
+            within(container.need.cpu_milli, job::kDefaultNeed.cpu_milli),
+            within(container.need.memory_bytes, job::kDefaultNeed.memory_bytes)};
     }
     return out;
 }

@@ -13,6 +13,13 @@ namespace shoal::compose {
 // Returns the service's container without what makes it a server, and with the hook's own settings.
 [[nodiscard]] job::Template pre_start_container(const Service& service, const PreStartHook& hook);
 
+[[nodiscard]] bool is_volume_of_replica(const job::Mount& mount);
+
+// Returns the one-off job (node/job/one_off.h) that runs `command` in the service's container.
+// `id` is random and hexadecimal. `is_running`: the service has replicas, which reserve its room.
+[[nodiscard]] Service one_off_service(const Service& service, const PreStartHook& command,
+                                      const std::string& id, bool is_running);
+
 // Checks what `x-shoal.verify` names, decides which of those services get no job of their own, and
 // adds remarks on the volumes of hooks. `named` are the services on the command line, and
 // `disabled` those whose profiles are not enabled.

@@ -1,6 +1,7 @@
 #include "placement/copies/holder.h"
 
 #include "node/base/mutant.h"
+#include "node/job/one_off.h"
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
@@ -184,7 +185,9 @@ void GroupHolder::maintain(CopyStep& step, GroupRecord& group, Progress& progres
     const View& view = step.view;
     const auto volumes = ids_of(group.volumes);
     const auto options = standby_options(view, volumes);
-    const bool is_unwanted = options.copies == 0 && !jobs_mounting(view, volumes).empty();
+    const bool is_unwanted =
+        options.copies == 0 &&
+        !std::ranges::all_of(jobs_mounting(view, volumes), job::is_one_off, &job::Spec::name);
     if (progress.unwanted.has_held(is_unwanted, step.now, kRegroupAfter) || options.copies != 0) {
         group.options = options;
     }

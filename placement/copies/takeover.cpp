@@ -1,6 +1,7 @@
 #include "placement/copies/takeover.h"
 
 #include "node/base/mutant.h"
+#include "node/job/one_off.h"
 #include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/volume_identity.h"
@@ -115,10 +116,13 @@ TakeoverVerdict judge_lost_directory(const TakeoverStep& step, const Published<G
 
 std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
     const auto volumes = ids_of(group.volumes);
-    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
+    // A one-off command neither causes a takeover nor prevents one.
+    const auto is_one_off = [](const job::Spec* spec) { return job::is_one_off(spec->name); };
+    if (std::ranges::all_of(replicas_mounting(view, volumes), is_one_off, &GroupReplica::spec))
+        return std::nullopt;
     const auto jobs = jobs_mounting(view, volumes);
-    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
-        return spec->on_volume_loss == OnVolumeLoss::Recreate;
+    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
+        return is_one_off(spec) || spec->on_volume_loss == OnVolumeLoss::Recreate;
     });
     if (recreates || wants_takeover(view, volumes))
         return std::chrono::milliseconds{group.options.after_ms};

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/base/trace.h"
+#include "node/job/one_off.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/slots.h"
 
@@ -86,7 +87,7 @@ void imply(job::Spec& spec, const Writing& writing) {
 bool may_recreate(const View& view, const job::Spec& spec, const VolumeId& id) {
     if (spec.on_volume_loss != OnVolumeLoss::Recreate) return false;
     return std::ranges::all_of(jobs_mounting(view, {id}), [&](const job::Spec* other) {
-        return other->name == spec.name || job::is_hook(*other) ||
+        return other->name == spec.name || job::is_hook(*other) || job::is_one_off(other->name) ||
                other->on_volume_loss == OnVolumeLoss::Recreate;
     });
 }

@@ -1,6 +1,7 @@
 #include "node/host/core/isolation_policy.h"
 
 #include "node/base/wire.h"
+#include "node/job/one_off.h"
 
 #include <algorithm>
 
@@ -62,6 +63,7 @@ Exemption Policy::exemption_of(const std::string& job) const {
 }
 
 std::string Policy::subject_of(const std::string& job) const {
+    if (job::is_one_off(job)) return job::service_of_one_off(job);
     const job::Spec* spec = cluster_.view().spec(job);
     if (spec == nullptr || !job::is_hook(*spec)) return job;
     // The hook job "web/pre-1" is in the project "web", which need not own the job "web".
