@@ -6,7 +6,7 @@ shoal_library(cli EXTERN fmt json COLD FOLDERS text client frame data jobs copy 
     DEPENDS shoal::base shoal::os shoal::job shoal::api shoal::compose shoal::manifests shoal::version CLI11::CLI11
     CURL::libcurl
     external::fmt nlohmann_json::nlohmann_json external::yaml
-    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "(manifests|deploy)/|[^/]*$"
+    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "(manifests|deploy|one_off)/|[^/]*$"
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
 
 add_library(shoal_main OBJECT main.cpp agent_command.cpp)

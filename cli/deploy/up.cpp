@@ -27,6 +27,7 @@
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
+#include "cli/jobs/scale.h"
 #include "cli/jobs/settling.h"
 #include "cli/manifests/manifest_upgrade.h"
 #include "cli/text/duration.h"
@@ -110,7 +111,12 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
 Outcome<UpPlan> guarded_plan(Context& context, const ComposeFile& file,
                              const UpArguments& arguments) {
     auto planned = plan_up(context, file, arguments.words, arguments.canary);
-    if (!planned || arguments.ignore_docker) return planned;
+    if (!planned) return planned;
+    for (const auto& step : planned->steps) {
+        if (arguments.scale.empty()) break;  // The replicas of the file have their own remark.
+        warn_of_separate_volumes(context, step.there, step.job.replicas);
+    }
+    if (arguments.ignore_docker) return planned;
     const DockerGuard guard{bringing_up(file), {file.project.name, file.folder}, arguments.dry_run};
     const auto safe = guard_against_docker(context, guard, planned->steps, planned->folders);
     if (!safe) return failed(safe.error());

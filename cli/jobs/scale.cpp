@@ -84,25 +84,11 @@ Outcome<Exit> await_written(Context& context, const Written& done, bool detach, 
     return wait_until_settled(context, awaited, Ending::List);
 }
 
-// Docker Compose shares a volume between the replicas of a service, so its users expect that.
 Outcome<void> confirm_separate_volumes(Context& context, const ScaleWord& word) {
     if (word.replicas < 2) return {};
     const auto wanted = "scale job '" + word.name + "'";
     const auto job = fetch_named_job(context, word.name, wanted);  // The write reports a failure.
-    if (!job || is_global(*job) || word.replicas <= job->replicas) return {};
-    // Members with their own host names, as those of a StatefulSet, are meant to have their own
-    // data.
-    if (text_at(member(job->json, "process"), "hostname").find("{{") != std::string::npos)
-        return {};
-    std::set<std::string> volumes;
-    for (const auto& mount : job->mounts) {
-        if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);
-    }
-    if (volumes.empty()) return {};
-    warn(context,
-         fmt::format("the replicas of {} do not share {}: each has its own volume, which is empty "
-                     "when new; for common files, use an NFS share or 'external: true'",
-                     job->name, join({volumes.begin(), volumes.end()}, ", ")));
+    if (!job || !warn_of_separate_volumes(context, *job, word.replicas)) return {};
     if (!context.world.in_is_terminal || !context.world.err_is_terminal) return {};
     return confirm(context, wanted, "add replicas with separate data");
 }
@@ -317,6 +303,23 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 }
 
 }  // namespace
+
+bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas) {
+    if (is_global(job) || replicas < 2 || replicas <= job.replicas) return false;
+    // Members with their own host names, as in a StatefulSet, are meant to have their own data.
+    if (text_at(member(job.json, "process"), "hostname").find("{{") != std::string::npos)
+        return false;
+    std::set<std::string> volumes;
+    for (const auto& mount : job.mounts) {
+        if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);
+    }
+    if (volumes.empty()) return false;
+    warn(context,
+         fmt::format("the replicas of {} do not share {}: each has its own volume, which is empty "
+                     "when new; for common files, use an NFS share or an external volume",
+                     job.name, join({volumes.begin(), volumes.end()}, ", ")));
+    return true;
+}
 
 Outcome<Exit> restart_jobs(Context& context, const ScaleArguments& arguments) {
     return turn(context, kRestart, arguments);

@@ -17,4 +17,8 @@ struct ScaleArguments {
 
 Outcome<Exit> restart_jobs(Context& context, const ScaleArguments& arguments);
 
+// Warns and returns true if scaling adds replicas with their own volumes, which Docker Compose
+// shares.
+bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas);
+
 }  // namespace shoal::cli

@@ -13,7 +13,6 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
-#include "node/job/pod.h"
 #include "placement/model/copy_records.h"
 
 #include <algorithm>

@@ -170,8 +170,8 @@ Service one_off_service(const Service& service, const PreStartHook& command, con
     out.travelling = service.travelling;
     out.job.constraints = service.job.constraints;
     out.job.naming = service.job.naming;
-    mark_as_hook(out, job::HookKind::None, {});
-    out.job.on_partition = job::OnPartition::Keep;  // It must not run twice.
+    mark_as_hook(out, job::HookKind::None, {});  // It runs like a hook, but belongs to no release.
+    out.job.on_partition = job::OnPartition::Keep;  // It must not run on two nodes.
     out.job.remove_after_ms = kKeptMs;
     auto& container = out.job.container = pre_start_container(service, command);
     container.labels[job::kImageVolumesLabel] = job::kScratchImageVolumes;

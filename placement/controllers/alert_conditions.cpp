@@ -1,6 +1,7 @@
 #include "placement/controllers/alert_conditions.h"
 
 #include "node/base/mutant.h"
+#include "node/job/one_off.h"
 #include "placement/rules/address_status.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
@@ -79,6 +80,7 @@ std::optional<Incident> run_incident(const View& view, const job::Spec& spec, co
 // incident, so further replicas that fail raise no further alert. A hook job fails its release.
 std::optional<Incident> batch_incident(const View& view, const job::Spec& spec) {
     if (!job::is_batch(spec) || job::has_trigger(spec) || job::is_hook(spec)) return std::nullopt;
+    if (job::is_one_off(spec.name)) return std::nullopt;  // Its user sees the exit code.
     const auto failure = earliest_batch_failure(view, spec);
     if (!failure) return std::nullopt;
     const Claim& claim = failure->claim;

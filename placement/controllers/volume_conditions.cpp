@@ -1,6 +1,7 @@
 #include "placement/controllers/volume_conditions.h"
 
 #include "node/job/cron.h"
+#include "node/job/one_off.h"
 #include "node/job/protection_rules.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/slots.h"
@@ -100,8 +101,9 @@ std::optional<VolumeProblem> volume_problem(const View& view, const job::Spec& s
 
 std::optional<VolumeProblem> worst_volume_problem(const View& view, const job::Spec& spec,
                                                   AlertKind kind, WallTime wall) {
-    // A hook job would repeat the alerts of its service.
-    if (spec.container.mounts.empty() || job::is_hook(spec)) return std::nullopt;
+    // A hook job or a one-off job would repeat the alerts of its service.
+    if (spec.container.mounts.empty() || job::is_hook(spec) || job::is_one_off(spec.name))
+        return std::nullopt;
     if (spec.standby.copies == 0 && !spec.backup.enabled && copy_index(view).copies().empty()) {
         return std::nullopt;
     }

@@ -15,6 +15,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
+#include "node/job/one_off.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
 #include "placement/rules/hook_jobs.h"
@@ -85,7 +86,7 @@ std::vector<api::LoneImage> view_lone_images(const ClusterView& agent) {
 void add_totals(const ClusterView& agent, api::Status& status) {
     const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
-        if (job::is_hook(job.spec)) continue;
+        if (job::is_hook(job.spec) || job::is_one_off(job.name)) continue;
         status.replicas_wanted += job.wanted;
         status.replicas_healthy += job.healthy;
     }
