@@ -98,6 +98,15 @@ TEST_F(Policy, TellsAProjectFromAJobOfTheSameName) {
     EXPECT_FALSE(may_write(hook));
 }
 
+TEST_F(Policy, AllowsAOneOffJobOnlyWithItsService) {
+    EXPECT_TRUE(may_write(named("shop/web/run-0123abcd")));
+    auto service = named("shop/web");
+    service.container.process.device_cgroup_rules = {"c 188:* rw"};
+    EXPECT_FALSE(may_write(service));
+    store_job(service);
+    EXPECT_FALSE(may_write(named("shop/web/run-0123abcd")));
+}
+
 TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     auto privileged = named("shop/agent");
     privileged.container.process.host_network = true;

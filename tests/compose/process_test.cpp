@@ -2,6 +2,8 @@
 // it.
 #include "node/api/job_json.h"
 #include "node/compose/render.h"
+#include "node/job/newer.h"
+#include "node/job/pod.h"
 #include "node/job/text.h"
 #include "tests/compose/files.h"
 
@@ -162,6 +164,41 @@ TEST(Process, HasFoldersInMemory) {
     for (const auto* bad : {"/proc", "run", "/run:suid", "/run:size=much"}) {
         EXPECT_THAT(process_complaint(std::string{"    tmpfs: ['"} + bad + "']\n"),
                     HasSubstr("f:4:13: tmpfs: '" + std::string{bad} + "' is not valid"));
+    }
+}
+
+TEST(Process, LimitsBlockIoWithoutPrivileges) {
+    const std::string keys =
+        "    blkio_config: {weight: 300, weight_device: [{path: /dev/a, weight: 10}],\n"
+        "      device_read_bps: [{path: '/dev/pci-0:1', rate: 1mb}],\n"
+        "      device_write_iops: [{path: /dev/a, rate: 30}]}\n";
+    EXPECT_EQ(process(keys),
+              R"({"blkio_weight":300,"blkio_weight_device":["/dev/a:10"],)"
+              R"("device_read_bps":["/dev/pci-0:1:1048576"],"device_write_iops":["/dev/a:30"]})");
+    EXPECT_THAT(privileges(keys), IsEmpty());
+    EXPECT_THAT(job::devices_of(service(keys).job.container),
+                ElementsAre("/dev/a", "/dev/pci-0:1"));
+    for (const char* bad : {"weight: 9", "weight: 1001", "device_read_bps: [{path: /dev/a}]",
+                            "device_read_iops: [{path: /dev/a, rate: 1mb}]",
+                            "device_write_bps: [{path: /dev/../a, rate: 5}]"}) {
+        EXPECT_THAT(process_complaint(std::string{"    blkio_config: {"} + bad + "}\n"),
+                    HasSubstr("expected"))
+            << bad;
+    }
+}
+
+TEST(Process, DeviceRulesNeedPrivilegesAndNewNodes) {
+    const std::string keys = "    device_cgroup_rules: ['c 188:* rmw', 'a *:* rwm']\n";
+    EXPECT_THAT(privileges(keys), ElementsAre(HasSubstr("device_cgroup_rules")));
+    job::Spec pod;
+    pod.container.containers = {{.process = service(keys).job.container.process}};
+    EXPECT_TRUE(job::needs_privilege(pod.container));
+    EXPECT_THAT(job::members_above(4, pod), ElementsAre("containers.process.device_cgroup_rules"));
+    for (const char* bad : {"", "c", "c 1:3", "c 1 r", "c :3 r", "x 1:3 r", "c 1:3 x", "c -1:3 r",
+                            "a 1:3 rwm", "a *:* r"}) {
+        EXPECT_THAT(process_complaint(std::string{"    device_cgroup_rules: ['"} + bad + "']\n"),
+                    HasSubstr("MAJOR:MINOR"))
+            << bad;
     }
 }
 

@@ -160,8 +160,7 @@ std::string findings(const std::string& keys) {
 }
 
 TEST(Findings, AreOnePerPlace) {
-    EXPECT_EQ(findings("    blkio_config: {weight: 300}\n"),
-              "not yet services.web.blkio_config 4:5\n");
+    EXPECT_EQ(findings("    storage_opt: {size: 1G}\n"), "not yet services.web.storage_opt 4:5\n");
     EXPECT_EQ(findings("    uts: host\n    attach: false\n"),
               "unsupported services.web.uts 4:5\nignored services.web.attach 5:5\n");
     EXPECT_EQ(findings("    security_opt: ['no-new-privileges:true', 'seccomp:mine.json']\n"),

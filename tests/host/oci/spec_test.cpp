@@ -45,6 +45,17 @@ std::vector<std::string> environment(const SpecWish& from) {
     return spec(from)["process"]["env"];
 }
 
+TEST(BlockIo, HasWeightsOnlyWhereTheKernelDoes) {
+    auto weighted = wish();
+    weighted.container.process.blkio_weight = 300;
+    weighted.container.process.blkio_weight_device = {"/dev/sdb:20"};
+    weighted.disks = {{.path = "/dev/sdb", .block = true, .major = 8, .minor = 16}};
+    EXPECT_EQ(spec(weighted)["linux"]["resources"]["blockIO"].dump(),
+              R"({"weight":300,"weightDevice":[{"major":8,"minor":16,"weight":20}]})");
+    weighted.host.io_weights = false;
+    EXPECT_FALSE(make_spec(weighted));
+}
+
 TEST(Spec, IsRestrictedByDefault) {
     const auto json = spec(wish());
     const auto& process = json["process"];

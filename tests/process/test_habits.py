@@ -1,0 +1,85 @@
+"""What users of Docker Compose expect of `run`, `scale` and mounted directories, with the fake runtime."""
+import contextlib
+import json
+import os
+import pty
+import subprocess
+from pathlib import Path
+
+import releases
+from harness import SHOAL, ProcessTest, main, until
+
+
+class Habits(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.agent, = self.cluster("a")
+        self.enterContext(contextlib.chdir(self.root))
+        self.write()
+
+    def write(self, **keys):
+        web = {"image": "example/web", "restart": "always", "volumes": ["data:/data"], **keys}
+        Path("compose.yaml").write_text(json.dumps({"name": "shop", "services": {"web": web}, "volumes": {"data": {}}}))
+
+    def shoal(self, line, code=0, **options):
+        ran = self.agent.cli(*line.split(), **options)
+        self.assertEqual(ran.code, code, ran)
+        return ran
+
+    def test_only_down_touches_a_one_off_job(self):
+        self.write(ports=["80"], container_name="site", labels={"traefik.enable": "true"}, mem_limit="256m")
+        self.shoal("up -d")
+        name = self.shoal("run-service -d -q web -p 1").out.strip()
+        job = self.job(self.agent, name)
+        self.assertEqual((job["command"], job["ports"], job["aliases"]), (["-p", "1"], [], []))
+        self.assertEqual((job["memory"], job["memory_reservation"]), (256 << 20, 64 << 20))
+        self.assertNotIn("traefik.enable", job["labels"])
+        self.write(image="example/web:2")
+        for line in ("up -d -y", "rollback -d -y shop", "restart -d shop", "stop shop", "history shop"):
+            ran = self.shoal(line)
+            self.assertNotIn(name, ran.out + ran.err, line)
+        self.assertEqual(self.job(self.agent, name)["generation"], job["generation"])
+        self.shoal("down -v -y")
+        self.assertIsNone(self.job(self.agent, name))
+
+    def test_mistakes_get_advice(self):
+        self.assertIn("shoal run-service web", self.shoal("run -d web").err)
+        self.assertNotIn("run-service", self.shoal("run -d other").err)
+        self.assertIn("run-service", self.shoal("compose run web", 2).err)
+        self.assertIn("exec -it", self.shoal("run-service -it web sh", 2).err)
+        self.assertIn("did you mean 'web'", self.shoal("run-service wep", 1).err)
+        self.assertIn("standard input", self.shoal("run-service -d web", stdin=b"rows").err)
+        self.write(deploy={"mode": "global"})
+        self.assertIn("separate volumes", self.shoal("run-service web", 1).err)
+
+    def test_scale_warns_of_separate_volumes_and_asks_only_on_a_terminal(self):
+        self.shoal("up -d")
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        for answer, replicas in ((b"n\n", 1), (b"y\n", 2)):
+            os.write(keyboard, answer)
+            subprocess.run([SHOAL, "scale", "-d", "web=2"], stdin=terminal, stdout=terminal, stderr=terminal,
+                           env={"SHOAL_ADDR": "unix://" + self.agent.socket}, timeout=60, check=False)
+            self.assertEqual(self.job(self.agent, "shop/web")["replicas"], replicas)
+        self.assertIn("do not share shop_data", self.shoal("scale -d web=3").err)
+        self.assertNotIn("share", self.shoal("scale -d web=2").err)
+        self.assertIn("do not share shop_data", self.shoal("up -d -y --scale web=4").err)
+
+    def test_empty_directories_alone_replace_no_container_of_a_release(self):
+        Path("conf/empty").mkdir(parents=True)
+        Path("conf/file").write_text("one")
+        self.write(volumes=["./conf:/conf:ro"])
+        self.shoal("up -d", program=releases.unpack("0.3.0", self.root))
+        until(lambda: self.healthy_on(self.agent, "shop/web"), "the service runs", self.agent)
+        generation = self.job(self.agent, "shop/web")["generation"]
+        self.assertIn("next change", self.shoal("up -d").err)
+        self.assertEqual(self.job(self.agent, "shop/web")["generation"], generation)
+        Path("conf/file").write_text("two")
+        self.shoal("up -d -y")
+        self.assertIn("/conf/empty", [mount["target"] for mount in self.job(self.agent, "shop/web")["mounts"]])
+        self.assertNotIn("next change", self.shoal("up -d").err)
+
+
+if __name__ == "__main__":
+    main()
