@@ -27,6 +27,7 @@
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
+#include "cli/jobs/scale.h"
 #include "cli/jobs/settling.h"
 #include "cli/manifests/manifest_upgrade.h"
 #include "cli/nodes/docker_import.h"
@@ -111,7 +112,12 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
 Outcome<UpPlan> guarded_plan(Context& context, const ComposeFile& file,
                              const UpArguments& arguments) {
     auto planned = plan_up(context, file, arguments.words, arguments.canary);
-    if (!planned || arguments.ignore_docker) return planned;
+    if (!planned) return planned;
+    for (const auto& step : planned->steps) {
+        if (arguments.scale.empty()) break;  // The replicas of the file have their own remark.
+        warn_of_separate_volumes(context, step.there, step.job.replicas);
+    }
+    if (arguments.ignore_docker) return planned;
     const DockerGuard guard{bringing_up(file), {file.project.name, file.folder}, arguments.dry_run};
     const auto safe = guard_against_docker(context, guard, planned->steps, planned->folders);
     if (!safe) return failed(safe.error());
@@ -173,6 +179,8 @@ Outcome<void> prepare_release(Context& context, const ComposeFile& file, const U
     if (!given) return failed(given.error());
     return {};
 }
+
+}  // namespace
 
 Outcome<Exit> deploy_project(Context& context, const ComposeFile& file,
                              const UpArguments& arguments,
@@ -273,8 +281,6 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (arguments.from_docker) return up_from_docker(context, *file, arguments, *reaching);
     return deploy_project(context, *file, arguments, *reaching);
 }
-
-}  // namespace
 
 void add_up_command(Program& program) {
     auto arguments = std::make_shared<UpArguments>();

@@ -9,6 +9,7 @@
 #include "node/base/ascii.h"
 
 #include <fmt/format.h>
+#include "node/job/one_off.h"
 
 #include <algorithm>
 #include <utility>
@@ -117,6 +118,7 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
         const auto wanted = verb + " '" + word + "'";
         auto meant = jobs_meant(context, jobs, job_word(word));
         remove_hook_jobs(meant, *answer);  // Restarting a project repeats no migration.
+        if (!job::is_one_off(word)) std::erase_if(meant, job::is_one_off);
         if (meant.empty()) return failed(unknown_job_failure(context, jobs, word, wanted));
         if (auto several = ambiguity_of(meant); !several.empty()) {
             return failed(
