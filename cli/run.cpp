@@ -2,6 +2,7 @@
 
 #include "cli/frame/commands.h"
 #include "cli/images/restart.h"
+#include "cli/install/commands.h"
 #include "cli/nodes/offers.h"
 
 #include <utility>
@@ -15,6 +16,8 @@ void add_commands(Program& program) {
     add_join_command(program);
     add_status_command(program);
     add_node_commands(program);
+    add_node_add_command(program);
+    add_cluster_upgrade_command(program);
     add_rebalance_command(program);
     add_offers_commands(program);
     add_config_command(program);

@@ -103,6 +103,7 @@ Program::Program(World& world)
 Program::~Program() = default;
 
 CLI::App& Program::group(const std::string& name, const std::string& help) {
+    if (has_command(*app_, name)) return *app_->get_subcommand(name);
     auto* app = app_->add_subcommand(name, help);
     app->require_subcommand(1);
     return *app;

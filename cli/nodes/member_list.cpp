@@ -179,7 +179,7 @@ Outcome<Exit> run_cluster_recover(Context& context) {
 }  // namespace
 
 void add_member_list_commands(Program& program) {
-    auto& group = program.group("cluster", "manage the member list of the cluster");
+    auto& group = program.group("cluster", "upgrade the cluster, and manage its member list");
     program.command(group, "secure",
                     "replace the shared key with a member list, so that nodes and join tokens can "
                     "be revoked",

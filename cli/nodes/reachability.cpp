@@ -1,6 +1,7 @@
 // `shoal node reachability`: every node is asked how it reaches the others, which finds links that
 // work one way, and firewalls. Not for doctor, which looks at one machine.
-#include "cli/nodes/links.h"
+#include "cli/nodes/reachability.h"
+
 #include "cli/nodes/network_words.h"
 #include "cli/nodes/node.h"
 #include "cli/text/human.h"
@@ -18,29 +19,6 @@ namespace shoal::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kReachPatience{5'000};  // with one node
-
-Outcome<Links> ask_everybody(Context& context) {
-    const auto nodes = fetch_nodes(context.client);
-    if (!nodes) return failed(nodes.error());
-    Links out;
-    for (const auto& node : *nodes) {
-        if (node.standing == "left") continue;
-        if (!api::is_present(node.standing)) {
-            const auto age = standing_age(node.standing_s);
-            out.silent(node, "it is " + node.standing + (age.empty() ? "" : " for " + age));
-            continue;
-        }
-        Request request{.wanted = "ask " + node.name, .path = "/v1/links"};
-        request.timeout = std::min(kReachPatience, context.client.settings().timeout);
-        const auto links = context.client.call_at(node.id, request);
-        if (links) {
-            out.answered(node, links->body);
-        } else {
-            out.silent(node, links.error().happened);
-        }
-    }
-    return out;
-}
 
 Cell cell_of(const Links::Node& from, const Links::Node& to) {
     const auto& link = link_between(from, to);
@@ -110,7 +88,7 @@ View view_of(const Context& context, const Links& links) {
 }
 
 Outcome<Exit> reachability(Context& context) {
-    const auto links = ask_everybody(context);
+    const auto links = fetch_all_links(context);
     if (!links) return failed(links.error());
     const auto view = view_of(context, *links);
     print(view, context.flags.shape, context.world.out);
@@ -118,6 +96,29 @@ Outcome<Exit> reachability(Context& context) {
 }
 
 }  // namespace
+
+Outcome<Links> fetch_all_links(Context& context) {
+    const auto nodes = fetch_nodes(context.client);
+    if (!nodes) return failed(nodes.error());
+    Links out;
+    for (const auto& node : *nodes) {
+        if (node.standing == "left") continue;
+        if (!api::is_present(node.standing)) {
+            const auto age = standing_age(node.standing_s);
+            out.silent(node, "it is " + node.standing + (age.empty() ? "" : " for " + age));
+            continue;
+        }
+        Request request{.wanted = "ask " + node.name, .path = "/v1/links"};
+        request.timeout = std::min(kReachPatience, context.client.settings().timeout);
+        const auto links = context.client.call_at(node.id, request);
+        if (links) {
+            out.answered(node, links->body);
+        } else {
+            out.silent(node, links.error().happened);
+        }
+    }
+    return out;
+}
 
 void add_reachability_command(Program& program, CLI::App& group) {
     program.command(group, "reachability",

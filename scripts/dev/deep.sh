@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers install)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -192,6 +192,12 @@ deep_package() {
         try_package "$release" package
         try_package "$release" tarball
     done
+}
+
+# install.sh, `node add` and `cluster upgrade` over real SSH. install_cases selects cases, and SHOAL another program.
+deep_install() {
+    # shellcheck disable=SC2086  # a list of names
+    run_install_script release scripts/lab/world.py python3 "$root/tests/install/cases.py" ${install_cases:-}
 }
 
 # Real containers, interrupted and beside one another.

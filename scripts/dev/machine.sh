@@ -147,3 +147,36 @@ run_machine() {
     machine_root "$1" "$(package_file)"
     as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder "$1")" "$(package_file)" "${@:2}"
 }
+
+# The machines of tests/install have no network, so their root has the dependencies of the package already.
+ssh_host_packages=openssh-server,sudo,curl,procps,nftables,netbase,iproute2,wireguard-tools,wireguard-go,tzdata,containerd,runc,haproxy
+
+ssh_host_root() (
+    local home=$kept/ssh-host release=12
+    [ "$(distribution)" = 'debian 12' ] || release=13
+    mkdir -p "$home"
+    exec 9>"$home/lock"
+    flock 9
+    [ "$(cat "$home/packages" 2>/dev/null)" != "$release $ssh_host_packages" ] || return 0
+    say "making a Debian $release in $home/root, once; this takes a minute or two" >&2
+    new_debian_root "$release" "$home/root" "$ssh_host_packages"
+    echo "$release $ssh_host_packages" >"$home/packages"
+)
+
+# run_install_script PRESET ARGUMENT..: runs Python with the program that SHOAL names, or else with that of the preset.
+run_install_script() {
+    local program=${SHOAL:-$root/build/$1/cli/shoal}
+    [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
+    [ -n "${SHOAL:-}" ] || compile "$1" shoal >&2
+    [[ -f $program && -x $program ]] || usage "SHOAL names no program: $program"
+    ssh_host_root
+    as_root 'machines with sshd' env SHOAL="$program" SHOAL_HOST_ROOT="$kept/ssh-host/root" PYTHONDONTWRITEBYTECODE=1 \
+        SHOAL_RELEASED_PACKAGE="${released_package:-}" \
+        PYTHONPATH="$(printf '%s:' "$root"/{tests/{process,containerd},scripts/{lab,demo}})$root/scripts/play" python3 "${@:2}"
+}
+
+# ssh_hosts [--from RELEASE] [-- COMMAND..]
+ssh_hosts() {
+    need run >&2
+    run_install_script dev "$root/tests/install/trial.py" "$@"
+}

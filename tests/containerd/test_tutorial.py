@@ -3,14 +3,14 @@
 The commands, the Compose file and the expected output are read from the page. These are substituted:
 
 | on the page            | in this test                                                              |
-| sudo apt install ...   | the agent is started, as the package's systemd unit does                  |
+| sudo sh ...install.sh  | the agent is started, as the package's systemd unit does                  |
 | sudo apt purge shoal   | the agent is stopped; the deep part `package` tests the package itself    |
 | sudo poweroff ...      | the host's link is cut, and all its processes are killed                  |
 | "switch n1 on"         | the link is restored, and the agent is started                            |
 | sudo                   | nothing: the test runs as root                                            |
 | 10.0.0.N               | 10.99.0.N, the addresses of the hosts                                     |
 | busybox:1 (Docker Hub) | an image of this machine's busybox, loaded under that name                |
-| pasting the token      | the token that `shoal token` printed, on the standard input of the `join` |
+| shoal node add ...     | the agents are started and joined; the deep part `install` uses real SSH  |
 """
 import os
 import re
@@ -50,7 +50,7 @@ def power_off(member):
     member.kill_tree()
 
 
-SUBSTITUTES = {"sudo apt install ./shoal_*_amd64.deb": lambda member: member.agent.start(),
+SUBSTITUTES = {"sudo sh release/install.sh": lambda member: member.agent.start(),
                "sudo apt purge shoal": lambda member: member.agent.terminate(),
                "sudo poweroff --force --force": power_off}
 
@@ -69,7 +69,6 @@ class Tutorial(unittest.TestCase):
             self.addCleanup(member.agent.kill)
         self.cluster = Cluster(self.members)
         os.symlink(SHOAL, os.path.join(self.folder, "shoal"))
-        self.token = ""
 
     def follow(self, heading):
         """Does what the next section of the page says."""
@@ -85,21 +84,27 @@ class Tutorial(unittest.TestCase):
             for member in members:
                 if command in SUBSTITUTES:
                     SUBSTITUTES[command](member)
+                elif command.startswith("sudo shoal node add "):
+                    self.add_nodes(member, re.findall(r"@(\S+)", command))
                 else:
                     self.run_command(member, command, shown)
 
     def run_command(self, member, command, shown):
         environment = {"PATH": f"{self.folder}:{os.environ['PATH']}", "HOME": member.agent.dir,
                        "SHOAL_ADDR": "unix://" + member.agent.socket}
-        pasted = self.token + "\n" if "--token-file -" in command else ""
         ran = Ran(subprocess.run([*member.host.inside, "sh", "-c", command.removeprefix("sudo ")], env=environment,
-                                 cwd=member.agent.dir, input=pasted.encode(), capture_output=True, timeout=180,
+                                 cwd=member.agent.dir, input=b"", capture_output=True, timeout=180,
                                  check=False))
         self.assertEqual(ran.code, 0, f"{member.name}$ {command}\n{ran}")
         if shown:
             self.assertEqual(comparable(ran.out), comparable(shown), f"{member.name}$ {command}\n{ran}")
-        if command == "sudo shoal token":
-            self.token = re.search(r"shoal2-\S+", ran.out)[0]
+
+    def add_nodes(self, seed, addresses):
+        token = seed.shoal("token", "-q").out.encode()
+        for member in self.members:
+            if member.host.address in addresses:
+                member.agent.start()
+                member.shoal("join", seed.host.address, "--token-file", "-", stdin=token)
 
     def load_busybox(self, member):
         archive = os.path.join(self.folder, "busybox.tar")

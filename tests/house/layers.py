@@ -76,7 +76,8 @@ FLOORS = {
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
-    "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway", "deploy", ""),
+    "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway install",
+             "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
 FEATURE_ORDER = ("features/gateway", "features/addresses", "features/services", "features/ui", "features/secrets",
