@@ -10,8 +10,13 @@ namespace shoal::chaos {
 
 using std::chrono::seconds;
 
+// The datagrams of a host behind NAT come from its address with this prefix.
+constexpr std::string_view kNatPrefix = "nat-";
+
 void Cluster::transmit(Machine& from, const agent::Transmit& effect) {
-    const auto to = host_at(effect.at);
+    const bool is_reply = effect.at.ip.starts_with(kNatPrefix);
+    const auto to =
+        host_at({effect.at.ip.substr(is_reply ? kNatPrefix.size() : 0), effect.at.port});
     if (!to || *to == from.host) return;
     // Another has that address now: it proves to be somebody else, and datagrams do not open.
     if (!effect.to.is_zero() && machine(*to).id != effect.to) {
@@ -22,7 +27,7 @@ void Cluster::transmit(Machine& from, const agent::Transmit& effect) {
         return;
     }
     if (effect.channel == agent::Channel::Datagram) {
-        send_datagram(from, *to, effect.message);
+        if (is_reply || !network_.is_behind_nat(*to)) send_datagram(from, *to, effect.message);
     } else {
         send_stream(from, *to, effect.message);
     }
@@ -52,13 +57,14 @@ void Cluster::send_datagram(Machine& from, Host to, const agent::Message& messag
     if (fate.arrivals.empty()) ++counters_.lost;
     if (fate.arrivals.size() > 1) ++counters_.doubled;
     if (fate.corrupted) ++counters_.corrupted;
+    Endpoint source = from.endpoint;
+    if (network_.is_behind_nat(from.host)) source.ip = std::string{kNatPrefix} + source.ip;
     for (const Duration delay : fate.arrivals) {
         auto arrived = through_the_wire(message, agent::Channel::Datagram, fate.corrupted);
         if (!arrived) continue;
-        schedule(now_ + delay,
-                 ForNode{to, 0,
-                         agent::Receive{from.id, from.endpoint, agent::Channel::Datagram,
-                                        std::move(*arrived)}});
+        schedule(now_ + delay, ForNode{to, 0,
+                                       agent::Receive{from.id, source, agent::Channel::Datagram,
+                                                      std::move(*arrived)}});
     }
 }
 

@@ -237,6 +237,7 @@ const std::vector<Case>& cases() {
         in_scenario("callers", Mutant::SkipLinger, "SkipLinger", {"C2"}),
         in_scenario("callers", Mutant::ForgetLinger, "ForgetLinger", {"C2"}),
         in_scenario("callers", Mutant::ListDraining, "ListDraining", {"C2"}),
+        in_scenario("nat", Mutant::TrustOneWayMembers, "TrustOneWayMembers", {"N1", "N2"}),
         in_scenario("stalls", Mutant::ReportHandshakeLate, "ReportHandshakeLate", {"P1"}),
         in_scenario("stalls", Mutant::GraceWithoutHandshake, "GraceWithoutHandshake", {"P2"}),
         in_scenario("stalls", Mutant::RestartStallClock, "RestartStallClock", {"P3"}),

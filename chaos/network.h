@@ -53,6 +53,15 @@ public:
         ++changes_;
     }
 
+    // Nothing arrives at the host's own address. It only gets replies to the source of its
+    // datagrams.
+    void hide_behind_nat(Host host) {
+        behind_nat_.insert(host);
+        ++changes_;
+    }
+
+    [[nodiscard]] bool is_behind_nat(Host host) const { return behind_nat_.contains(host); }
+
     // How many of a million packets to and from one host are lost, besides those that the weather
     // loses.
     struct Trouble {
@@ -74,6 +83,7 @@ public:
         groups_.clear();
         blocked_.clear();
         walls_.clear();
+        behind_nat_.clear();
         troubled_.clear();
         ++changes_;
     }
@@ -94,13 +104,14 @@ public:
 
     // What the network does to a call. It does not know whether anybody listens there.
     [[nodiscard]] Call call(Host from, Host to) const {
-        if (!reaches(from, to) || !reaches(to, from)) return Call::Dropped;
+        if (!reaches(from, to) || !reaches(to, from) || is_behind_nat(to)) return Call::Dropped;
         const auto wall = walls_.find(std::minmax(from, to));
         return wall == walls_.end() ? Call::Passes : wall->second;
     }
 
     [[nodiscard]] bool whole() const {
-        return groups_.empty() && blocked_.empty() && walls_.empty() && troubled_.empty();
+        return groups_.empty() && blocked_.empty() && walls_.empty() && troubled_.empty() &&
+               behind_nat_.empty();
     }
 
     // ---- what happens to one packet
@@ -129,6 +140,7 @@ private:
     std::set<std::pair<Host, Host>> blocked_;
     std::map<std::pair<Host, Host>, Call> walls_;  // the lower host first
     std::map<Host, Trouble> troubled_;
+    std::set<Host> behind_nat_;
     std::uint64_t changes_ = 0;
 };
 

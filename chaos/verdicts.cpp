@@ -29,7 +29,7 @@ bool Oracles::could_reach(const NodeId& witness, const Machine& target) const {
         std::find_if(all.begin(), all.end(), [&](const auto& m) { return m->id == witness; });
     return found != all.end() && steady(**found) && steady(target) && network_changed_ < looked &&
            trust_each_other(**found, target) && network.weather().loss_per_million == 0 &&
-           network.reaches((*found)->host, target.host) &&
+           !network.is_behind_nat(target.host) && network.reaches((*found)->host, target.host) &&
            network.reaches(target.host, (*found)->host);
 }
 

@@ -15,6 +15,7 @@ using std::chrono::seconds;
 // The most inquiries at once, should a switch break. Members left out are probed again later.
 constexpr std::size_t kInquiriesMax = 64;
 constexpr std::size_t kAccusersMax = 4;  // more shorten nothing
+constexpr Duration kQuietFor = seconds{30};
 constexpr Duration kCountEvery = seconds{1};
 constexpr Duration kHandshakeWait = std::chrono::milliseconds{450};  // as long as a witness waits
 // With so many probes under way, as after a large partition, suspects get none of their own.
@@ -51,6 +52,7 @@ void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& 
     if (entry == nullptr || entry->excluded || entry->claim->health > Health::AgentDown) return;
     if (entry->claim->health == Health::AgentDown && refused) return;  // That is known.
     entry->link = refused ? Reach::Refused : Reach::Silent;
+    challenges_.try_emplace(node);
     // A node whose local health is bad accuses nobody (Lifeguard), and neither does one that hears
     // nobody. A refusal, however, is not this node's fault.
     if (!refused && (!awareness_.may_accuse() || hears_nobody())) return;
@@ -114,6 +116,7 @@ void Membership::hear(Instant now, const Receive& from, const VoteReply& reply, 
         const NodeId target = inquiry.question.target;
         if (!inquiry.refused) awareness_.worse();
         inquiries_.erase(found);
+        reached(now, target, out);
         if (Entry* entry = roster_.find(target)) alive_again(now, *entry, out);
         return;
     }
@@ -319,6 +322,9 @@ void Membership::expire_suspicions(Instant now, Effects& out) {
 void Membership::find_out(Instant now, const NodeId& node, Finding finding, Effects& out) {
     Entry* entry = roster_.find(node);
     if (entry == nullptr || entry->claim->health == Health::Left) return;
+    // The router in front of a member that still speaks may refuse connections.
+    const bool has_ended = finding == Finding::Refused && now - entry->heard.instant() > kQuietFor;
+    if (entry->finding == Finding::OneWay && !has_ended) return;
     const Standing before = standing_of(*entry);
     entry->finding = finding;
     if (finding != Finding::None) suspicions_.erase(node);
@@ -331,6 +337,7 @@ void Membership::find_out(Instant now, const NodeId& node, Finding finding, Effe
 // The member has spoken, to this node or to one that it asked, so this node's own finding is void.
 // What others say of its present incarnation stands until the member refutes it, and it is told so.
 void Membership::alive_again(Instant now, Entry& entry, Effects& out) {
+    if (entry.finding == Finding::OneWay) return;
     const NodeId node = entry.claim->about;
     const auto asked = inquiries_.find(node);
     // After a refusal, an older message may still be on its way.

@@ -31,7 +31,7 @@ bool may_be_one_way(const Roster& roster, const Receive& receive) {
 void Membership::on(Instant now, const Receive& receive, Effects& out) {
     if (!speaking_) return;
     if (receive.from != self()) {
-        if (!may_be_one_way(roster_, receive)) {
+        if (!may_be_one_way(roster_, receive) && !has_failed_challenge(receive.from)) {
             if (hears_nobody()) believe_again(now);
             unanswered_ = 0;
         }
@@ -86,6 +86,7 @@ void Membership::proof_of_life(Instant now, const Receive& from, Effects& out) {
         return;
     }
     entry->heard = Moment{now};
+    challenge(now, *entry, out);
     if (!may_be_one_way(roster_, from)) {
         alive_again(now, *entry, out);
     } else {
@@ -137,6 +138,8 @@ void Membership::learn_all(Instant now, const Receive& from, const Claims& claim
 
 void Membership::learn(Instant now, const Shared<Claim>& claim, Effects& out) {
     if (claim->about == self()) {
+        // The others do not hear this node, so their silence is not their fault.
+        if (is_verdict(claim->health)) challenges_.clear();
         learn_of_self(now, *claim, out);
         return;
     }
@@ -200,6 +203,7 @@ void Membership::take(Instant now, const Shared<Claim>& claim, bool tell_others,
     if (old->incarnation != claim->incarnation || claim->health == Health::Left) {
         stalls_.cleared(node);
     }
+    if (old->boot != claim->boot || claim->health == Health::Left) challenges_.erase(node);
     if (claim->health == Health::Suspect && entry.finding == Finding::None) {
         give_time(now, *claim);
     } else {

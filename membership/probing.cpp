@@ -172,7 +172,7 @@ void Membership::ask_others(Instant now, Effects& out) {
     const Entry* target = roster_.find(probe_->target);
     if (probe_->answered || target == nullptr) return;
     const auto fresh = [&](const Entry* entry) {
-        return !entry->heard.is_never() &&
+        return !entry->heard.is_never() && !has_failed_challenge(entry->claim->about) &&
                now - entry->heard.instant() <= config_.period * kFreshPeriods;
     };
     // Members that spoke lately come first: after many losses hardly any other can help.
@@ -234,6 +234,7 @@ void Membership::hear(Instant now, const Receive& from, const Ack& ack, Effects&
     if (speaker != nullptr) speaker->health = ack.health;
     const NodeId of = ack.of.value_or(from.from);
     const bool itself = of == from.from;
+    reached(now, of, out);
     if (itself && speaker != nullptr) pinged_instead(*speaker, ack.sequence, out);
     const auto examined = examinations_.find(of);
     if (examined != examinations_.end() && itself) {

@@ -34,7 +34,7 @@ Standing standing_of(const Entry& entry) {
             break;
     }
     if (entry.finding == Finding::Refused) return Standing::AgentDown;
-    if (entry.finding == Finding::Silent) return Standing::Unreachable;
+    if (entry.finding != Finding::None) return Standing::Unreachable;
     return entry.claim->health == Health::Suspect ? Standing::Suspect : Standing::Alive;
 }
 
@@ -111,7 +111,9 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
     count(old, false);
     count(*claim, true);
     if (claim->incarnation != old.incarnation || claim->boot != old.boot) {
-        known->finding = Finding::None;
+        // A refutation does not show that the member can be reached.
+        const bool stays = known->finding == Finding::OneWay && claim->boot == old.boot;
+        if (!stays) known->finding = Finding::None;
         known->announced = false;
     }
     known->claim = claim;

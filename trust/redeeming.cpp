@@ -54,6 +54,7 @@ void Trust::redeem(Instant now, const Redeem& request, Effects& out) {
     const auto issued = tickets_.find(request.token, signer_);
     const Refusal refusal = judge(issued, request.node);
     if (refusal != Refusal::None) return answer(pending, refusal, out);
+    if (request.is_dry_run) return answer({.request = request.request}, refusal, out);
     if (issued->ticket.uses == 0 || issued->maker == self_ || list_.is_member(request.node)) {
         return admit(request.token, pending, out);
     }

@@ -30,6 +30,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"shares", run_shares, 30},
         {"callers", run_callers, 4},
         {"stalls", run_stalls, 7},
+        {"nat", run_nat, 12},
         {"late-return", run_late_return, 6},
         {"platforms", run_platforms, 30},
         {"history", run_history, 4},

@@ -1,7 +1,8 @@
-// `shoal image load|ls|rm|prune`: what jobs are made of.
+// `shoal image load|ls|outdated|rm|prune`: what jobs are made of.
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/images/image_load.h"
+#include "cli/images/image_outdated.h"
 #include "cli/images/image_prune.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -84,6 +85,12 @@ void add_image_commands(Program& program) {
 
     program.command(group, "ls", "list images and the nodes that have them",
                     [](Context& context) { return show(context, image_list); }, {.watch = true});
+
+    auto all = std::make_shared<bool>(false);
+    program
+        .command(group, "outdated", "list the jobs whose tag now has another image",
+                 [all](Context& context) { return list_outdated_images(context, *all); })
+        .add_flag("-a,--all", *all, "also list current, pinned and local images");
 
     auto name = std::make_shared<std::string>();
     auto removal =

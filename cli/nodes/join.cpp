@@ -30,6 +30,7 @@ struct JoinArguments {
     std::vector<std::string> seeds{};
     std::string token_file{};
     bool again = false;
+    bool force = false;
 };
 
 const std::string kWanted = "join the cluster";
@@ -147,7 +148,42 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
     }
 }
 
-Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::string>& seeds) {
+// The version of a member is part of the cluster state, which a node behind NAT never receives.
+bool has_cluster_state(Context& context) {
+    const auto nodes = fetch_nodes(context.client);
+    return nodes && std::ranges::any_of(*nodes, [](const ClusterNode& node) {
+               return !node.self && !node.version.empty();
+           });
+}
+
+Failure join_without_state(const Status& status) {
+    return {Exit::Unreachable, kWanted,
+            "this node has entered the cluster, but receives none of its state; probably the "
+            "members cannot connect to " +
+                status.address,
+            fmt::format("open that port, or use a VPN behind NAT; to undo the join, run 'shoal "
+                        "reset' here, and then 'shoal node {} {}' on a member",
+                        status.trust == "members" ? "revoke" : "forget", status.id.substr(0, 8))};
+}
+
+// A node that was a member before may still be alone there.
+bool has_met_member(const Status& status) {
+    return status.state == "member" && value_in(status.nodes, "alive") > 1;
+}
+
+Failure join_timeout(const std::vector<std::string>& seeds, const Status& status, milliseconds wait,
+                     const Outcome<Answer>& last) {
+    if (has_met_member(status)) return join_without_state(status);
+    return {Exit::TimedOut,
+            fmt::format("confirm that this node joined: no member answered within {}s",
+                        static_cast<double>(wait.count()) / 1000),
+            tried(seeds, status) + (last ? "" : "\n" + last.error().happened),
+            "wait if the problem is temporary: the agent keeps trying, and shoal status shows the "
+            "result"};
+}
+
+Outcome<Status> wait_for_membership(Context& context, const std::vector<std::string>& seeds,
+                                    bool force) {
     const auto wait = context.flags.timeout.value_or(kJoinWait);
     const auto deadline = context.world.now() + wait;
     Status body{};  // the last status
@@ -160,27 +196,10 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
             !status && status.error().exit == Exit::TimedOut && !body.json.is_null();
         if (!status && !too_late) return failed(status.error());
         if (status) body = Status(status->body);
-        // One that was a member before may still be alone there.
-        const auto alive = value_in(body.nodes, "alive");
-        if (body.state == "member" && alive > 1) {
-            const View view{body.json,
-                            {body.cluster},
-                            fmt::format("member of cluster {}, {} alive\n", printable(body.cluster),
-                                        counted(alive, "node")),
-                            ""};
-            print(view, context.flags.shape, context.world.out);
-            warn_of_nat(context, seeds, body);
-            return Exit::Ok;
-        }
+        if (has_met_member(body) && (force || has_cluster_state(context))) return body;
         if (auto refusal = join_refusal(seeds, body)) return failed(std::move(*refusal));
         if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
-            return failed(
-                {Exit::TimedOut,
-                 fmt::format("confirm that this node joined: no member answered within {}s",
-                             static_cast<double>(wait.count()) / 1000),
-                 tried(seeds, body) + (too_late ? "\n" + status.error().happened : ""),
-                 "wait if the problem is temporary: the agent keeps trying, and shoal status shows "
-                 "the result"});
+            return failed(join_timeout(seeds, body, wait, status));
         }
     }
 }
@@ -198,6 +217,7 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
         seeds.push_back(seed_of(word));
     }
     Json body{{"seeds", seeds}, {"token", token}};
+    if (arguments.force) body["force"] = true;
     if (arguments.again) {
         if (!token.starts_with("shoal2-")) {
             return failed({Exit::Usage, kWanted,
@@ -220,7 +240,13 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
                          "node forget {}', because replicas with a volume can wait for the old ID",
                          previous.substr(0, 8)));
     }
-    return wait_for_membership(context, seeds);
+    const auto status = wait_for_membership(context, seeds, arguments.force);
+    if (!status) return failed(status.error());
+    const auto line = fmt::format("member of cluster {}, {} alive\n", printable(status->cluster),
+                                  counted(value_in(status->nodes, "alive"), "node"));
+    print(View{status->json, {status->cluster}, line, ""}, context.flags.shape, context.world.out);
+    warn_of_nat(context, seeds, *status);
+    return Exit::Ok;
 }
 
 }  // namespace
@@ -241,6 +267,8 @@ void add_join_command(Program& program) {
                     "file with the join token, or '-' for standard input (default: SHOAL_TOKEN, or "
                     "a prompt)")
         .type_name("FILE");
+    command.add_flag("--force", arguments->force,
+                     "join even if the seed cannot connect to this node's advertised address");
     command.add_flag("--again", arguments->again,
                      "readmit a node that is excluded or in a dispute: it takes the seed's member "
                      "list, and the changes that were made on it take effect in the cluster");

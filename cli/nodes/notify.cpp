@@ -159,7 +159,7 @@ void add_notify_commands(Program& program) {
         .required();
     add.add_option("--on", arguments->kinds,
                    "kinds to send, separated by commas: " + join(default_alert_kinds(), ", ") +
-                       ", heartbeat (default: all)")
+                       ", heartbeat, image.outdated (default: all but the last)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

@@ -134,6 +134,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
 
     {"GET", "/v1/images", Permission::ViewState},
     {"GET", "/v1/images/disk", Permission::ViewState},
+    {"GET", "/v1/images/outdated", Permission::ViewState},
     {"POST", "/v1/images/prune", Permission::Administer},
     {"DELETE", "/v1/images/{name}", Permission::Administer},
     {"POST", "/v1/pulls", Permission::Deploy},

@@ -1,5 +1,6 @@
 #include "placement/controllers/alert_controller.h"
 
+#include "node/base/hash.h"
 #include "node/job/names.h"
 #include "placement/rules/state_export.h"
 
@@ -37,6 +38,9 @@ void AlertController::step(Instant now, WallTime wall, const ViewChanges& change
     wall_ = wall;
     for (const AlertSent& result : changes.sent_alerts) {
         outbox_.finish(result, now, wall, out);
+    }
+    for (const auto& [job, message] : changes.outdated_images.messages) {
+        if (view_.spec(job) != nullptr) raise_outdated(job, message, out);
     }
     if (changes.webhooks || changes.nodes) watch_everything(now);
     for (const auto& note : changes.jobs) {
@@ -250,6 +254,24 @@ void AlertController::raise_incidents(const job::Spec& spec, Effects& out) {
         }
         if (!alert.webhooks.empty()) record(spec.name, std::move(alert), out);
     }
+}
+
+// Only the node that has asked the registries knows this, so it writes the note even if another
+// node sends the alert. The hash in `generation` keeps later checks from repeating it.
+void AlertController::raise_outdated(const std::string& job, const std::string& message,
+                                     Effects& out) {
+    const Note latest = notes_.latest(job);
+    const Alert* last = newest_alert(latest.alerts, AlertKind::ImageOutdated);
+    Alert alert = new_alert(view_, AlertKind::ImageOutdated, message, wall_);
+    alert.generation = siphash({}, to_bytes(message));
+    alert.number = last == nullptr ? 1 : last->number + 1;
+    if (last != nullptr && last->generation == alert.generation) alert = *last;
+    for (const auto& [name, webhook] : view_.webhooks) {
+        if (is_subscriber(webhook, job, alert.kind)) alert.webhooks.push_back(webhook.id);
+    }
+    Note addition;
+    addition.alerts.push_back(std::move(alert));
+    notes_.add(job, addition, out);
 }
 
 void AlertController::record(const std::string& note, Alert alert, Effects& out) {

@@ -68,6 +68,7 @@ private:
     void raise_recovery(const std::string& note, AlertKind kind, const OutageReading& reading,
                         Effects& out);
     void raise_incidents(const job::Spec& spec, Effects& out);
+    void raise_outdated(const std::string& job, const std::string& message, Effects& out);
     void record(const std::string& note, Alert alert, Effects& out);
 
     const View& view_;

@@ -327,13 +327,14 @@ auto fields(Is<RestartReplica> auto& v) {
     return std::tie(v.id);
 }
 
-using Input = Choice<std::variant<
-    Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
-    SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
-    VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
-    PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
-    SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-    VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations,
-    RestartReplica, OutdatedImages>>;
+using Input =
+    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
+                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
+                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
+                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
+                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
+                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen,
+                        SelfRegistrations, RestartReplica, OutdatedImages>>;
 
 }  // namespace shoal::placement

@@ -229,7 +229,7 @@ TEST_F(Probing, DoubtsItselfWhenRelaysItHearsDoNotAnswer) {
     meet({kAnn, kBob, kCarol});
     const auto all_speak = [&] {
         for (const NodeId& node : {kAnn, kBob, kCarol}) {
-            (void)lone.hears(node, Gossip{});
+            (void)lone.hears(node, Ack{});  // too late for its probe
         }
     };
     for (std::uint32_t i = 1; i <= 3; ++i) {
@@ -247,6 +247,20 @@ TEST_F(Probing, DoubtsItselfWhenRelaysItHearsDoNotAnswer) {
         (void)lone.waits(seconds{1});
     }
     EXPECT_EQ(lone.standing({0, 9}), Standing::Alive) << "a node this unwell accuses nobody";
+}
+
+TEST_F(Probing, MembersThatOnlySpeakAreUnreachableUntilTheyAnswer) {
+    meet({kAnn, kBob, kCarol});
+    for (int second = 0; second < 60; ++second) {
+        (void)lone.hears(kAnn, Gossip{});
+        (void)lone.hears(kBob, Gossip{});
+        (void)lone.waits(seconds{1});
+    }
+    EXPECT_EQ(lone.standing(kCarol), Standing::Unreachable) << "they hide no real loss";
+    (void)lone.hears(kAnn, Gossip{});
+    EXPECT_EQ(lone.standing(kAnn), Standing::Unreachable);
+    (void)lone.hears(kAnn, Ack{});
+    EXPECT_NE(lone.standing(kAnn), Standing::Unreachable);
 }
 
 TEST_F(Probing, FindsEverybodyUnreachableWhenNobodySpeaks) {

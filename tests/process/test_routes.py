@@ -440,6 +440,8 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(node, "POST /v1/images/prune", body={})
         self.ask(node, "POST /v1/images/prune", body={}, query="?all=true&older_than_ms=1h")
         self.ask(node, "DELETE /v1/images/{name}", image)
+        self.apply(node, name="pulled", image=image)
+        self.assertEqual([one["state"] for one in self.ask(node, "GET /v1/images/outdated")], ["current"])
         self.ask(node, "DELETE /v1/logins/{registry}", registry.host)
         self.ask(node, "POST /v1/reset", body={})
 

@@ -12,4 +12,16 @@ struct PrunedImages {
     std::optional<std::vector<std::string>> names{};
 };
 
+// How the image of one container compares with what its tag means now.
+struct ImageStatus {
+    std::string job{};
+    std::string container{};  // empty for the main one
+    std::string image{};
+    std::string digest{};
+    std::string latest{};
+    std::string state{};  // current, outdated, pinned, local, unreachable or unknown
+    std::string detail{};
+    std::string command{};  // updates an outdated job
+};
+
 }  // namespace shoal::api

@@ -403,6 +403,11 @@ static Table table_of(Failover& v) {
     return table("Failover", ROW(nodes), ROW(omitted), ROW(absent), ROW(addresses), ROW(advice));
 }
 
+static Table table_of(ImageStatus& v) {
+    return table("ImageStatus", ROW(job).as("job"), ROW(container), ROW(image), ROW(digest),
+                 ROW(latest), ROW(state), ROW(detail), ROW(command));
+}
+
 static Table table_of(PrunedImages& v) {
     return table("PrunedImages", ROW(removed), ROW(bytes), ROW(names));
 }
@@ -420,7 +425,7 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage, Failover, PrunedImages, FloatingAddress>();
+                  HostUsage, Failover, ImageStatus, PrunedImages, FloatingAddress>();
     return kShapes;
 }
 
@@ -443,6 +448,7 @@ template const Codec& codec_of<Node>();
 template const Codec& codec_of<NodeDetails>();
 template const Codec& codec_of<NodeLinks>();
 template const Codec& codec_of<PastRelease>();
+template const Codec& codec_of<ImageStatus>();
 template const Codec& codec_of<PrunedImages>();
 template const Codec& codec_of<ReleaseDiff>();
 template const Codec& codec_of<RemainingReplica>();

@@ -1,5 +1,6 @@
 #include "node/host/core/member_trust.h"
 
+#include "node/host/core/call_backs.h"
 #include "trust/codec.h"
 
 #include <spdlog/spdlog.h>
@@ -45,6 +46,9 @@ KeyRing::Named MemberTrust::key_for(const NodeId& /*peer*/) const {
 // A token that has expired or is used up still has a key, so that its holder learns the reason.
 const TransportKey* MemberTrust::find(std::uint32_t id) const {
     if (id == kClusterKeyId) return &transport_key_;
+    if (id == kSharedKeyTokenId) {
+        return expects_list_ || machine().list().exists() ? nullptr : &transport_key_;
+    }
     const auto issued = machine().tickets().find(id, dependencies_.signer);
     if (!issued) return nullptr;
     if (!token_key_ || !token_secret_.same_as(issued->ticket.secret.view())) {
@@ -52,6 +56,12 @@ const TransportKey* MemberTrust::find(std::uint32_t id) const {
         token_key_.emplace(token_secret_);
     }
     return &*token_key_;
+}
+
+Secret MemberTrust::secret_of(std::uint32_t id) const {
+    const TransportKey* key = find(id);
+    if (key == nullptr) return {};
+    return (key == &transport_key_ ? cluster_key_ : token_secret_).clone();
 }
 
 TrustHooks MemberTrust::hooks() const {

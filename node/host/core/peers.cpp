@@ -1,6 +1,7 @@
 #include "node/host/core/peers.h"
 
 #include "node/agent/envelope.h"
+#include "node/host/core/call_backs.h"
 
 #include <spdlog/spdlog.h>
 
@@ -22,7 +23,8 @@ Peers::Peers(asio::io_context& loop, const Options& options, Reporter& reporter,
       trust_(options.key, options.expects_list,
              {options.signer, dependencies_.cluster, dependencies_.feed}),
       seeds_(std::make_unique<Seeds>(loop, options.seeds)),
-      transport_(loop, transport_config(options), trust_, options.signer, transport_events()) {}
+      transport_(loop, transport_config(options), trust_, options.signer, transport_events()),
+      call_backs_(std::make_shared<CallBacks>(loop, trust_, options.signer, options.transport)) {}
 
 TransportConfig Peers::transport_config(const Options& options) const {
     TransportConfig config = options.transport;
@@ -128,6 +130,10 @@ TransportEvents Peers::transport_events() {
     on.on_token_stream = [this](std::uint32_t token, const PublicKey& identity,
                                 std::shared_ptr<Pipe> pipe) {
         trust_.redeem(token, identity, std::move(pipe));
+    };
+    on.on_call_back_request = [this](std::uint32_t token, const PublicKey& identity,
+                                     const std::shared_ptr<Pipe>& pipe) {
+        call_backs_->begin(token, identity, pipe);
     };
     return on;
 }

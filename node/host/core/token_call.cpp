@@ -1,6 +1,7 @@
 #include "node/host/core/token_call.h"
 
 #include "node/base/ascii.h"
+#include "node/host/core/call_backs.h"
 #include "node/host/identity/token.h"
 #include "node/host/net/transport.h"
 #include "trust/codec.h"
@@ -11,40 +12,27 @@
 namespace shoal::host {
 namespace {
 
-// It includes the time that the seed waits for the node that made the token.
-constexpr std::chrono::seconds kSeedReplyTimeout{12};
-
-class JoinTokenKeyRing final : public KeyRing {
-public:
-    explicit JoinTokenKeyRing(const trust::JoinToken& token)
-        : id_(token.id), key_(Secret{ByteView{token.secret}}) {}
-
-    [[nodiscard]] Named key_for(const NodeId& /*peer*/) const override { return {id_, &key_}; }
-
-    [[nodiscard]] const TransportKey* find(std::uint32_t id) const override {
-        return id == id_ ? &key_ : nullptr;
-    }
-
-private:
-    std::uint32_t id_;
-    TransportKey key_;
-};
+// It includes the time that the seed waits for this node and for the maker of the token.
+constexpr std::chrono::seconds kSeedReplyTimeout{15};
+// A node with a shared key enters the cluster even if no seed answers, so it hardly waits for one.
+constexpr std::chrono::milliseconds kSharedKeyPatience{800};
 
 TransportConfig token_call_config(const TokenCall::Options& options, const NodeId& self) {
     TransportConfig out{.self = self, .cluster = options.token.cluster, .boot = random_u64()};
-    out.bind.push_back({options.bind, 0});
+    out.bind.push_back(options.bind);
+    out.asks_for_call_back = static_cast<bool>(options.own_address);
     return out;
 }
 
-Result<trust::JoinReply> read_join_reply(ByteView bytes) {
+Result<trust::JoinReply> read_join_reply(ByteView bytes, trust::TokenId token) {
     auto reply = trust::decode_join_reply(bytes);
     if (!reply) return fail(Errc::Unavailable, "its reply cannot be read: " + reply.error().detail);
-    if (reply->is_revoked) return reply;
+    if (reply->is_revoked || reply->is_unreachable) return reply;
     if (!reply->refusal.empty()) {
         return fail(reply->may_retry ? Errc::Unavailable : Errc::Denied,
                     in_one_line(reply->refusal));
     }
-    if (reply->cluster_key.size() == kClusterKeyBytes) return reply;
+    if (token == kSharedKeyTokenId || reply->cluster_key.size() == kClusterKeyBytes) return reply;
     return fail(Errc::Unavailable, "its reply has no cluster key");
 }
 
@@ -54,7 +42,7 @@ struct TokenCall::Attempt {
     Attempt(asio::io_context& loop, const Options& options, const SodiumSigner& signer,
             Endpoint address)
         : seed(std::move(address)),
-          keys(options.token),
+          keys(options.token.id, Secret{ByteView{options.token.secret}}),
           transport(loop, token_call_config(options, signer.id()), keys, signer,
                     TransportEvents{}) {}
 
@@ -72,7 +60,12 @@ TokenCall::TokenCall(asio::io_context& loop, Options options, SodiumSigner signe
       done_(std::move(done)),
       seeds_(loop, options_.seeds),
       unresolved_(options_.seeds.size()),
-      alarm_(loop) {
+      alarm_(loop),
+      patience_(loop) {
+    if (options_.token.id == kSharedKeyTokenId) {
+        patience_.set_in(kSharedKeyPatience,
+                         [this] { finish(fail(Errc::Unavailable, "no seed has answered")); });
+    }
     seeds_.resolve([this](const std::vector<Endpoint>& found) {
         --unresolved_;
         untried_.insert(untried_.end(), found.begin(), found.end());
@@ -100,8 +93,24 @@ void TokenCall::try_next() {
             if (!attempt) return;
             if (!pipe) return end_attempt(fail(pipe.error()));
             attempt->pipe = std::move(*pipe);
+            patience_.call_off();
+            if (const auto asked = ask_for_call_back(*attempt); !asked) {
+                return alarm_.set_in(std::chrono::seconds{0},
+                                     [this, why = asked.error()] { finish(fail(why)); });
+            }
             read_reply(attempt);
         });
+}
+
+// An older seed ignores the address, and admits the node at once.
+Result<void> TokenCall::ask_for_call_back(Attempt& attempt) const {
+    if (!options_.own_address) return {};
+    const auto address = options_.own_address();
+    if (!address) return fail(address.error());
+    if (auto listens = attempt.transport.start(); !listens) return listens;
+    attempt.pipe->write(to_bytes(to_string(Endpoint{*address, options_.bind.port})),
+                        [](const Result<void>& /*written*/) {});
+    return {};
 }
 
 void TokenCall::read_reply(const std::shared_ptr<Attempt>& attempt) {
@@ -113,7 +122,7 @@ void TokenCall::read_reply(const std::shared_ptr<Attempt>& attempt) {
         if (!piece->empty() && open->received.size() <= trust::kJoinReplyBytesMax) {
             return read_reply(open);
         }
-        end_attempt(read_join_reply(open->received));
+        end_attempt(read_join_reply(open->received, options_.token.id));
         wipe(open->received);
     });
 }

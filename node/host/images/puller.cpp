@@ -1,6 +1,7 @@
 #include "node/host/images/puller.h"
 
 #include "node/host/images/look_up.h"
+#include "node/host/images/tag_checker.h"
 #include "node/host/sys/contained.h"
 
 #include <asio/post.hpp>
@@ -16,6 +17,7 @@ using std::chrono::steady_clock;
 
 constexpr std::size_t kAtOnce = 4;
 constexpr std::chrono::milliseconds kHeedEvery{500};
+constexpr std::chrono::seconds kTagCheckTimeout{15};
 constexpr std::chrono::hours kLoginLife{1};
 
 // The same for all tags under which an image is pinned.
@@ -43,6 +45,7 @@ Puller::Puller(asio::io_context& loop, std::string folder, Logins logins,
       folder_(std::move(folder)),
       logins_(std::move(logins)),
       registry_(std::move(settings)),
+      tags_(std::make_shared<TagChecker>(registry_, folder_)),
       workers_(kAtOnce) {}
 
 Puller::~Puller() {
@@ -122,6 +125,28 @@ void Puller::look_up(const PullWish& wish, Notify notify, Images::Done<ImageReco
             if (open.expired()) return;
             if (found) remember(api::pinned(name, found->digest), wish);
             done(std::move(found));
+        });
+    });
+}
+
+void Puller::check_tag(const std::string& pinned, Images::Done<TagStatus> done) {
+    auto image = api::parse_image_name(pinned);
+    if (!image) return done(fail(image.error()));
+    asio::post(workers_, [this, image = std::move(*image), open = std::weak_ptr{open_},
+                          done = std::move(done)]() mutable {
+        const auto host = api::place_of(image.name).host;
+        const auto deadline = steady_clock::now() + kTagCheckTimeout;
+        registry::Asking asking{.image_name = image.name, .patience = {}};
+        asking.wanted = [&] { return open_->load() && steady_clock::now() < deadline; };
+        auto found = contained("asking a registry", [&] {
+            add_logins(asking, host);
+            return tags_->check(image, asking);
+        });
+        if (!found && !asking.wanted()) {
+            found = fail(Errc::Unavailable, host + " has not answered in time");
+        }
+        asio::post(loop_, [open, found = std::move(found), done = std::move(done)]() mutable {
+            if (!open.expired()) done(std::move(found));
         });
     });
 }

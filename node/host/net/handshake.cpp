@@ -168,6 +168,8 @@ void Handshake::send_intro(Bytes& out) {
     if (!session_.caller) {
         intro.to = session_.peer.from;
         if (context_.heard(session_.peer.from)) intro.flags = kHeardDatagrams;
+    } else if (context_.config.asks_for_call_back) {
+        intro.flags = kAsksForCallBack;
     }
     session_.seal->seal(
         FrameType::Intro,

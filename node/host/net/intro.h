@@ -19,6 +19,8 @@ enum class Purpose : std::uint8_t {
 
 // A flag that only the introduction of the called node has.
 inline constexpr std::uint8_t kHeardDatagrams = 1;  // got a datagram of the caller lately
+// A flag of the caller, with a join token: it sends its address, and wants to be called there.
+inline constexpr std::uint8_t kAsksForCallBack = 2;
 
 struct Intro {
     Purpose purpose = Purpose::Gossip;

@@ -107,8 +107,10 @@ void Transport::Impl::incoming_open(Serial serial, Stream& stream) {
     }
     incoming_.emplace(serial, who);
     if (const auto key_id = stream.session().key_id; key_id != kClusterKeyId) {
-        if (!events_.on_token_stream) return stream.goodbye();
-        return tell(events_.on_token_stream, key_id, stream.introduction().key,
+        const bool asks = (stream.introduction().flags & kAsksForCallBack) != 0;
+        const auto& handler = asks ? events_.on_call_back_request : events_.on_token_stream;
+        if (!handler) return stream.goodbye();
+        return tell(handler, key_id, stream.introduction().key,
                     make_pipe(serial, streams_.at(serial)));
     }
     if (stream.introduction().purpose == Purpose::Relay) {

@@ -19,6 +19,7 @@ protected:
     }
 
     void becomes_a_member() {
+        node_.answers("GET /v1/nodes", R"([{"id": "1", "version": "0.3.0"}])");
         node_.answers("GET /v1/status",
                       R"({"state": "member", "cluster": "c4ca", "nodes": {"alive": 2}})");
     }
@@ -32,7 +33,8 @@ TEST_F(Join, SendsSeedsAndTokenAndWaitsForTheFirstMember) {
     const auto ran = run({"join", "10.0.0.1:7373", "seed", "--token-file", "-"}, "shoal1-abc");
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(ran.out, "member of cluster c4ca, 2 nodes alive\n");
-    EXPECT_THAT(node_.lines(), ElementsAre("POST /v1/join", "GET /v1/status", "GET /v1/status"));
+    EXPECT_THAT(node_.lines(),
+                ElementsAre("POST /v1/join", "GET /v1/status", "GET /v1/status", "GET /v1/nodes"));
     EXPECT_EQ(sent(),
               (nlohmann::json{{"seeds", {"10.0.0.1:7373", "seed"}}, {"token", "shoal1-abc"}}));
 }
@@ -45,7 +47,7 @@ TEST_F(Join, TakesTheTokenFromAFileOrTheEnvironmentTrimmed) {
     EXPECT_EQ(run({"join", "a", "--token-file", file}).exit, Exit::Ok);
     EXPECT_EQ(sent()["token"], "shoal1-file");
     EXPECT_EQ(run({"join", "a", "-q"}).out, "");
-    EXPECT_EQ(nlohmann::json::parse(node_.asked()[2].body)["token"], "shoal1-environment");
+    EXPECT_EQ(nlohmann::json::parse(node_.asked()[3].body)["token"], "shoal1-environment");
 }
 
 TEST_F(Join, AsksForTheTokenOnATerminal) {
@@ -113,6 +115,18 @@ TEST_F(Join, ThatTakesTooLongSaysForEachSeedWhyAndThatTheAgentGoesOn) {
     EXPECT_EQ(now_, std::chrono::seconds{3});
 }
 
+TEST_F(Join, FailsWithoutClusterStateUnlessForced) {
+    node_.answers("GET /v1/status",
+                  R"({"state": "member", "id": "0123456789", "nodes": {"alive": 2}})");
+    node_.answers("GET /v1/nodes", R"([{"self": true, "version": "0.3.0"}, {"id": "1"}])");
+    environment_["SHOAL_TOKEN"] = "shoal1-abc";
+    EXPECT_EQ(run({"join", "a", "--force"}).exit, Exit::Ok);
+    EXPECT_EQ(sent()["force"], true);
+    const auto ran = run({"join", "a", "--timeout", "1s"});
+    EXPECT_EQ(ran.exit, Exit::Unreachable);
+    EXPECT_THAT(ran.err, HasSubstr("shoal node forget 01234567"));
+}
+
 TEST_F(Join, WaitsThirtySecondsUnlessToldOtherwise) {
     node_.answers("GET /v1/status", R"({"state": "joining"})");
     EXPECT_EQ(run({"join", "a", "--token-file", "-"}, "t").exit, Exit::TimedOut);
@@ -135,7 +149,8 @@ TEST_F(Join, OfAnotherClusterIsAConflictInTheNodesOwnWords) {
 TEST_F(Join, WarnsIfTheSeedSeesAnotherAddress) {
     node_.answers("GET /v1/status", R"({"state": "member", "id": "me", "nodes": {"alive": 3},
         "address": "10.0.0.2:7373"})");
-    node_.answers("GET /v1/nodes", R"([{"id": "1", "name": "b", "standing": "alive"},
+    node_.answers("GET /v1/nodes",
+                  R"([{"id": "1", "name": "b", "version": "0.3.0", "standing": "alive"},
         {"id": "2", "name": "a", "standing": "alive", "address": "192.0.2.1:7373"}])");
     node_.answers("GET /v1/links", R"({"links": [{"id": "me", "calls_from": "192.0.2.7"}]})");
     node_.answers("GET /v1/links", R"({"links": [{"id": "me", "calls_from": "10.0.0.2"}]})");

@@ -69,8 +69,9 @@ void read_alert_kinds(FieldReader& body, Webhook& webhook) {
         const auto kind = placement::parse_alert_kind(text);
         if (!kind) {
             return body.refuse(
-                "on", fmt::format("'{}' is not a kind of alert; expected {} or heartbeat",
-                                  text.substr(0, 64), shoal::join(default_alert_kinds(), ", ")));
+                "on",
+                fmt::format("'{}' is not a kind of alert; expected {}, image.outdated or heartbeat",
+                            text.substr(0, 64), shoal::join(default_alert_kinds(), ", ")));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);
     }

@@ -12,6 +12,10 @@
 namespace shoal::host {
 namespace {
 
+void list_outdated(const Call& call) {
+    call.features.get<ImagesFeature>().outdated().list(call);
+}
+
 // clang-format off
 
 constexpr auto kImageShapes = std::to_array<Shape>({
@@ -24,6 +28,7 @@ constexpr auto kImageShapes = std::to_array<Shape>({
 constexpr auto kImageRoutes = std::to_array<Route>({
     {"GET", "/v1/images", Who::Member, "", "", "[Image]", "lists the images and the nodes that hold them", list_images},
     {"GET", "/v1/images/disk", Who::Member, "", "", "[DiskUse]", "returns the disk usage of images on each node", show_image_disk},
+    {"GET", "/v1/images/outdated", Who::Member, "image!:text", "", "[ImageStatus]", "compares the images of jobs with their tags in the registries", list_outdated},
     {"POST", "/v1/images/prune", Who::Member, "all:flag|number older_than_ms:number|text", "", "PrunedImages", "removes the unused images of this node", prune_images},
     {"DELETE", "/v1/images/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes the name of an image", forget_image},
     {"POST", "/v1/pulls", Who::Member, "", "image:text login?:Login insecure?:flag if_unknown?:flag", "id:text", "starts to pull an image from its registry", begin_pull},
@@ -43,19 +48,20 @@ constexpr auto kImageRoutes = std::to_array<Route>({
 }  // namespace
 
 ImagesFeature::ImagesFeature(asio::io_context& loop)
-    : Feature(kImageRoutes, kImageShapes), expiry_(loop) {}
+    : Feature(kImageRoutes, kImageShapes), minute_(loop) {}
 
 void ImagesFeature::begin(Member& member) {
     pulls_.emplace(member.clock());
     passed_pulls_.emplace();
     uploads_.emplace(member.birth().spool_path, images::Uploads::Limits{}, member.birth().disks);
-    expire_uploads();
+    every_minute(member);
 }
 
 void ImagesFeature::end() {
     pulls_.reset();
     passed_pulls_.reset();
-    expiry_.call_off();
+    minute_.call_off();
+    outdated_ = {};
     uploads_.reset();
 }
 
@@ -68,9 +74,12 @@ LimitUses ImagesFeature::limits(const Member& member) const {
 }
 
 // An upload that its client has abandoned would otherwise take its room for ever.
-void ImagesFeature::expire_uploads() {
+void ImagesFeature::every_minute(Member& member) {
     uploads_->expire(std::chrono::steady_clock::now());
-    expiry_.set_in(std::chrono::minutes{1}, [this] { expire_uploads(); });
+    minute_.set_in(std::chrono::seconds(lowered_in_tests(60)), [this, &member] {
+        every_minute(member);
+        outdated_.check_for_alerts(member);
+    });
 }
 
 }  // namespace shoal::host

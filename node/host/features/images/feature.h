@@ -1,6 +1,7 @@
 // Images: listing, pulling, uploading and removing them, and registry logins.
 #pragma once
 
+#include "node/host/features/images/outdated.h"
 #include "node/host/features/images/passed_pulls.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/images/uploads.h"
@@ -28,13 +29,16 @@ public:
 
     [[nodiscard]] images::Uploads& uploads() { return *uploads_; }
 
+    [[nodiscard]] OutdatedReports& outdated() { return outdated_; }
+
 private:
-    void expire_uploads();
+    void every_minute(Member& member);
 
     std::optional<Pulls> pulls_;
     std::optional<PassedPulls> passed_pulls_;
     std::optional<images::Uploads> uploads_;
-    Alarm expiry_;
+    OutdatedReports outdated_;
+    Alarm minute_;
 };
 
 }  // namespace shoal::host

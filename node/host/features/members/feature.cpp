@@ -49,12 +49,13 @@ void create_cluster(const Call& call) {
 Result<JoinRequest> join_request_in(const json& body) {
     std::string wrong;
     FieldReader fields{body, wrong};
-    JoinRequest out{fields.texts("seeds"), fields.text("token"), fields.flag("again")};
+    JoinRequest out{fields.texts("seeds"), fields.text("token"), fields.flag("again"),
+                    fields.flag("force")};
     const bool is_complete = !fields.value("seeds").is_null() && !fields.value("token").is_null();
     if (wrong.empty() && is_complete && out.seeds.size() <= 64) return out;
     return fail(Errc::Malformed,
                 R"(expected {"seeds": ["HOST:PORT"], "token": TEXT}, up to 64 seeds, and )"
-                R"(optionally "again": true)");
+                R"(optionally "again": true or "force": true)");
 }
 
 void join_existing_cluster(const Call& call) {
@@ -120,7 +121,7 @@ constexpr auto kMemberShapes = std::to_array<Shape>({
 
 constexpr auto kMemberRoutes = std::to_array<Route>({
     {"POST", "/v1/init", Who::NoNode, "", "secure?:flag", "cluster:text created:flag address:text trust:text", "creates a cluster", create_cluster},
-    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text again?:flag", "cluster:text joined:flag state:text previous_id:text|null", "joins an existing cluster", join_existing_cluster},
+    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text again?:flag force?:flag", "cluster:text joined:flag state:text previous_id:text|null", "joins an existing cluster", join_existing_cluster},
     {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_join_token},
     {"GET", "/v1/tokens", Who::Socket, "", "", "[JoinToken]", "lists the join tokens, without their secrets", list_join_tokens},
     {"POST", "/v1/tokens", Who::Socket, "", "lifetime_ms?:number|text uses?:number", "JoinToken token:text address:text", "creates a join token", add_join_token},

@@ -1,7 +1,12 @@
 #include "node/host/features/members/joiner.h"
 
+#include "node/base/ascii.h"
+#include "node/host/core/call_backs.h"
+#include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
+#include "node/host/identity/token.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::host {
@@ -20,12 +25,20 @@ bool has_detached_itself(const Member* member) {
            list.revoked().empty();
 }
 
+tl::unexpected<OperationError> reject_unreachable(const trust::JoinReply& reply) {
+    return reject(Errc::Unavailable,
+                  "nothing was changed, because the seed cannot connect to this node: " +
+                      in_one_line(reply.refusal),
+                  "open that port for TCP and UDP; behind NAT, set the agent's --advertise to its "
+                  "address in a VPN; or skip this check with 'shoal join --force'");
+}
+
 }  // namespace
 
 void Joiner::join(const JoinRequest& request, const Callback& done) {
     if (call_) return done(reject(Errc::Unavailable, "this node is already joining a cluster"));
     if (!trust::is_join_token(request.token)) {
-        if (!request.again) return done(join_result_of(node_.join(request.seeds, request.token)));
+        if (!request.again) return join_with_shared_key(request, done);
         return done(reject(Errc::Malformed,
                            "joining again requires a token that starts with \"shoal2-\"",
                            "run 'shoal token' on a member"));
@@ -37,10 +50,44 @@ void Joiner::join(const JoinRequest& request, const Callback& done) {
     if (!*is_needed) return done(join_result_of(node_.reconnect(token->cluster, request.seeds)));
     auto signer = node_.identity();
     if (!signer) return done(reject(signer.error()));
-    options_ = {*token, request.seeds, node_.options().bind};
+    options_ = call_options(request, *token);
     done_ = done;
     identity_ = signer->id();
     call_seeds(std::move(*signer));
+}
+
+// A node that joins again cannot be called back, because its member has the port.
+TokenCall::Options Joiner::call_options(const JoinRequest& request,
+                                        const trust::JoinToken& token) const {
+    TokenCall::Options out{token, request.seeds, {node_.options().bind, node_.options().port}};
+    if (request.force || node_.member() != nullptr) return out;
+    out.own_address = [this, seeds = request.seeds] {
+        return find_own_address(node_.options(), seeds, "");
+    };
+    return out;
+}
+
+// Only a failed call back prevents this join: the seeds may be older, or not running yet.
+void Joiner::join_with_shared_key(const JoinRequest& request, const Callback& done) {
+    const auto proceed = [this, request, done] {
+        done(join_result_of(node_.join(request.seeds, request.token)));
+    };
+    const auto shared = parse_token(request.token);
+    auto signer = SodiumSigner::from_seed(Secret::random(SodiumSigner::kSeedBytes));
+    if (!shared || !signer || request.force ||
+        !needs_admission(request, shared->cluster).value_or(false)) {
+        return proceed();
+    }
+    trust::JoinToken token{.cluster = shared->cluster, .id = kSharedKeyTokenId};
+    std::copy_n(shared->key.view().begin(), token.secret.size(), token.secret.begin());
+    call_ =
+        std::make_unique<TokenCall>(loop_, call_options(request, token), std::move(*signer),
+                                    [this, proceed, done](const Result<trust::JoinReply>& reply) {
+                                        call_.reset();
+                                        if (reply && reply->is_unreachable)
+                                            return done(reject_unreachable(*reply));
+                                        proceed();
+                                    });
 }
 
 // False: the node is a member already, or is in another cluster.
@@ -83,6 +130,8 @@ void Joiner::on_reply(const Result<trust::JoinReply>& reply) {
         done(reject(reply.error().code, reply.error().detail,
                     is_refused ? "run 'shoal token' on a member for a valid token"
                                : "check the addresses, and that the port is open; then try again"));
+    } else if (reply->is_unreachable) {
+        done(reject_unreachable(*reply));
     } else if (reply->is_revoked && is_detached) {
         done(reject(Errc::Conflict,
                     "this node was revoked and detached with 'shoal cluster recover', so the "

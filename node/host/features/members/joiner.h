@@ -20,6 +20,7 @@ struct JoinRequest {
     std::vector<std::string> seeds{};
     std::string token{};
     bool again = false;  // A node that is in the cluster replaces its list with the seed's.
+    bool force = false;  // The seed does not test whether it can reach this node.
 };
 
 struct JoinResult {
@@ -41,6 +42,9 @@ public:
 private:
     [[nodiscard]] OperationResult<bool> needs_admission(const JoinRequest& request,
                                                         const ClusterId& cluster) const;
+    [[nodiscard]] TokenCall::Options call_options(const JoinRequest& request,
+                                                  const trust::JoinToken& token) const;
+    void join_with_shared_key(const JoinRequest& request, const Callback& done);
     void call_seeds(SodiumSigner signer);
     void on_reply(const Result<trust::JoinReply>& reply);
     void enter(const trust::JoinReply& reply, const Callback& done);

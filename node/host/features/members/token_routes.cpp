@@ -1,6 +1,7 @@
 // The routes for join tokens. Without a member list, the only token is the cluster key.
 #include "node/api/values.h"
 #include "node/host/core/access_tokens.h"
+#include "node/host/core/call_backs.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/members/routes.h"
@@ -97,7 +98,8 @@ void issue_ticket(const Call& call, trust::Ticket ticket) {
     ticket.secret = Blob{std::move(secret)};
     ticket.created = call.clock().wall();
     trust::IssuedTicket issued{.ticket = std::move(ticket), .maker = member.cluster().self()};
-    while (issued.token == 0 || machine.tickets().has_entry(issued.token)) {
+    while (issued.token == 0 || issued.token == kSharedKeyTokenId ||
+           machine.tickets().has_entry(issued.token)) {
         issued.token = static_cast<trust::TokenId>(random_u64());
     }
     auto entry =
