@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers vpn)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -210,6 +210,12 @@ deep_stacks() {
 deep_operations() {
     compile release test_programs shoal
     run_tests release deep -R '^containerd\.(real_)?operations$'
+}
+
+# The guide to home and cloud nodes, with WireGuard and NAT.
+deep_vpn() {
+    compile release shoal containerd_test_image
+    run_tests release deep -R '^containerd\.vpn$'
 }
 
 # Orders by DNS-01 while nodes, providers and name servers fail, and the example providers.

@@ -23,14 +23,14 @@ target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" 
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
 # last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks operations`.
-foreach(name addresses agent bad_cases bridge builds canaries causes configs copy database_copies dns01 dns01_outages docker_guard docker_socket entrances exec failover fixtures flows gateway hanging hooks host_paths image_ageing image_routes images kubernetes logs maintenance name_server names nat networks numbers operations output passed_pulls platforms pods ports probes projects_apart provider_examples pulls real_operations registrations registrations_upgrade registries releases revocation rfc2136 runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volume_recovery volumes play demo isolation)
+foreach(name addresses agent bad_cases bridge builds canaries causes configs copy database_copies dns01 dns01_outages docker_guard docker_socket entrances exec failover fixtures flows gateway hanging hooks host_paths image_ageing image_routes images kubernetes logs maintenance name_server names nat networks numbers operations output passed_pulls platforms pods ports probes projects_apart provider_examples pulls real_operations registrations registrations_upgrade registries releases revocation rfc2136 runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volume_recovery volumes vpn play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|provider_examples")
+    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|provider_examples|vpn")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT

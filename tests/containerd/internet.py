@@ -16,7 +16,8 @@ class Host:
                                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         assert holder.stdout.readline(), "cannot create a network namespace"
         self.pid = holder.pid
-        self.inside = ["nsenter", f"--net=/proc/{self.pid}/ns/net"]
+        self.network = f"/proc/{self.pid}/ns/net"
+        self.inside = ["nsenter", f"--net={self.network}"]
         self.run("ip link set lo up")
 
     def run(self, *commands):

@@ -29,6 +29,7 @@ class ImageRoutes(OneNode, RouteTest):
         self.assertEqual(self.ask(a, "GET /v1/blobs/{digest}", image["digest"], "?length=1"), "{")
         self.apply(a, name="web", image="test/busybox:1", command=["sleep", "1000"])
         self.settles(a, "GET /v1/stats", lambda used: used["containers"])
+        self.assertEqual([one["state"] for one in self.ask(a, "GET /v1/images/outdated")], ["local"])
 
         exec_route = "POST /v1/slots/{name}/exec"  # tests/containerd/test_exec.py talks to it.
         status, answer = a.api("POST", "/v1/slots/web.0/exec", {"command": ["true"]})
