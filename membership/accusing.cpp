@@ -52,7 +52,7 @@ void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& 
     if (entry == nullptr || entry->excluded || entry->claim->health > Health::AgentDown) return;
     if (entry->claim->health == Health::AgentDown && refused) return;  // That is known.
     entry->link = refused ? Reach::Refused : Reach::Silent;
-    challenges_.try_emplace(node);
+    one_way_.probe_failed(node);
     // A node whose local health is bad accuses nobody (Lifeguard), and neither does one that hears
     // nobody. A refusal, however, is not this node's fault.
     if (!refused && (!awareness_.may_accuse() || hears_nobody())) return;
@@ -116,7 +116,7 @@ void Membership::hear(Instant now, const Receive& from, const VoteReply& reply, 
         const NodeId target = inquiry.question.target;
         if (!inquiry.refused) awareness_.worse();
         inquiries_.erase(found);
-        reached(now, target, out);
+        one_way_.answered(roster_.find(target));
         if (Entry* entry = roster_.find(target)) alive_again(now, *entry, out);
         return;
     }
@@ -343,10 +343,10 @@ void Membership::alive_again(Instant now, Entry& entry, Effects& out) {
     // After a refusal, an older message may still be on its way.
     if (asked != inquiries_.end() && !asked->second.refused) inquiries_.erase(asked);
     if (entry.finding != Finding::None && !SHOAL_MUTANT(NeverForgive)) {
-        ++absent_returned_;
+        ++absent_.returned;
         // Soon, even if this node's periods are long because its health is bad: perhaps its own
         // link was cut, and all are back.
-        absent_at_ = std::min(absent_at_, now + config_.period);
+        absent_.at = std::min(absent_.at, now + config_.period);
         find_out(now, node, Finding::None, out);
     }
     suspicions_.erase(node);

@@ -31,7 +31,7 @@ bool may_be_one_way(const Roster& roster, const Receive& receive) {
 void Membership::on(Instant now, const Receive& receive, Effects& out) {
     if (!speaking_) return;
     if (receive.from != self()) {
-        if (!may_be_one_way(roster_, receive) && !has_failed_challenge(receive.from)) {
+        if (!may_be_one_way(roster_, receive) && !one_way_.has_failed_challenge(receive.from)) {
             if (hears_nobody()) believe_again(now);
             unanswered_ = 0;
         }
@@ -86,7 +86,21 @@ void Membership::proof_of_life(Instant now, const Receive& from, Effects& out) {
         return;
     }
     entry->heard = Moment{now};
-    challenge(now, *entry, out);
+    const auto action = one_way_.spoke(now, from.from);
+    if (action == OneWayDetector::Action::Challenge) {
+        (void)probe_stream(*entry->claim, Purpose::Probe, out);
+        // These pings carry no news, because each item is sent only a few times.
+        const Ping bare{next_sequence_++,
+                        table_fingerprint(),
+                        {},
+                        static_cast<std::uint8_t>(awareness_.score())};
+        for (std::uint32_t i = 0; i < OneWayDetector::kPingsPerChallenge; ++i) {
+            out.push_back(Send{from.from, entry->claim->endpoint, bare});
+        }
+    } else if (action == OneWayDetector::Action::MarkOneWay && entry->finding != Finding::OneWay) {
+        awareness_.better();
+        find_out(now, from.from, Finding::OneWay, out);
+    }
     if (!may_be_one_way(roster_, from)) {
         alive_again(now, *entry, out);
     } else {
@@ -139,7 +153,7 @@ void Membership::learn_all(Instant now, const Receive& from, const Claims& claim
 void Membership::learn(Instant now, const Shared<Claim>& claim, Effects& out) {
     if (claim->about == self()) {
         // The others do not hear this node, so their silence is not their fault.
-        if (is_verdict(claim->health)) challenges_.clear();
+        if (is_verdict(claim->health)) one_way_ = {};
         learn_of_self(now, *claim, out);
         return;
     }
@@ -203,7 +217,7 @@ void Membership::take(Instant now, const Shared<Claim>& claim, bool tell_others,
     if (old->incarnation != claim->incarnation || claim->health == Health::Left) {
         stalls_.cleared(node);
     }
-    if (old->boot != claim->boot || claim->health == Health::Left) challenges_.erase(node);
+    if (old->boot != claim->boot || claim->health == Health::Left) one_way_.forget(node);
     if (claim->health == Health::Suspect && entry.finding == Finding::None) {
         give_time(now, *claim);
     } else {

@@ -112,7 +112,7 @@ Effects Membership::step(Instant now, const Input& input) {
 }
 
 Instant Membership::wakeup() const {
-    Instant next = std::min(period_ends_, absent_at_);
+    Instant next = std::min(period_ends_, absent_.at);
     if (probe_) next = std::min({next, probe_->ask_others_at, probe_->ends});
     for (const auto& [node, suspicion] : suspicions_) {
         next = std::min(next, suspicion.probed ? suspicion.ends : suspicion.probe_at);
@@ -324,7 +324,7 @@ void Membership::on(Instant now, const Tick& /*tick*/, Effects& out) {
     if (leave_ends_ <= now) {
         leave_ends_ = kNever;
         speaking_ = false;
-        period_ends_ = gossip_at_ = seeds_at_ = absent_at_ = kNever;
+        period_ends_ = gossip_at_ = seeds_at_ = absent_.at = kNever;
         probe_.reset();
         suspicions_.clear();
         inquiries_.clear();
@@ -349,7 +349,7 @@ void Membership::follow_deadlines(Instant now, Effects& out) {
     give_nacks(now, out);
     if (probe_ && probe_->ask_others_at <= now) ask_others(now, out);
     if (probe_ && probe_->ends <= now) finish_probe(now, out);
-    if (absent_at_ <= now) look_for_the_absent(now, out);
+    if (absent_.at <= now) look_for_the_absent(now, out);
     if (period_ends_ <= now) {
         finish_probe(now, out);
         start_probe(now, out);

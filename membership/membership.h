@@ -9,6 +9,7 @@
 #include "membership/claim.h"
 #include "membership/inquiry.h"
 #include "membership/news.h"
+#include "membership/one_way.h"
 #include "membership/roster.h"
 #include "membership/roster_view.h"
 #include "membership/rota.h"
@@ -142,10 +143,10 @@ private:
         void end_at(Instant now, Instant end);
     };
 
-    // How often a member has spoken and has then been probed, since it last answered.
-    struct Challenges {
-        std::uint32_t count = 0;
-        Instant next{};
+    struct AbsentSearch {
+        std::size_t next = 0;      // where in the roster it goes on
+        std::size_t returned = 0;  // since they were last asked
+        Instant at = kNever;       // when more are asked, because some returned
     };
 
     struct Electorate {
@@ -202,11 +203,6 @@ private:
     static void datagrams_flow(Entry& entry, Effects& out);
     static void streams_flow(Entry& entry, Effects& out);
     void tell_by_stream(Instant now, const StreamProbed& probed, const Entry& entry, Effects& out);
-
-    // ---- one_way.cpp: members that reach this node, but cannot be reached
-    void challenge(Instant now, const Entry& entry, Effects& out);
-    void reached(Instant now, const NodeId& node, Effects& out);
-    [[nodiscard]] bool has_failed_challenge(const NodeId& node) const;
 
     // ---- accusing.cpp: from a failed probe to a verdict
     void accuse(Instant now, const NodeId& node, bool refused, Effects& out);
@@ -287,13 +283,12 @@ private:
     Roster roster_;
     Awareness awareness_;
     Stalls stalls_;
+    OneWayDetector one_way_;
     News news_;
 
     Rota rota_;
     std::uint32_t periods_ = 0;
-    std::size_t next_absent_ = 0;      // where in the roster the search for absent members goes on
-    std::size_t absent_returned_ = 0;  // since they were last asked
-    Instant absent_at_ = kNever;       // when more are asked, because some returned
+    AbsentSearch absent_;
     Instant period_ends_ = kNever;
     std::optional<Probe> probe_;
     std::uint32_t unanswered_ = 0;  // probes in a row with no word from anybody
@@ -304,7 +299,6 @@ private:
     std::map<NodeId, Instant> break_checked_;  // last check of a broken stream, per peer
     std::map<NodeId, Unconnected> unconnected_;
     std::map<Sequence, Relay> relays_;
-    std::map<NodeId, Challenges> challenges_;  // of the members whose last probe has failed
 
     std::map<NodeId, Inquiry> inquiries_;  // by whom they are about
     std::map<NodeId, Examination> examinations_;

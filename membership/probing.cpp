@@ -92,8 +92,8 @@ void Membership::ping(const Claim& target, Sequence sequence, Effects& out) {
 // As soon as some answer, more are pinged at once: a cut that took many away heals for most of them
 // at the same time. A certified death is known to all members, which share the work.
 void Membership::look_for_the_absent(Instant now, Effects& out) {
-    const std::size_t returned = std::exchange(absent_returned_, 0);
-    absent_at_ = kNever;
+    const std::size_t returned = std::exchange(absent_.returned, 0);
+    absent_.at = kNever;
     if (SHOAL_MUTANT(NeverProbeUnreachable)) return;
     const bool also_given_up = periods_ % kGivenUpEvery == 0;
     const auto& all = roster_.entries();
@@ -106,13 +106,13 @@ void Membership::look_for_the_absent(Instant now, Effects& out) {
     const bool also_certified = returned > 0 || random_.below(here + 1) < 2 * gone;
     std::vector<Claim> absent;
     for (std::size_t i = 0; i < all.size() && absent.size() < most; ++i) {
-        const Entry& entry = all[(next_absent_ + i) % all.size()];
+        const Entry& entry = all[(absent_.next + i) % all.size()];
         if (entry.excluded) continue;
         const bool left = entry.claim->health == Health::Left;
         if (is_present(entry) || (left && !(also_given_up && is_given_up(*entry.claim)))) continue;
         if (is_verdict(entry.claim->health) && !also_certified) continue;
         absent.push_back(*entry.claim);
-        if (absent.size() == most) next_absent_ = (next_absent_ + i + 1) % all.size();
+        if (absent.size() == most) absent_.next = (absent_.next + i + 1) % all.size();
     }
     for (const Claim& claim : absent) {
         ping(claim, next_sequence_++, out);
@@ -129,7 +129,7 @@ void Membership::look_for_the_absent(Instant now, Effects& out) {
 
 void Membership::start_probe(Instant now, Effects& out) {
     ++periods_;
-    if (absent_at_ == kNever && periods_ % kAbsentEvery == 0) look_for_the_absent(now, out);
+    if (absent_.at == kNever && periods_ % kAbsentEvery == 0) look_for_the_absent(now, out);
     const Entry* target = next_target();
     if (target == nullptr) return;
     const Duration wait = answer_time(target);
@@ -172,7 +172,7 @@ void Membership::ask_others(Instant now, Effects& out) {
     const Entry* target = roster_.find(probe_->target);
     if (probe_->answered || target == nullptr) return;
     const auto fresh = [&](const Entry* entry) {
-        return !entry->heard.is_never() && !has_failed_challenge(entry->claim->about) &&
+        return !entry->heard.is_never() && !one_way_.has_failed_challenge(entry->claim->about) &&
                now - entry->heard.instant() <= config_.period * kFreshPeriods;
     };
     // Members that spoke lately come first: after many losses hardly any other can help.
@@ -234,7 +234,7 @@ void Membership::hear(Instant now, const Receive& from, const Ack& ack, Effects&
     if (speaker != nullptr) speaker->health = ack.health;
     const NodeId of = ack.of.value_or(from.from);
     const bool itself = of == from.from;
-    reached(now, of, out);
+    one_way_.answered(roster_.find(of));
     if (itself && speaker != nullptr) pinged_instead(*speaker, ack.sequence, out);
     const auto examined = examinations_.find(of);
     if (examined != examinations_.end() && itself) {

@@ -59,7 +59,7 @@ void Membership::on(Instant now, const StreamProbed& probed, Effects& out) {
     switch (probed.reach) {
         case Reach::Answered:
             streams_flow(*entry, out);
-            reached(now, probed.peer, out);
+            one_way_.answered(entry);
             if (of_probe) {
                 if (!probe_->answered) stream_answered(probed, *entry, out);
                 probe_->itself = true;

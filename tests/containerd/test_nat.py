@@ -55,7 +55,7 @@ class Nat(InternetTest):
         for name in ("a", "b", "c"):
             ran = self.join(self.agent_on(self.home_host(), name), seed, self.token_of(seed), "--force")
             self.assertEqual(ran.code, 0, ran)
-        until(lambda: sum(one in ("alive", "suspect") for one in seed.standings().values()) == 1, "they are absent", seed)
+        until(lambda: sum(one in ("alive", "suspect") for one in seed.standings().values()) == 1, "all absent", seed)
         for name in (f"job{number}" for number in range(8)):
             self.apply(seed, name=name, image="example/web")
             until(lambda: self.healthy_on(seed, name) == ["seed"], f"{name} runs", seed)

@@ -56,7 +56,8 @@ class OutdatedImages(ProcessTest):
         self.assertEqual(requests_to(self.registry, "GET"), downloads)
 
         second, images = self.push(b"second"), a.api("GET", "/v1/images")
-        self.assertEqual(self.states(a), {"shop/web": "outdated", "pod": "current", "side": "outdated", "exact": "pinned"})
+        self.assertEqual(self.states(a),
+                         {"shop/web": "outdated", "pod": "current", "side": "outdated", "exact": "pinned"})
         self.assertEqual([self.rows(a)["side"][key] for key in ("digest", "latest")], [self.first, second])
         self.assertEqual(a.cli("image", "outdated", "-q").out, "pod\nshop/web\n")
         self.assertEqual(a.api("GET", "/v1/images"), images)
@@ -115,7 +116,8 @@ class OutdatedImages(ProcessTest):
         def subscribe(name):
             """A new subscriber causes a check."""
             receiver = Receiver(self)
-            self.assertEqual(a.api("PUT", f"/v1/notify/{name}", {"url": receiver.url, "on": ["image.outdated"]})[0], 200)
+            ran = a.cli("notify", "add", name, "--on", "image.outdated", "--url-file", "-", stdin=receiver.url.encode())
+            self.assertEqual(ran.code, 0, ran)
             until(lambda: len(receiver.alerts("image.outdated")) == 2, f"{name} has both alerts", *nodes)
             return receiver
 
