@@ -180,8 +180,6 @@ Outcome<void> prepare_release(Context& context, const ComposeFile& file, const U
     return {};
 }
 
-}  // namespace
-
 Outcome<Exit> deploy_project(Context& context, const ComposeFile& file,
                              const UpArguments& arguments,
                              const std::vector<std::string>& privileges) {
@@ -270,6 +268,8 @@ Outcome<Exit> up_from_docker(Context& context, ComposeFile& file, UpArguments& a
     import.finish();
     return released;
 }
+
+}  // namespace
 
 Outcome<Exit> up(Context& context, UpArguments arguments) {
     arguments.words = with_service_arguments(context, arguments.words);

@@ -7,9 +7,9 @@
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
 #include "node/base/ascii.h"
+#include "node/job/one_off.h"
 
 #include <fmt/format.h>
-#include "node/job/one_off.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,10 +1,13 @@
 #include "placement/model/image_group.h"
 
+#include "node/job/one_off.h"
+
 namespace shoal::placement {
 
 std::string image_group_key(const job::Spec& spec) {
     const auto project = job::project_of(spec.name);
-    const bool ends = job::is_batch(spec) || job::is_hook(spec) || job::has_trigger(spec);
+    const bool ends = job::is_batch(spec) || job::is_hook(spec) || job::has_trigger(spec) ||
+                      job::is_one_off(spec.name);
     if (project.empty() || spec.global || ends) return {};
     std::string_view image = spec.container.image;
     image = image.substr(0, image.find('@'));

@@ -1,13 +1,13 @@
 #include "placement/rules/copy_rules.h"
 
 #include "node/base/mutant.h"
+#include "node/job/one_off.h"
 #include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <tuple>
-#include "node/job/one_off.h"
 
 namespace shoal::placement {
 namespace {
