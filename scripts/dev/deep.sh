@@ -267,10 +267,11 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
 }
 
-# Replicas that register themselves, while callers keep their lists.
+# Replicas that register themselves, while callers keep their lists; and services that take turns.
 deep_callers() {
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal chaos --seed "${first_seed:-$(date +%s)}" --callers --actions 8
+    SHOAL=$root/build/release/cli/shoal chaos --seed "${first_seed:-$(date +%s)}" --members --actions 4
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.

@@ -32,10 +32,11 @@ def action_names():
     from callers import ACTIONS as CALLER_ACTIONS
     from data.scenario import ACTIONS
     from floating import ACTIONS as ADDRESS_ACTIONS
+    from members import ACTIONS as MEMBER_ACTIONS
     from project_releases.actions import ACTIONS as RELEASE_ACTIONS
     from teams.actions import ACTIONS as TEAM_ACTIONS
     return sorted(ACTIONS), {"teams": sorted(TEAM_ACTIONS), "releases": sorted(RELEASE_ACTIONS),
-                             "address": ADDRESS_ACTIONS, "callers": CALLER_ACTIONS}
+                             "address": ADDRESS_ACTIONS, "callers": CALLER_ACTIONS, "members": MEMBER_ACTIONS}
 
 
 def parse_options():
@@ -58,6 +59,7 @@ def parse_options():
     parser.add_argument("--releases", action="store_true", help="good and bad releases of a project, and rollbacks")
     parser.add_argument("--address", action="store_true", help="faults and handovers of a floating address")
     parser.add_argument("--callers", action="store_true", help="replicas that register themselves, and their callers")
+    parser.add_argument("--members", action="store_true", help="releases of three services that take turns")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -68,6 +70,8 @@ def parse_options():
         parser.error("--releases needs one to three nodes")
     if (options.address or options.callers) and options.nodes in (1, 5):
         parser.error(f"--{chosen[0]} needs two or three nodes")
+    if options.members and options.nodes in (1, 2, 5):
+        parser.error("--members needs three nodes")
     known = by_flag.get(chosen[0], names) if chosen else names
     if unknown := set(options.play) - set(known):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
@@ -97,7 +101,8 @@ def play(options, seed):
 
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
-    flags += "".join(f" --{kind}" for kind in ("teams", "releases", "address", "callers") if getattr(options, kind))
+    kinds = ("teams", "releases", "address", "callers", "members")
+    flags += "".join(f" --{kind}" for kind in kinds if getattr(options, kind))
     if options.pauses:
         flags += f" --pauses {options.pauses}"
     elif options.nodes == 5:

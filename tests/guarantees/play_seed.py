@@ -12,13 +12,15 @@ import scratch_disks
 from callers import Callers
 from data.scenario import Data
 from floating import Floating
+from members import Members
 from pauses import Pauses
 from project_releases.scenario import Releases
 from services.scenario import Services
 from teams.scenario import Teams
 from violations import known_fault
 
-SCENARIOS = {"address": Floating, "callers": Callers, "pauses": Pauses, "releases": Releases, "teams": Teams}
+SCENARIOS = {"address": Floating, "callers": Callers, "members": Members, "pauses": Pauses, "releases": Releases,
+             "teams": Teams}
 
 
 def play(options):
