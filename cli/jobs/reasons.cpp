@@ -53,4 +53,12 @@ bool Reasons::nobody_bids() const {
     });
 }
 
+std::string Reasons::tables() const {
+    std::string out;
+    for (const auto& [job, told] : known_) {
+        out += "\n" + explained(context_, told);
+    }
+    return out;
+}
+
 }  // namespace shoal::cli

@@ -29,6 +29,9 @@ public:
     // True if some job has no bidder among all nodes, or needs an external volume that is missing.
     [[nodiscard]] bool nobody_bids() const;
 
+    // All known reasons, as a table for each job.
+    [[nodiscard]] std::string tables() const;
+
 private:
     Context& context_;
     std::map<std::string, Explanation> known_{};  // by job

@@ -125,7 +125,7 @@ private:
         const auto keepers = images::logged_in(cluster, host);
         const auto keeper = std::ranges::find_if(keepers, [&](const NodeId& node) {
             return cluster.view().is_present(node) &&
-                   !cluster.view().is_below(node, placement::kProjectReleaseLevel);
+                   !cluster.view().is_below(node, kProjectReleaseLevel);
         });
         if (!scope_.image.empty() || keepers.contains(cluster.self()) || keeper == keepers.end()) {
             return check_here(host);
