@@ -21,26 +21,26 @@ bool serves_well(const Claim& claim) {
 struct PartnerState {
     bool is_steady = true;   // Every slot is healthy or complete, and none is being replaced.
     bool has_old = false;    // A replica of an earlier template runs.
-    bool is_absent = false;  // Such a replica is on an absent node, and has no replacement.
+    bool is_absent = false;  // A replica is on an absent node, and has no replacement.
     bool has_new = false;    // A replica of its template has replaced another one.
 };
 
 void add_partner_slot(const View& view, const SlotId& slot, PartnerState& state) {
     bool is_served = false;
-    bool has_old = false;
+    bool has_replica = false;
     for (const auto& [owner, claim] : view.claims_at(slot)) {
         const bool exists =
             is_live(claim.state) || (claim.state == ClaimState::Draining && !is_lingering(claim));
         const bool is_old = view.is_outdated(claim);
-        has_old |= exists && is_old;
-        state.has_new |= !is_old && exists && claim.replaces.has_value();
+        has_replica |= exists;
+        state.has_new |= !is_old && claim.replaces.has_value();
         is_served |= claim.state == ClaimState::Complete;
         if (!exists || !view.is_present(owner.first)) continue;
         is_served = true;
         state.has_old |= is_old;
         state.is_steady &= stands(claim) && !claim.watched && !is_reloading(claim);
     }
-    state.is_absent |= has_old && !is_served;
+    state.is_absent |= has_replica && !is_served;
     state.is_steady &= is_served;
 }
 
@@ -59,11 +59,12 @@ std::string_view reason_to_wait(const View& view, const std::string& job, const 
     if (release.phase == ReleasePhase::Failed && (state.has_new || !state.is_steady)) {
         return SHOAL_MUTANT(TurnAfterFailure) ? "" : ", whose release has failed";
     }
-    // A member that broke without any change does not keep a user from changing the others.
-    const bool is_changing = state.has_old || release.phase == ReleasePhase::Unproven ||
-                             (state.has_new && release.phase != ReleasePhase::Proven);
+    // Unless it is numbered, a member that broke without any change may be an unrelated service.
+    const bool is_untried =
+        release.phase == ReleasePhase::None ? state.has_new : release.phase != ReleasePhase::Proven;
+    const bool matters = state.has_old || is_untried || !role_in_group(other.name).empty();
     const bool is_next = state.has_old && other.name < job && !rollout_rules(view, other).held;
-    return is_next || (is_changing && !state.is_steady) ? kUpdatedAndHealthy : "";
+    return is_next || (matters && !state.is_steady) ? kUpdatedAndHealthy : "";
 }
 
 }  // namespace

@@ -160,7 +160,9 @@ private:
     };
 
     [[nodiscard]] NodeFacts facts(std::size_t i) const {
-        return facts_of("n" + std::to_string(i + 1), capacity_);
+        auto out = facts_of("n" + std::to_string(i + 1), capacity_);
+        out.level = kLevel;
+        return out;
     }
 
     [[nodiscard]] Standing standing(std::size_t i) const {

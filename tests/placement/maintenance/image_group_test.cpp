@@ -113,9 +113,10 @@ TEST(ImageGroups, NumberedMembersAreRolledBackAtThePaceOfTheirUpdate) {
 struct GroupView : testing::Test {
     GroupView() {
         view.facts[kSelf] = facts_of("self");
+        view.facts[kSelf].level = kLevel;
         for (const NodeId& node : {kAnn, kBob}) {
             view.see(kMorning, PeerChanged{node, Standing::Alive});
-            view.see(FactsSeen{node, facts_of(node == kAnn ? "ann" : "bob")});
+            view.facts[node] = facts_of(node == kAnn ? "ann" : "bob");
         }
     }
 
@@ -144,17 +145,34 @@ TEST_F(GroupView, AnOlderMemberKeepsTheEarlierPricesAndCoordinators) {
     EXPECT_TRUE(view.balances());
 }
 
-TEST_F(GroupView, ABrokenMemberHoldsUpOnlyAChangeThatIncludesIt) {
-    run(group_member("db1"), kAnn);
-    run(group_member("db2"), kBob, ClaimState::Backoff);
-    auto changed = group_member("db1", 2);
+TEST_F(GroupView, ABrokenMemberWithoutANumberHoldsUpOnlyAChangeThatIncludesIt) {
+    run(group_member("app"), kAnn);
+    run(group_member("auth"), kBob, ClaimState::Backoff);
+    auto changed = group_member("app", 2);
     write(changed);
     EXPECT_EQ(awaited_partner(view, changed), "");
-    write(group_member("db2", 2));
-    EXPECT_EQ(awaited_partner(view, changed), "kv/db2 to be updated and healthy");
+    write(group_member("auth", 2));
+    EXPECT_EQ(awaited_partner(view, changed), "kv/auth to be updated and healthy");
     changed.update.parallelism = 0;
     EXPECT_EQ(awaited_partner(view, changed), "");
-    EXPECT_EQ(awaited_partner(view, group_member("db1", 2, false)), "");
+    EXPECT_EQ(awaited_partner(view, group_member("app", 2, false)), "");
+}
+
+TEST_F(GroupView, AnUpdatedMemberThatIsNeverRestartedHoldsUpTheOthersWhenItFails) {
+    auto first = group_member("app", 2);
+    first.restart = RestartPolicy::Never;
+    write(first);
+    auto claim = claim_of(first, 0, 2, ClaimState::Failed);
+    claim.replaces = Replaces{kAnn, 1, ReplaceKind::Moved};
+    view.see(ClaimSeen{kAnn, claim.slot, 2, claim});
+    write(group_member("auth", 2));
+    EXPECT_EQ(awaited_partner(view, group_member("auth", 2)), "kv/app to be updated and healthy");
+}
+
+TEST_F(GroupView, ANumberedMemberThatIsDownHoldsUpEveryChange) {
+    run(group_member("db2"), kBob, ClaimState::Backoff);
+    write(group_member("db1", 2));
+    EXPECT_EQ(awaited_partner(view, group_member("db1", 2)), "kv/db2 to be updated and healthy");
 }
 
 TEST_F(GroupView, ARebalanceSeparatesMembersEvenOntoFullerNodes) {
