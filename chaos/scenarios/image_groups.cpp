@@ -33,6 +33,7 @@ public:
         release(repair);
         await(repair);
         lose(std::next(replicas().begin(), any_host() % 2)->first);
+        writer_ = replicas().begin()->first;
         watch_for(std::chrono::seconds{10});
         release("good-4");
         watch_for(std::chrono::seconds{40});
@@ -43,14 +44,14 @@ private:
     // The writes are not in the order of the names, and may reach a coordinator one by one.
     void release(const std::string& image) {
         const auto running = replicas();
-        const Host host = running.empty() ? any_host() : running.begin()->first;
+        writer_ = running.empty() ? any_host() : running.begin()->first;
         for (const std::string name : {"db3", "db1", "db2"}) {
             job::Spec spec{.name = "kv/" + name};
             spec.container.image = image;
             spec.container.health = quick_check();
             spec.container.mounts.push_back({.source = "kv_" + name, .target = "/data"});
             if (has_dependency_ && name == "db1") spec.after.push_back({.job = "kv/db2"});
-            workload().submit(host, spec);
+            workload().submit(writer_, spec);
         }
     }
 
@@ -69,7 +70,16 @@ private:
     }
 
     void check_quorum() {
-        if (running("good") < kGroupMembers - 1) oracles().fail("M2", "two members are down");
+        if (running("good") >= kGroupMembers - 1) return;
+        std::string text = "two members are down; the claims are";
+        const auto& view = view_of(writer_);
+        for (const auto& [slot, claims] : view.claims) {
+            for (const auto& [owner, claim] : claims) {
+                text += " " + to_string(slot) + "@" + std::to_string(claim.template_gen) + "=";
+                text += to_string(claim.state);
+            }
+        }
+        oracles().fail("M2", text);
     }
 
     void watch_for(Duration duration) {
@@ -90,6 +100,7 @@ private:
 
     static constexpr Duration kCadence = std::chrono::milliseconds{20};
     bool has_dependency_;
+    Host writer_ = 0;  // It is never the lost one.
 };
 
 }  // namespace

@@ -17,6 +17,30 @@ std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const N
     return facts->first;
 }
 
+void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {
+    constexpr std::uint32_t kRoundsMax = 8;
+    if (rounds >= kRoundsMax || !view.balances() ||
+        job::volumes_of(spec.container.mounts, 0).empty())
+        return;
+    const auto passes = [](const Reason& reason) {
+        return reason.filter == Filter::NoAnswer || reason.filter == Filter::Suspect ||
+               reason.filter == Filter::NotSettled || reason.filter == Filter::Unwell;
+    };
+    for (const auto& [node, verdict] : verdicts) {
+        const bool is_late =
+            verdict.bids ? doubtful.contains(node) : std::ranges::all_of(verdict.reasons, passes);
+        if (is_late && view.is_present(node)) late.insert(node);
+    }
+}
+
+bool Auction::is_late_node_better(const NodeId& bidder) const {
+    const auto company = [&](const NodeId& node) {
+        return std::pair{spread.keeps(node), spread.group().crowding(node, spec.name)};
+    };
+    return std::ranges::any_of(late,
+                               [&](const NodeId& node) { return company(node) < company(bidder); });
+}
+
 void Auction::raise_prices(const std::map<NodeId, std::uint32_t>& amounts) {
     for (auto& [node, bid] : bids) {
         const auto amount = amounts.find(node);
@@ -48,7 +72,9 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
         if (!best || offer < *best) best = std::move(offer);
     }
     if (!best) return std::nullopt;
-    return std::get<NodeId>(*best);
+    const NodeId winner = std::get<NodeId>(*best);
+    if (!only && !need.replaces && is_late_node_better(winner)) return std::nullopt;
+    return winner;
 }
 
 void Auction::give(const NodeId& node, const Need& need, Epoch epoch) {

@@ -21,7 +21,12 @@ struct Auction {
     Spread spread;
     std::set<NodeId> doubtful{};
     std::map<NodeId, std::vector<AwardedSlot>> picks{};
+    std::set<NodeId> late{};  // These nodes may well bid in a moment.
 
+    // A volume keeps a replica on its first node for good. So a new one is not placed beside
+    // another member while a node without one is only slow, for about ten seconds.
+    void wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds);
+    [[nodiscard]] bool is_late_node_better(const NodeId& bidder) const;
     void raise_prices(const std::map<NodeId, std::uint32_t>& amounts);
     [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,
                                                     const std::optional<NodeId>& only) const;

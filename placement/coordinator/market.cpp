@@ -315,6 +315,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     for (const auto& [node, bid] : round.bids) {
         if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
     }
+    auction.wait_for_late_nodes(job.verdicts, job.failures);
     std::vector<Need> unplaced;
     for (const Need& need : missing) {
         // An earlier pick may have decided on which node this slot's volume is.

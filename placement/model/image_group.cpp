@@ -42,7 +42,14 @@ bool takes_turns(const job::Spec& spec) {
 std::vector<const job::Spec*> turn_partners(const View& view, const job::Spec& spec) {
     std::vector<const job::Spec*> out;
     if (!takes_turns(spec)) return out;
-    for (const auto& name : image_group_of(view, spec.name)) {
+    auto members = image_group_of(view, spec.name);
+    // A release can change the repository, and the others may still have the previous one.
+    if (const auto& previous = view.release(spec.name).fallback) {
+        const auto group = view.image_groups.find(image_group_key(*previous));
+        if (group != view.image_groups.end())
+            members.insert(group->second.begin(), group->second.end());
+    }
+    for (const auto& name : members) {
         const job::Spec* other = view.spec(name);
         if (name != spec.name && other != nullptr && takes_turns(*other)) out.push_back(other);
     }

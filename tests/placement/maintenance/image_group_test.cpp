@@ -77,6 +77,24 @@ TEST(ImageGroups, MembersOfOneRoleAreApartInAnyOrderAndBesideAnyLoad) {
     } while (std::ranges::next_permutation(names).found);
 }
 
+TEST(ImageGroups, ANewVolumeWaitsAWhileForASuspectNodeWithoutAMember) {
+    for (const bool recovers : {true, false}) {
+        World world{2};
+        world.submits(group_member("probe", 1, false));
+        const std::size_t first = world[0].verdicts("kv/probe").empty() ? 1 : 0;
+        const std::size_t other = 1 - first;
+        world.deletes("kv/probe");
+        world.runs(std::chrono::seconds{5});
+        world.sees(first, PeerChanged{world.id(other), Standing::Suspect});
+        world.submits_together({group_member("db1"), group_member("db2")});
+        world.runs(std::chrono::seconds{3});
+        if (recovers) world.sees(first, PeerChanged{world.id(other), Standing::Alive});
+        world.runs(std::chrono::seconds{20});
+        EXPECT_EQ(world.containers(first).size(), recovers ? 1U : 2U);
+        EXPECT_EQ(world.containers(other).size(), recovers ? 1U : 0U);
+    }
+}
+
 TEST(ImageGroups, AnUpdatedReplicaStaysOnItsNode) {
     World world{8};
     world.submits(group_member("web", 1, false));
