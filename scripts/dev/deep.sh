@@ -219,10 +219,10 @@ deep_operations() {
     run_tests release deep -R '^containerd\.(real_)?operations$'
 }
 
-# The guide to home and cloud nodes, with WireGuard and NAT.
+# Nodes behind NAT, without a VPN and with that of the guide.
 deep_vpn() {
     compile release shoal containerd_test_image
-    run_tests release deep -R '^containerd\.vpn$'
+    run_tests release deep -R '^containerd\.(nat|vpn)$'
 }
 
 # Orders by DNS-01 while nodes, providers and name servers fail, and the example providers.

@@ -30,7 +30,7 @@ foreach(name addresses agent bad_cases bridge builds canaries causes configs cop
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|provider_examples|vpn")
+    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|provider_examples|^nat$|vpn")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT

@@ -9,7 +9,7 @@ FUNCTIONS_MAX, MEMBERS_MAX = 25, 15
 # Classes that are larger, with what they had when they were last looked at. They may only shrink: whoever makes
 # one smaller writes the new number here, and takes it off the list at last.
 LARGER = {
-    "membership/membership.h:Membership": (93, 56),
+    "membership/membership.h:Membership": (93, 55),
     "store/store.h:Store": (51, 32),
     "placement/executor/executor.h:Executor": (48, 33),
     "placement/coordinator/coordinator.h:Coordinator": (47, 15),

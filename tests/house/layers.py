@@ -95,6 +95,7 @@ _WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|restart_replica|
 _NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
 # These call functions of other classes that have the same names.
 _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),
+               ("node/host/core/call_backs.cpp", "write"), ("node/host/core/token_call.cpp", "write"),  # to pipes
                ("node/host/core/member_trust.cpp", "write"), ("node/host/core/access_tokens.cpp", "write")}
 
 FOLDER_SOURCES_MAX = 40

@@ -37,6 +37,7 @@ ON_A_THREAD = """
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
     containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp
     oci/blob_file.cpp images/downloads.cpp images/look_up.cpp images/puller.cpp images/spool.cpp images/spool.h
+    images/tag_checker.cpp
     images/uploads.cpp logs/keeper.cpp logs/layout.cpp logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp
     logs/time_index.cpp network/netlink/files.cpp network/netlink/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp
     registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp

@@ -27,6 +27,19 @@ class Join(ProcessTest):
     def join(self, node, token, *words):
         return node.cli("join", *words, "--token-file", "-", stdin=token.encode())
 
+    def test_a_node_that_the_seed_cannot_reach_is_refused_unless_forced(self):
+        for name, flags in (("shared", []), ("listed", ["--secure"])):
+            seed = self.node(name).start()
+            self.assertEqual(seed.cli("init", *flags).code, 0)
+            token = {"SHOAL_TOKEN": self.token_of(seed)}
+            node = self.node(name + "-joiner", flags=["--advertise", "127.0.0.2"]).start()  # It listens elsewhere.
+            ran = node.cli("join", seed.address, env=token)
+            self.assertEqual(ran.code, 7, ran)
+            self.assertIn(f"127.0.0.2:{node.port}", ran.err)
+            self.assertEqual(node.api("GET", "/v1/status")[1]["state"], "idle")
+            self.assertEqual(seed.standings(), {name: "alive"})
+            self.assertEqual(node.cli("join", seed.address, "--force", env=token).code, 0)
+
     def test_the_wrong_key_is_told_to_both_sides_and_a_reset_mends_it(self):
         a, b = self.founded("a"), self.node("b").start()
         token = self.token_of(a)
