@@ -93,7 +93,7 @@ class MemberList(FacesTest):
         b = self.node("b").start()
         once = self.ok(a, "token", "--uses", "1", "-q").out
         with socket.create_server((b.address.split(":")[0], b.port)):
-            self.assertNotEqual(self.join(b, a, once).code, 0)
+            self.assertNotEqual(self.join(b, a, once, "--force").code, 0)
         self.shows(a, ["status"], "has not completed its join")
         ran = self.join(b, a, once)
         self.assertEqual(ran.code, 0, ran)
