@@ -103,6 +103,8 @@ TEST_F(AmongOthers, TheOnlyPeerIsUnreachableWhileItSpeaksButDoesNotHear) {
         EXPECT_EQ(sent<Gossip>(effects).size(), 1U);
     }
     (void)lone.meets(kAnn, 2);
+    EXPECT_EQ(lone.standing(kAnn), Standing::Unreachable) << "a member behind NAT refutes too";
+    (void)lone.hears(kAnn, Ack{});
     EXPECT_EQ(lone.standing(kAnn), Standing::Alive);
 }
 

@@ -84,6 +84,7 @@ TEST(ComingUp, LeavesItsSeedsInPeaceOnceSomebodyIsHere) {
     for (int i = 0; i < 40; ++i) {
         asked += static_cast<int>(all<ResolveSeeds>(lone.waits(milliseconds{500})).size());
         (void)lone.meets(kAnn, lone.machine().find(kAnn)->claim.incarnation + 1);
+        (void)lone.hears(kAnn, Ack{});
     }
     EXPECT_EQ(asked, 0);
     EXPECT_TRUE(lone.step(SeedsResolved{{at(kBob)}}).empty());

@@ -218,7 +218,7 @@ TEST_F(Probing, GivesASuspectThatSpeaksMoreTime) {
     (void)lone.hears(kBob, Gossip{{claim(kAnn, Health::Suspect)}});
     for (int i = 0; i < 10; ++i) {
         (void)lone.waits(seconds{1});
-        (void)lone.hears(kAnn, Nack{});
+        (void)lone.hears(kAnn, Ack{});
     }
     EXPECT_EQ(lone.standing(kAnn), Standing::Suspect);
 }
