@@ -174,7 +174,7 @@ TEST_F(Usage, HelpNamesAllCommandsOnOneScreen) {
     std::set<std::string> named;
     std::string word;
     for (const char c : help) {
-        if (std::isalpha(static_cast<unsigned char>(c)) != 0) {
+        if (std::isalpha(static_cast<unsigned char>(c)) != 0 || (c == '-' && !word.empty())) {
             word += c;
         } else {
             named.insert(std::exchange(word, {}));
