@@ -14,6 +14,7 @@ class RealNodes(unittest.TestCase):
     """What is derived from it names its HOSTS."""
 
     HOSTS = ()
+    ARCHIVE = real_images.COMMON
 
     @classmethod
     def setUpClass(cls):
@@ -31,4 +32,4 @@ class RealNodes(unittest.TestCase):
             cls.addClassCleanup(member.agent.kill)
         cls.cluster = Cluster(cls.members)
         cls.cluster.boot()
-        cls.members[-1].load(real_images.place())
+        cls.members[-1].load(real_images.place(cls.ARCHIVE))

@@ -3,6 +3,7 @@
 
     tests/images/real_images.py            make them if need be, and print where the archive is
     tests/images/real_images.py --cached   print where it is, or fail at once
+    tests/images/real_images.py NAME       make the archive of an application of clustered.py instead
 
 Made once for every clone of the same user (root, the network, 1 GB of memory, some minutes) and kept in
 ~/.cache/shoal/images; `shoal image load` takes the archive. It is made anew when a file of this folder
@@ -18,11 +19,14 @@ import sys
 import time
 
 import archive
+import clustered
 import servers
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-# What decides what is in the images.
-DEFINITION = ("servers.py", "archive.py", "debian.sh", "*/setup", f"*/{servers.ENTRYPOINT}")
+# What decides what is in the images, besides the folders of their servers.
+DEFINITION = ("servers.py", "archive.py", "debian.sh")
+COMMON = "servers"
+ARCHIVES = {COMMON: servers.IMAGES, **clustered.APPLICATIONS}
 UNUSED_SECONDS_MAX = 30 * 24 * 3600
 
 
@@ -35,13 +39,16 @@ def folder() -> str:
     return os.path.join(cache, "shoal", "images")
 
 
-def place() -> str:
+def place(which: str = COMMON) -> str:
     """Where the archive of today's definition is, or will be."""
+    parts = {*DEFINITION, *(name.partition(":")[0] + "/*" for name in ARCHIVES[which])}
+    if which != COMMON:
+        parts.add("clustered.py")
     key = hashlib.sha256()
-    for path in sorted(path for part in DEFINITION for path in glob.glob(os.path.join(HERE, part))):
+    for path in sorted(path for part in parts for path in glob.glob(os.path.join(HERE, part))):
         with open(path, "rb") as file:
             key.update(f"{os.path.relpath(path, HERE)}\0".encode() + file.read() + b"\0")
-    return os.path.join(folder(), f"servers-{key.hexdigest()[:16]}.tar")
+    return os.path.join(folder(), f"{which}-{key.hexdigest()[:16]}.tar")
 
 
 def _run(log: str, *words: str) -> None:
@@ -63,7 +70,7 @@ def _install(server: str, packages: tuple[str, ...], root: str, log: str) -> Non
         shutil.copy(entrypoint, os.path.join(root, "usr/local/bin"))
 
 
-def _make(path: str, work: str) -> None:
+def _make(which: str, path: str, work: str) -> None:
     """In a mount namespace that ends with this process, so that no memory stays taken."""
     log = os.path.join(folder(), "log")
     with open(log, "wb"):
@@ -74,17 +81,17 @@ def _make(path: str, work: str) -> None:
     _run(log, os.path.join(HERE, "debian.sh"), "new", base)
     lowest = archive.make_layer(base, None, os.path.join(work, "debian.layer"))
     out = archive.Archive(os.path.join(work, "archive"))
-    for name, image in servers.IMAGES.items():
-        layers = [lowest]
-        if image.packages:
-            server = name.partition(":")[0]
+    layers: dict[str, list[archive.Layer]] = {}  # The tags of a server share them.
+    for name, image in ARCHIVES[which].items():
+        server = name.partition(":")[0]
+        if image.packages and server not in layers:
             print(f"images: {name}", file=sys.stderr, flush=True)
             root = os.path.join(work, server)
             _run(log, "cp", "-a", base, root)
             _install(server, image.packages, root, log)
-            layers.append(archive.make_layer(root, base, os.path.join(work, server + ".layer")))
+            layers[server] = [lowest, archive.make_layer(root, base, os.path.join(work, server + ".layer"))]
             shutil.rmtree(root)
-        out.add_image(name, image.config, layers)
+        out.add_image(name, image.config, layers.get(server, [lowest]))
     out.close()
     shutil.copy(os.path.join(work, "archive"), path + ".new")
     os.rename(path + ".new", path)
@@ -92,12 +99,12 @@ def _make(path: str, work: str) -> None:
 
 def _remove_unused() -> None:
     """Archives of definitions that no clone has any more."""
-    for path in glob.glob(os.path.join(folder(), "servers-*.tar")):
+    for path in glob.glob(os.path.join(folder(), "*.tar")):
         if time.time() - os.path.getmtime(path) > UNUSED_SECONDS_MAX:
             os.unlink(path)
 
 
-def _make_once(path: str) -> None:
+def _make_once(which: str, path: str) -> None:
     if os.geteuid() != 0:
         raise CannotMake("making a Debian needs root; with sudo, or as root")
     os.makedirs(folder(), exist_ok=True)
@@ -110,18 +117,18 @@ def _make_once(path: str) -> None:
         work = os.path.join(folder(), "work")
         os.makedirs(work, exist_ok=True)
         # It holds the lock too: killed, this process would leave it at work.
-        ran = subprocess.run(["unshare", "--mount", sys.executable, __file__, "--make", path, work], check=False,
-                             pass_fds=[lock.fileno()])
+        ran = subprocess.run(["unshare", "--mount", sys.executable, __file__, "--make", which, path, work],
+                             check=False, pass_fds=[lock.fileno()])
         if ran.returncode != 0:
             raise CannotMake("there are none")
         _remove_unused()
 
 
-def ensure() -> str:
+def ensure(which: str = COMMON) -> str:
     """The archive's path; made first if there is none."""
-    path = place()
+    path = place(which)
     if not os.path.exists(path):
-        _make_once(path)
+        _make_once(which, path)
     try:
         os.utime(path)
     except PermissionError:
@@ -138,10 +145,10 @@ def main(arguments: list[str]) -> None:
     try:
         if arguments[:1] == ["--make"]:
             _make(*arguments[1:])
-        elif arguments:
+        elif len(arguments) > 1 or not set(arguments) <= set(ARCHIVES):
             sys.exit(__doc__)
         else:
-            print(ensure())
+            print(ensure(*arguments))
     except CannotMake as wrong:
         sys.exit(f"images: {wrong}")
 
