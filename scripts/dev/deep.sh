@@ -4,7 +4,8 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers)
+    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
+    etcd sentinel rabbitmq zookeeper)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -205,6 +206,17 @@ deep_stacks() {
     compile release test_programs shoal
     run_tests release deep -R '^containerd\.(stacks|failover|kubernetes)$'
 }
+
+# clustered_application PART: it goes through an upgrade, a restart and the power cut of each node.
+clustered_application() {
+    compile release shoal
+    run_tests release deep -R "^clustered\.$1\."
+}
+
+deep_etcd() { clustered_application etcd; }
+deep_sentinel() { clustered_application sentinel; }
+deep_rabbitmq() { clustered_application rabbitmq; }
+deep_zookeeper() { clustered_application zookeeper; }
 
 # Releases, drains and reboots, while clients count their requests.
 deep_operations() {
