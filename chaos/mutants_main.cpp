@@ -157,6 +157,9 @@ const std::vector<Case>& cases() {
         in_scenario("release-partition", Mutant::LoneNodeProves, "LoneNodeProves", {"S82"}),
         in_scenario("release-volume", Mutant::BeforeOnNewData, "BeforeOnNewData", {"S83"}),
         in_scenario("release-stop-first", Mutant::AlwaysStartFirst, "AlwaysStartFirst", {"S84"}),
+        in_scenario("image-groups", Mutant::IgnoreGroupAwards, "IgnoreGroupAwards", {"M1"}),
+        in_scenario("image-groups", Mutant::IgnoreTurns, "IgnoreTurns", {"M2"}),
+        in_scenario("image-groups", Mutant::TurnAfterFailure, "TurnAfterFailure", {"M2"}),
         in_scenario("shares", Mutant::ShareStartsFirst, "ShareStartsFirst", {"D8"}),
         in_scenario("platforms", Mutant::AnyArchitecture, "AnyArchitecture", {"S47"}),
         in_scenario("release-lost-coordinator", Mutant::NoteDiesWithNode, "NoteDiesWithNode",
@@ -237,6 +240,7 @@ const std::vector<Case>& cases() {
         in_scenario("callers", Mutant::SkipLinger, "SkipLinger", {"C2"}),
         in_scenario("callers", Mutant::ForgetLinger, "ForgetLinger", {"C2"}),
         in_scenario("callers", Mutant::ListDraining, "ListDraining", {"C2"}),
+        in_scenario("nat", Mutant::TrustOneWayMembers, "TrustOneWayMembers", {"N1", "N2"}),
         in_scenario("stalls", Mutant::ReportHandshakeLate, "ReportHandshakeLate", {"P1"}),
         in_scenario("stalls", Mutant::GraceWithoutHandshake, "GraceWithoutHandshake", {"P2"}),
         in_scenario("stalls", Mutant::RestartStallClock, "RestartStallClock", {"P3"}),
@@ -252,6 +256,10 @@ const std::vector<Case>& cases() {
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
         {Mutant::DeadKeepSubnets, "DeadKeepSubnets", {"S45", "L13"}, 5},
+        {Mutant::RenumberServices, "RenumberServices", {"S160"}, 5},
+        {Mutant::OnlyHashNames, "OnlyHashNames", {"S161"}, 5},
+        {Mutant::ShareSlotAddress, "ShareSlotAddress", {"S162"}, 5},
+        {Mutant::ForgetSlotAddress, "ForgetSlotAddress", {"S162"}, 5},
     };
     return kAll;
 }

@@ -9,6 +9,7 @@
 #include "membership/claim.h"
 #include "membership/inquiry.h"
 #include "membership/news.h"
+#include "membership/one_way.h"
 #include "membership/roster.h"
 #include "membership/roster_view.h"
 #include "membership/rota.h"
@@ -140,6 +141,12 @@ private:
         Instant not_before{};  // no further accuser brings the end before it
 
         void end_at(Instant now, Instant end);
+    };
+
+    struct AbsentSearch {
+        std::size_t next = 0;      // where in the roster it goes on
+        std::size_t returned = 0;  // since they were last asked
+        Instant at = kNever;       // when more are asked, because some returned
     };
 
     struct Electorate {
@@ -276,13 +283,12 @@ private:
     Roster roster_;
     Awareness awareness_;
     Stalls stalls_;
+    OneWayDetector one_way_;
     News news_;
 
     Rota rota_;
     std::uint32_t periods_ = 0;
-    std::size_t next_absent_ = 0;      // where in the roster the search for absent members goes on
-    std::size_t absent_returned_ = 0;  // since they were last asked
-    Instant absent_at_ = kNever;       // when more are asked, because some returned
+    AbsentSearch absent_;
     Instant period_ends_ = kNever;
     std::optional<Probe> probe_;
     std::uint32_t unanswered_ = 0;  // probes in a row with no word from anybody

@@ -23,8 +23,13 @@ struct UpArguments {
     std::string deadline{};
     bool has_deadline = false;
     bool ignore_docker = false;
+    bool from_docker = false;
+    std::string import_release{};  // the ID after which an import has named its anonymous volumes
     CanaryFlags canary{};
 };
+
+// The whole command.
+Outcome<Exit> up(Context& context, UpArguments arguments);
 
 [[nodiscard]] std::string bringing_up(const ComposeFile& file);
 

@@ -109,6 +109,8 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
 
     {"GET", "/v1/slots", Permission::ViewState},
     {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
+    {"POST", "/v1/slots/{name}/restart", Permission::ManageJob},
+    {"POST", "/v1/slots/{name}/empty", Permission::ManageJob},
     {"GET", "/v1/stats", Permission::ViewState},
     {"GET", "/v1/logs", Permission::Deploy},
     {"GET", "/v1/logs/{name}", Permission::ManageJob},
@@ -131,9 +133,12 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"DELETE", "/v1/copies/{id}", Permission::Deploy},
 
     {"POST", "/v1/docker/check", Permission::Administer},
+    {"POST", "/v1/imports", Permission::Administer},
+    {"GET", "/v1/imports/{id}", Permission::Administer},
 
     {"GET", "/v1/images", Permission::ViewState},
     {"GET", "/v1/images/disk", Permission::ViewState},
+    {"GET", "/v1/images/outdated", Permission::ViewState},
     {"POST", "/v1/images/prune", Permission::Administer},
     {"DELETE", "/v1/images/{name}", Permission::Administer},
     {"POST", "/v1/pulls", Permission::Deploy},

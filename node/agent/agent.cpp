@@ -13,7 +13,6 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
-#include "node/job/pod.h"
 #include "placement/model/copy_records.h"
 
 #include <algorithm>
@@ -50,15 +49,6 @@ void queue_writes(auto& errands, std::vector<store::Write> writes) {
     }
 }
 
-bool completes_devices_of_pod(const placement::View& view, const placement::HostDevices& now) {
-    return view.devices && std::ranges::any_of(view.jobs, [&](const auto& item) {
-               const auto& spec = item.second.spec;
-               if (!spec || !job::is_pod(spec->container)) return false;
-               const auto devices = job::devices_of(spec->container);
-               return !lacking(*view.devices, devices).empty() && lacking(now, devices).empty();
-           });
-}
-
 }  // namespace
 
 Agent::Agent(Identity identity, const Config& config, Random random, const Signer& signer,
@@ -88,6 +78,7 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
         [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
         [&](const VolumeExamined& seen) { errands_.push_back(placement::Input{seen}); },
+        [&](const RestartReplica& wish) { errands_.push_back(placement::Input{wish}); },
         [&](const RuntimeTroubled& why) { errands_.push_back(placement::Input{why}); },
         [&](const DiskSpace& space) { errands_.push_back(placement::Input{space}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
@@ -451,6 +442,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
                !key.starts_with(kTrashPrefix) && !key.starts_with(placement::kAddressPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
+    if (told.outdated_images) errands_.push_back(placement::Input{*told.outdated_images});
     if (told.limits) errands_.push_back(placement::Input{*told.limits});
     if (told.registered) errands_.push_back(placement::Input{*told.registered});
     if (told.gateway) errands_.push_back(placement::Input{*told.gateway});
@@ -464,8 +456,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         publish_facts();
     }
     if (!told.devices) return;
-    if (placement_.view().is_helped_by(*told.devices) ||
-        completes_devices_of_pod(placement_.view(), *told.devices)) {
+    if (placement_.view().is_helped_by(*told.devices)) {
         ++facts_.devices_came;
         publish_facts();
     }

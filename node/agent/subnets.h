@@ -5,6 +5,7 @@
 // ports of its host until it has no containers, and then it takes another subnet.
 #pragma once
 
+#include "node/agent/virtual_addresses.h"
 #include "node/base/fields.h"
 #include "placement/model/view.h"
 #include "store/store_view.h"
@@ -61,7 +62,8 @@ using ContainerAddresses = std::map<placement::ContainerId, std::uint32_t>;
 // others; the rank is chosen here. To be asked only after the first sync.
 [[nodiscard]] std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
                                                      SubnetClaim claim,
-                                                     const ContainerAddresses& addresses);
+                                                     const ContainerAddresses& addresses,
+                                                     const VirtualAddresses& services = {});
 
 // What `node` says of its container; 0: nothing.
 [[nodiscard]] std::uint32_t container_address(store::StoreView store, const NodeId& self,

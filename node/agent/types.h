@@ -49,6 +49,7 @@ using placement::AlertSent;
 using placement::CopyRequest;
 using placement::CopyTaskDone;
 using placement::DiskSpace;
+using placement::RestartReplica;
 using placement::RuntimeListed;
 using placement::RuntimeReported;
 using placement::RuntimeTroubled;
@@ -205,10 +206,12 @@ struct HostFacts {
     std::optional<std::string> disk_warning{};  // see placement::NodeFacts
     std::optional<placement::NearLimits> limits{};
     std::optional<placement::SelfRegistrations> registered{};
+    std::optional<placement::OutdatedImages> outdated_images{};
 };
 
 auto fields(Is<HostFacts> auto& v) {
-    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered);
+    return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered,
+                    v.outdated_images);
 }
 
 // A new kind of input is added last: recordings name them by their place.
@@ -217,7 +220,7 @@ using Input =
                         PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
                         Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
                         CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request,
-                        CopyRequest, CopyTaskDone, VolumeExamined, ClientRelease>>;
+                        CopyRequest, CopyTaskDone, VolumeExamined, ClientRelease, RestartReplica>>;
 
 // ---- effects, in the order they are to be carried out
 

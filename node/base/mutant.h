@@ -31,6 +31,7 @@ enum class Mutant : std::uint8_t {
     LetAccuserVote,         // an accuser may be its own witness
     NeverForgive,           // who was found silent stays so, whatever it says
     MissLeavers,            // who comes late never hears of those who left before
+    TrustOneWayMembers,     // a member that speaks counts as present although it never answers
     // stalled agents
     ReportHandshakeLate,     // an open connection counts only when its probe has timed out
     GraceWithoutHandshake,   // a host without power gets the grace period of a stalled agent
@@ -191,6 +192,10 @@ enum class Mutant : std::uint8_t {
     AdvanceOnOwnVerdict,  // a job that is proven in an unfinished release counts as good
     OutcomeByNumber,      // an outcome applies to a concurrent release with the same number
     StartBesideRemoved,   // a successor does not wait for the service that it replaces
+    // image groups
+    IgnoreGroupAwards,  // a member avoids only those others whose claims have arrived
+    IgnoreTurns,        // all members are updated at once
+    TurnAfterFailure,   // the next member is updated although the release of one has failed
     // pods and probes
     StartPodAtOnce,          // a container starts before the one before it has had its turn
     RepeatInit,              // an agent that restarts runs the init containers again
@@ -222,6 +227,11 @@ enum class Mutant : std::uint8_t {
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would
     KeepDisputedSubnet,  // who has lost a subnet never takes another
     DeadKeepSubnets,     // the claim of a node that is gone counts against the living
+    // addresses of services and slots
+    RenumberServices,   // a node changes a virtual address to the one that most nodes publish
+    OnlyHashNames,      // a node ignores the virtual address that others publish for a name
+    ShareSlotAddress,   // a replica gets the address of a predecessor that still runs
+    ForgetSlotAddress,  // a replica never gets the address of its predecessor
 };
 
 inline Mutant active_mutant = Mutant::None;

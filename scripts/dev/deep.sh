@@ -5,7 +5,7 @@
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
     released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
-    etcd sentinel rabbitmq zookeeper)
+    import install vpn etcd sentinel rabbitmq zookeeper)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -195,6 +195,12 @@ deep_package() {
     done
 }
 
+# install.sh, `node add` and `cluster upgrade` over real SSH. install_cases selects cases, and SHOAL another program.
+deep_install() {
+    # shellcheck disable=SC2086  # a list of names
+    run_install_script release scripts/lab/world.py python3 "$root/tests/install/cases.py" ${install_cases:-}
+}
+
 # Real containers, interrupted and beside one another.
 deep_demo() {
     compile release test_programs shoal
@@ -224,6 +230,12 @@ deep_operations() {
     run_tests release deep -R '^containerd\.(real_)?operations$'
 }
 
+# The guide to home and cloud nodes, with WireGuard and NAT.
+deep_vpn() {
+    compile release shoal containerd_test_image
+    run_tests release deep -R '^containerd\.vpn$'
+}
+
 # Orders by DNS-01 while nodes, providers and name servers fail, and the example providers.
 deep_certificates() {
     compile release shoal
@@ -240,6 +252,11 @@ deep_data() {
 deep_databases() {
     compile release shoal
     run_tests release deep -R '^containerd\.many_database_copies$'
+}
+
+deep_import() {
+    compile release shoal
+    run_tests release deep -R '^containerd\.docker_import_outages$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.
@@ -261,10 +278,11 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
 }
 
-# Replicas that register themselves, while callers keep their lists.
+# Replicas that register themselves, while callers keep their lists; and services that take turns.
 deep_callers() {
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal chaos --seed "${first_seed:-$(date +%s)}" --callers --actions 8
+    SHOAL=$root/build/release/cli/shoal chaos --seed "${first_seed:-$(date +%s)}" --members --actions 4
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.

@@ -76,11 +76,14 @@ FLOORS = {
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
-    "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway", "deploy", ""),
+    "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway install",
+             "deploy",
+             "one_off", ""),
 }
 # The only includes within a floor: each of these may include those before it.
 FEATURE_ORDER = ("features/gateway", "features/addresses", "features/services", "features/ui", "features/secrets",
-                 "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups")
+                 "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups",
+                 "features/imports")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator/coordinator.h",
@@ -88,7 +91,7 @@ AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coord
 AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
 
 # The functions of Member and of Leases that change the cluster state.
-_WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|hear|drop|revoke|set_maintenance|take)\(")
+_WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|restart_replica|hear|drop|revoke|set_maintenance|take)\(")
 _NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
 # These call functions of other classes that have the same names.
 _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),

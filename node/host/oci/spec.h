@@ -30,6 +30,7 @@ struct HostFacts {
     std::uint64_t capabilities = ~std::uint64_t{0};  // those it can give, a bit each
     std::vector<std::string> sensors{};              // folders that tell what others compute
     bool default_net_raw = true;  // false: a container has NET_RAW only if its job adds it
+    bool io_weights = true;       // the kernel has block I/O weights for cgroups
 };
 
 [[nodiscard]] HostFacts detect_host(const std::string& cgroups = "/sys/fs/cgroup",
@@ -62,6 +63,7 @@ struct SpecWish {
     std::vector<VendorHook> vendor_hooks{};
     HostFacts host{};
     std::string apparmor_profile{};  // loaded in the kernel; empty: none
+    std::vector<Device> disks{};     // those with I/O limits, by their paths in the job
 };
 
 inline constexpr std::int64_t kPidsMax = 4096;
