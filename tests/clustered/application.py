@@ -75,6 +75,8 @@ class Application(RealNodes):
             self.eventually(lambda: self.assertEqual(ask_client(node, "GET", "members"), 3, f"asked on {node.name}"))
 
     def try_to_write(self):
+        if not self.writer.acknowledged:
+            return  # Attempts would only slow down the first start.
         with contextlib.suppress(OSError):
             self.writer.write(random.choice(self.powered))
 
