@@ -123,7 +123,7 @@ keep_release() {
     if [ -e $cache/SHA256SUMS ] && [ "$(digest "$cache/$file")" != "$(digest "$incoming/$file")" ]; then
         rm -rf $cache/previous
         mkdir $cache/previous
-        find $cache -maxdepth 1 -type f ! -name install.log -exec mv -t $cache/previous {} +
+        find $cache -maxdepth 1 -type f ! -name install.log ! -name failed -exec mv -t $cache/previous {} +
     fi
     mv $incoming/* $cache
     rm -rf $incoming

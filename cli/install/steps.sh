@@ -16,6 +16,8 @@ step_choose() {
     clear_incoming
     printf %s "$1" >"$incoming/SHA256SUMS"
     printf %s "$2" >"$incoming/install.sh"
+    ! cmp -s "$incoming/SHA256SUMS" "$cache/failed" ||
+        fail "this release has failed there before; to try it again, delete $cache/failed on that node" 6
     choose_file
     echo "$file"
 }
@@ -31,6 +33,7 @@ step_discard() { rm -rf "$incoming"; }
 
 # It runs in a unit of its own, so that a lost connection cannot interrupt dpkg.
 step_install() {
+    : >"$cache/install.log"
     systemd-run --quiet --wait --collect --unit=shoal-install \
         flock --close "$cache" sh -c "sh $incoming/install.sh $incoming >$cache/install.log 2>&1" ||
         fail "$(tail -n 15 "$cache/install.log")" 4
@@ -69,7 +72,12 @@ step_diagnose() {
     journalctl -u shoal -n 15 --no-pager -o cat | sed 's/^/  /'
     echo 'To go back, read "Downgrade" in /usr/share/doc/shoal/start/upgrade.md.gz, and run on that node:'
     # An installation that has failed has not replaced the kept release.
-    if [ -d "$incoming" ]; then kept=$cache; else kept=$cache/previous; fi
+    kept=$cache
+    if [ ! -d "$incoming" ]; then
+        kept=$cache/previous
+        # A repeated command would not know which replicas were healthy before, and could go on to the next node.
+        [ -z "$1" ] || cp "$cache/SHA256SUMS" "$cache/failed"
+    fi
     if grep -qsF -- "$1-" "$kept/SHA256SUMS"; then
         echo "  sudo sh $kept/install.sh --allow-downgrade"
     else

@@ -1,5 +1,5 @@
 // `shoal cluster upgrade`: installs a release on one node at a time, and stops at the first
-// failure. It keeps no state: the programs that the nodes run show what is left to do.
+// failure. The programs that the nodes run show what is left to do.
 #include "cli/install/commands.h"
 #include "cli/install/package_source.h"
 #include "cli/install/upgrade_queries.h"

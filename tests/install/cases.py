@@ -66,7 +66,7 @@ class Add(Machines):
         n1, n2, n3 = self.machines
         with served(release(), n1) as url:
             self.assertIn("shoal init", n1.ok(f"curl -fsS {url}/install.sh | sudo sh -s {url}").out)
-            self.fails(6, "cluster", f"{ADD} {n2.address}")
+            self.fails(1, "in no cluster", f"{ADD} {n2.address}")
             n1.ok("sudo shoal init --secure")
             self.fails(1, "404", f"{ADD} --from {url}/none {n2.address}")
             self.assertIn("unchanged", n1.ok(f"{UPGRADE} --dry-run --from {url}").out)
@@ -185,11 +185,11 @@ class Upgrade(Machines):
         line = f"{UPGRADE} --from bad --timeout 25s"
         ran = self.fails(4, "(?s)cannot upgrade n2.*Not changed: n3, n1.*log of its agent", line)
         print(f"\n{ran.err}", file=sys.stderr)
-        # The code depends on whether the agent is up when the command begins.
-        self.assertIn(n1.run(line).code, (4, 6))
+        self.fails(6, "has failed there before|no agent answers|n2 is ", line)
         self.assertEqual((installations(n1), installations(n3)), (1, 1))
         n2.ok(ran.err.splitlines()[-1])
         self.assertEqual(self.each(program_of), [good] * 3)
+        self.fails(6, "has failed there before", f"{line} n2 n3")
 
     def test_an_installation_survives_its_connection_and_the_command_continues(self):
         n1, n2, n3 = self.machines
