@@ -16,7 +16,7 @@ hostname "$1"
 echo "127.0.0.1 localhost $1" >/etc/hosts
 echo "$2" >/etc/test-namespace
 rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists/* /etc/apt/sources.list.d/*
-: >/etc/resolv.conf
+truncate --size=0 /etc/resolv.conf /var/log/dpkg.log
 echo 'deb [trusted=yes] copy:/srv/apt ./' >/etc/apt/sources.list
 for name in systemctl systemd-run journalctl; do install /srv/systemd_stand_in /usr/bin/$name; done
 mkdir -p /run/systemd/system /run/sshd /var/lib/containerd /root/.ssh
