@@ -103,10 +103,10 @@ def saved(path, name, text, plain):
             "Layers": ["layer0/layer.tar", "again/layer.tar"]}]).encode())
 
 
-def save_oci(path):
+def save_oci(path, name=NAME):
     """The image alone, by its name."""
     plain = [layer(programs), layer(files)]
-    oci(path, [(NAME, config(plain, ""))], plain)
+    oci(path, [(name, config(plain, ""))], plain)
 
 
 def save_signed(path):

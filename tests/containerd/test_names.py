@@ -6,6 +6,7 @@ import os
 import socket
 import subprocess
 
+import make_image
 from callers import address_of
 from harness import main, until
 from two_nodes import TwoNodes, service
@@ -108,8 +109,12 @@ class Names(TwoNodes):
         self.assertEqual(self.pid(self.first, "four", "web"), pid, "it was not restarted")
 
     def test_whoever_calls_has_a_name_and_no_name_server_is_asked_for_it(self):
+        # Callers with the server's own image are in DNS: see test_stable_addresses.py.
+        archive = os.path.join(self.first.agent.dir, "server.tar")
+        make_image.save_oci(archive, "test/server:1")
+        self.first.load(archive)
         self.up("seven", service("far", "==n2", command="sleep 1000"), service("near", "==n1", command="sleep 1000"),
-                service("api", "==n1", command=GREETER, more="    ports: ['9007:9000']\n"))
+                service("api", "==n1", command=GREETER, more="    ports: ['9007:9000']\n").replace("busybox:1", "server:1"))
         for member, name in ((self.second, "far"), (self.first, "near")):
             own = member.agent.api("GET", f"/v1/jobs/seven%2F{name}")[1]["slots"][0]["address"]
             self.answers(self.pid(member, "seven", name), "api:9000/cgi-bin/who",

@@ -105,6 +105,10 @@ class StableAddresses(Wired):
             self.reaches(a, c, "c")
         self.until(lambda: self.disagreements() == ["shop/a"], "the status reports the project")
         self.assertEqual((a.finds("c"), b.finds("c")), before)
+        for project in ("shop", "blog"):
+            token = self.first.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()
+            status = self.first.agent.api("GET", "/v1/status", headers={"Authorization": "Bearer " + token})[1]
+            self.assertEqual("virtual addresses" in str(status["warnings"]), project == "shop")
 
         self.first.shoal("stop", "shop")
         self.first.shoal("start", "-d", "shop")
