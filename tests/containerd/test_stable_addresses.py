@@ -22,6 +22,10 @@ def caller_name(replica):
     return f"container-{replica.address.replace('.', '-')}.shoal.internal"
 
 
+def run_directory_of(member):
+    return pathlib.Path(member.agent.socket).parent / "network"
+
+
 def stopping_first(member):
     service = server(member)
     service["deploy"]["update_config"] = {"order": "stop-first"}
@@ -85,7 +89,7 @@ class StableAddresses(Wired):
         low, high = sorted([(b, "shop/b"), (restarted, "shop/c")], key=lambda one: one[0].address)
         self.second.shoal("stop", low[1])
         self.second.kill_tree()
-        run_directory = pathlib.Path(self.second.agent.socket).parent / "network"
+        run_directory = run_directory_of(self.second)
         for path in (run_directory / "services.json", *(run_directory / "containers").iterdir()):
             path.unlink()
         self.second.agent.start()
@@ -111,11 +115,13 @@ class StableAddresses(Wired):
             self.assertEqual("virtual addresses" in str(status["warnings"]), project == "shop")
 
         self.first.shoal("stop", "shop")
+        self.until(lambda: not any("shop" in (run_directory_of(one) / "services.json").read_text()
+                                   for one in self.members) and not self.disagreements(), "the addresses are free")
         self.first.shoal("start", "-d", "shop")
         new = [self.replica("shop/" + name) for name in "abc"]
         self.assertEqual([one.address for one in new], [a.address, b.address, c.address])
         self.assertEqual(new[0].finds("c"), new[1].finds("c"))
-        self.until(lambda: not self.disagreements(), "the warning ends")
+        self.assertEqual(self.disagreements(), [])
 
 
 if __name__ == "__main__":
