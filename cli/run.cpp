@@ -2,6 +2,7 @@
 
 #include "cli/frame/commands.h"
 #include "cli/images/restart.h"
+#include "cli/install/commands.h"
 #include "cli/nodes/offers.h"
 
 #include <utility>
@@ -15,6 +16,8 @@ void add_commands(Program& program) {
     add_join_command(program);
     add_status_command(program);
     add_node_commands(program);
+    add_node_add_command(program);
+    add_cluster_upgrade_command(program);
     add_rebalance_command(program);
     add_offers_commands(program);
     add_config_command(program);
@@ -22,6 +25,7 @@ void add_commands(Program& program) {
     add_up_command(program);
     add_down_command(program);
     add_run_command(program);
+    add_run_service_command(program);
     add_services_command(program);
     add_service_commands(program);
     add_ps_command(program);

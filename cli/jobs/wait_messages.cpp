@@ -102,6 +102,7 @@ std::uint64_t WaitMessages::still_serving() const {
 
 std::string WaitMessages::hint() const {
     const auto& name = lacking();
+    if (awaited_.front().restarted) return "shoal explain " + name + "; shoal keeps trying";
     for (std::size_t i = 0; i < ahead_.size(); ++i) {
         if (awaited_[i].name != name || count_well(ahead_[i]) == 0) continue;
         return hint_beside_healthy_replicas(name, ahead_[i]);
@@ -118,9 +119,10 @@ std::string WaitMessages::hint() const {
 // Adds a line for each replica of the job at `index` that is not healthy.
 void WaitMessages::add_problems(std::size_t index, std::vector<std::string>& lines) const {
     const auto& name = awaited_[index].name;
-    for (const auto& slot : ahead_[index].slots) {
-        if (is_well(slot)) continue;
-        const auto line = progress_line(name, slot, reasons_.sentence(name, slot));
+    auto slots = ahead_[index].slots;
+    std::erase_if(slots, is_well);
+    const auto why = [&](const api::Slot& slot) { return reasons_.sentence(name, slot); };
+    for (const auto& line : progress_lines(name, slots, why)) {
         lines.push_back(line.name + " " + line.text);
     }
 }
@@ -199,6 +201,7 @@ Failure WaitMessages::not_settled(Exit exit) const {
 }
 
 std::string WaitMessages::interrupted() const {
+    if (awaited_.front().restarted) return "stopped waiting; the restart continues";
     return fmt::format(
         "stopped waiting; {} continues in the background. To check: shoal ps {}. To remove: {}",
         join(names(), " "), lacking(), removal());

@@ -45,6 +45,15 @@ Plan plan_around(const placement::View& view, const NodeId& holder, const Volume
     return plan;
 }
 
+// An excluded volume is saved alone, so that the backups of its group do not depend on it.
+Plan unscheduled_plan(const placement::View& view, const NodeId& holder, const VolumeId& id) {
+    Plan plan{
+        .holder = holder, .volumes = {id}, .lineages = {view.volumes.at(id).at(holder).since}};
+    if (!is_excluded(view, id)) plan = plan_around(view, holder, id);
+    plan.max_pause_ms = placement::standby_options(view, plan.volumes).max_pause_ms;
+    return plan;
+}
+
 WallTime scheduled_after(const placement::View& view, const Plan& plan, WallTime time) {
     WallTime next{std::numeric_limits<std::int64_t>::max()};
     for (const job::Spec* spec : placement::jobs_mounting(view, plan.volumes)) {
@@ -97,6 +106,22 @@ std::vector<Plan> plans(const placement::View& view, const std::string& volume) 
                         [&](const VolumeId& one) { return is_named(one, volume); })) {
             out.push_back(std::move(plan));
         }
+    }
+    return out;
+}
+
+std::vector<Plan> requested_plans(const placement::View& view, const std::string& volume) {
+    auto out = plans(view, volume);
+    if (volume.empty()) return out;
+    for (const auto& entry : view.volumes) {
+        const VolumeId& id = entry.first;
+        const auto saves_it = [&](const Plan& plan) {
+            return std::ranges::count(plan.volumes, id) != 0;
+        };
+        const auto holder = view.holder(id);
+        if (!is_named(id, volume) || !holder || std::ranges::any_of(out, saves_it)) continue;
+        if (!entry.second.at(*holder).used) continue;
+        out.push_back(unscheduled_plan(view, *holder, id));
     }
     return out;
 }

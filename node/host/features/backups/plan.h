@@ -43,6 +43,11 @@ struct Plan {
 // The groups of all nodes, or only those that save a volume of that name.
 [[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});
 
+// The same, but a named volume is saved even if no job asks for that. `options.enabled` is false
+// then.
+[[nodiscard]] std::vector<Plan> requested_plans(const placement::View& view,
+                                                const std::string& volume);
+
 // The time is in the past if a backup was missed. A failure is tried again after `retry_ms`.
 // `last_attempt` stands in for the time of a failure that is dated in the future.
 [[nodiscard]] WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
