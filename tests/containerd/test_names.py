@@ -114,7 +114,8 @@ class Names(TwoNodes):
         make_image.save_oci(archive, "test/server:1")
         self.first.load(archive)
         self.up("seven", service("far", "==n2", command="sleep 1000"), service("near", "==n1", command="sleep 1000"),
-                service("api", "==n1", command=GREETER, more="    ports: ['9007:9000']\n").replace("busybox:1", "server:1"))
+                service("api", "==n1", command=GREETER, more="    ports: ['9007:9000']\n")
+                .replace("busybox:1", "server:1"))
         for member, name in ((self.second, "far"), (self.first, "near")):
             own = member.agent.api("GET", f"/v1/jobs/seven%2F{name}")[1]["slots"][0]["address"]
             self.answers(self.pid(member, "seven", name), "api:9000/cgi-bin/who",

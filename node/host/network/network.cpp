@@ -56,8 +56,7 @@ Network::Network(const Settings& settings, Netlink kernel, Netlink notifications
                 translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
       ports_(settings.dynamic_ports, settings.node.low),
-      slot_file_(settings.subnet_file + ".slots"),
-      addresses_(range_of(bridge_.subnet), slot_file_.entries()),
+      slots_(settings.subnet_file + ".slots", range_of(bridge_.subnet)),
       tunnel_({names_.tunnel, settings.tunnel, bridge_.subnet.gateway(), run_.tunnelled_path()}),
       watch_(std::move(notifications)) {}
 
@@ -130,10 +129,7 @@ Result<void> Network::begin() {
 void Network::adopt(const std::vector<Record>& alive) {
     for (const Record& record : alive) {
         records_[record.container] = record;
-        const auto& stored = slot_file_.entries();
-        const auto entry =
-            std::ranges::find(stored, record.address.value, &agent::SlotAddresses::Entry::address);
-        addresses_.hold(record.address.value, entry == stored.end() ? 0 : entry->slot);
+        slots_.adopt(record.address.value);
         for (const Publication& port : ports_.adopt(record.container, record.ports)) {
             notices_.push_back(to_string(port) + " is forwarded to container " + record.container +
                                ", so the other program that is bound to it receives no traffic");
@@ -180,7 +176,7 @@ Result<Attachment> Network::attach(const std::string& container,
 
 Result<Record> Network::reserve(const std::string& container, const std::vector<PortRequest>& ports,
                                 agent::SlotKey slot) {
-    const auto address = addresses_.choose(slot);
+    const auto address = slots_.addresses().choose(slot);
     if (!address) {
         return fail(Errc::Full, "bridge subnet " + to_string(bridge_.subnet) +
                                     " has no address left for container " + container);
@@ -195,26 +191,22 @@ Result<Record> Network::reserve(const std::string& container, const std::vector<
     auto taken = ports_.take(container, ports);
     if (!taken) return fail(taken.error());
     // The flows of the previous container would bypass the rules that apply to this one.
-    if (addresses_.hold(*address, slot)) {
+    if (slots_.addresses().hold(*address, slot)) {
         (void)forget_flows_to({*address});
         (void)forget_flows_from({*address});
     }
-    store_slots();
+    // A full disk must not prevent a start. The watch tries again, and reports the error.
+    (void)slots_.store();
     return Record{container, {*address}, std::move(*taken)};
-}
-
-// A full disk must not prevent a start. The watch tries again, and reports the error.
-void Network::store_slots() {
-    (void)slot_file_.store(addresses_.remembered());
 }
 
 void Network::assign_slots(const std::map<std::string, agent::SlotKey>& slots) {
     const std::lock_guard lock{mutex_};
     for (const auto& [container, slot] : slots) {
         const auto found = records_.find(container);
-        if (found != records_.end()) addresses_.hold(found->second.address.value, slot);
+        if (found != records_.end()) slots_.addresses().hold(found->second.address.value, slot);
     }
-    store_slots();
+    (void)slots_.store();
 }
 
 Result<void> Network::set_up(const Record& record) {
@@ -283,8 +275,8 @@ Result<void> Network::tear_down(const Record& record) {
     if (!first) return first;
     if (auto forgotten = run_.forget(record.container); !forgotten) return forgotten;
     ports_.release(record.container);
-    addresses_.release(record.address.value);
-    store_slots();
+    slots_.addresses().release(record.address.value);
+    (void)slots_.store();
     records_.erase(record.container);
     return {};
 }

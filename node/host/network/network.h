@@ -148,7 +148,6 @@ private:
     [[nodiscard]] Result<Record> reserve(const std::string& container,
                                          const std::vector<PortRequest>& ports,
                                          agent::SlotKey slot);
-    void store_slots();
 
     [[nodiscard]] Result<void> translate(const std::string& leaving = {});
 
@@ -171,8 +170,7 @@ private:
     Forwarding forwarding_;
     HostPorts ports_;
     std::map<std::string, Record> records_;
-    SlotFile slot_file_;
-    agent::SlotAddresses addresses_;
+    SlotFile slots_;
     Entrances entrances_;
     Tunnel tunnel_;
     std::vector<std::string> notices_;

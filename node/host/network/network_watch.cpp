@@ -66,7 +66,7 @@ WatchReport Network::watch() {
     }
     entrances_.try_again();
     note(report, translate().map([] { return std::string{}; }));
-    note(report, slot_file_.store(addresses_.remembered()).map([] { return std::string{}; }));
+    note(report, slots_.store().map([] { return std::string{}; }));
     report.failed = watch_.end_check(std::move(report.failed));
     return report;
 }

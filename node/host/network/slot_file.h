@@ -11,19 +11,21 @@ namespace shoal::network {
 
 class SlotFile {
 public:
-    using Entries = std::vector<agent::SlotAddresses::Entry>;
-
     // Reads the file up to its first malformed line.
-    explicit SlotFile(std::string path);
+    SlotFile(std::string path, agent::AddressRange range);
 
-    [[nodiscard]] const Entries& entries() const { return entries_; }
+    [[nodiscard]] agent::SlotAddresses& addresses() { return addresses_; }
+
+    // Holds the address of a container that an earlier run has left, for its stored slot.
+    void adopt(std::uint32_t address);
 
     // Writes nothing if only the order has changed, as after the restart of a replica.
-    [[nodiscard]] Result<void> store(Entries entries);
+    [[nodiscard]] Result<void> store();
 
 private:
     std::string path_;
-    Entries entries_;
+    std::vector<agent::SlotAddresses::Entry> stored_;
+    agent::SlotAddresses addresses_;
 };
 
 }  // namespace shoal::network
