@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <thread>
 
 namespace shoal::cli {
 namespace {
@@ -16,10 +17,13 @@ struct VolumeImportArguments {
     bool cancel = false;
 };
 
-Outcome<Json> await_import_step(Context& context, const Request& poll) {
+Outcome<Json> await_import_step(Context& context, const Request& poll, bool is_interruptible) {
+    constexpr std::chrono::milliseconds kInterval{50};
     const auto began = context.world.now();
     std::size_t shown = 0;
-    while (context.world.pause(std::chrono::milliseconds{50})) {
+    while (!is_interruptible || context.world.pause(kInterval)) {
+        // After Ctrl+C, pause() no longer waits, but the cancellation must be awaited.
+        if (!is_interruptible) std::this_thread::sleep_for(kInterval);
         const auto answer = context.client.call(poll);
         if (!answer) return failed(answer.error());
         const auto lines = texts_at(answer->body, "progress");
@@ -83,10 +87,12 @@ Outcome<Json> run_import_step(Context& context, Json body, const std::string& st
     const auto begun = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/imports", .body = std::move(body)});
     if (!begun) return failed(naming_older_agent(begun.error()));
-    auto report = await_import_step(
-        context, {.wanted = wanted,
-                  .path = "/v1/imports/" + url_escaped(text_at(begun->body, "id")),
-                  .timeout = copies ? context.flags.timeout : std::nullopt});
+    auto report =
+        await_import_step(context,
+                          {.wanted = wanted,
+                           .path = "/v1/imports/" + url_escaped(text_at(begun->body, "id")),
+                           .timeout = copies ? context.flags.timeout : std::nullopt},
+                          copies);
     if (report || !copies) return report;
     const auto exit = report.error().exit;
     if (exit == Exit::Interrupted || exit == Exit::TimedOut)

@@ -16,7 +16,7 @@ DATA = "/var/lib/postgresql/data"
 MOMENTS = {"loading the image": ("/get",), "first copy": ".copies/import-shop/copy/volumes/*/*",
            "disabling restarts": ("/update",), "stopping": ("/stop",), "stopped": AFTER_STOP,
            "after the last copy": AFTER_LAST_COPY, "installing": ".copies/" + "[0-9a-f]" * 8 + "*",
-           "installed": "shop_*.0", "running": "shop_*.0/postmaster.pid"}
+           "installed": "shop_*/0", "running": "shop_*/0/postmaster.pid"}
 
 
 @contextlib.contextmanager

@@ -35,7 +35,7 @@ class VolumeImport(ProcessTest):
         a, b = self.cluster("a", "b")
         before = contents(self.source)
         self.imports(a, 0, "data", os.path.relpath(self.source) + "/")
-        volume, = pathlib.Path(a.data).glob("volumes/*/data.0")
+        volume, = pathlib.Path(a.data).glob("volumes/*/data/0")
         self.assertEqual([contents(volume), contents(self.source)], [before] * 2)
         self.assertNotIn("unfinished", repr(a.cli("status")))
         until(lambda: b.api("GET", "/v1/volumes")[1], "b knows the volume", b)
