@@ -17,17 +17,17 @@ bool have_same_tag(const std::string& one, const std::string& other) {
 }
 
 // Docker's image gets the name in the file, so that name must not mean another version.
-Outcome<void> check_docker_image(const compose::Project& project, const Json& container) {
-    const auto image = text_at(container, "image");
+Outcome<void> check_docker_image(const compose::Project& project,
+                                 const api::ImportContainer& container) {
+    const auto& image = container.image;
     for (const auto& service : project.services) {
         const auto& wanted = service.job.container.image;
-        if (service.name != text_at(container, "service") || service.build || api::is_digest(image))
-            continue;
+        if (service.name != container.service || service.build || api::is_digest(image)) continue;
         if (have_same_tag(image, wanted) && api::digest_in(image) == api::digest_in(wanted))
             continue;
         return failed({Exit::Conflict, "import " + project.name,
                        fmt::format("Docker's container {} runs {}, but the file names {}",
-                                   text_at(container, "name"), image, wanted),
+                                   container.name, image, wanted),
                        "name the running image in the file, and upgrade after the move"});
     }
     return {};
@@ -54,7 +54,7 @@ Outcome<void> DockerImport::plan(const compose::Project& project, const std::vec
         request_["directories"][folder.volume] = folder.path;
     }
     auto done = run("plan");
-    for (const auto& container : items_at(report_, "containers")) {
+    for (const auto& container : report_.containers) {
         if (done) done = check_docker_image(project, container);
     }
     return done;
@@ -62,7 +62,7 @@ Outcome<void> DockerImport::plan(const compose::Project& project, const std::vec
 
 Outcome<void> DockerImport::run(const std::string& step) {
     return run_import_step(context_, request_, step).map([&](const Json& report) {
-        report_ = report;
+        report_ = api::read_response<api::ImportReport>(report);
     });
 }
 
@@ -74,15 +74,14 @@ void DockerImport::show_plan() const {
     if (!context_.talkative()) return;
     auto& err = context_.world.err;
     err << "from Docker:\n";
-    for (const auto& one : items_at(report_, "containers")) {
+    for (const auto& one : report_.containers) {
         err << printable(fmt::format("  container {} becomes service {}, with its image {}",
-                                     text_at(one, "name"), text_at(one, "service"),
-                                     text_at(one, "image")))
+                                     one.name, one.service, one.image))
             << '\n';
     }
-    for (const auto& one : items_at(report_, "volumes")) {
-        err << printable(fmt::format("  volume {} ({}) is copied from {}", text_at(one, "name"),
-                                     human_size(count_at(one, "size")), text_at(one, "source")))
+    for (const auto& one : report_.volumes) {
+        err << printable(fmt::format("  volume {} ({}) is copied from {}", one.name,
+                                     human_size(one.size), one.source))
             << '\n';
     }
     show_way_back();
@@ -91,7 +90,7 @@ void DockerImport::show_plan() const {
 void DockerImport::use_images(compose::Project& project) const {
     for (auto& service : project.services) {
         auto& image = service.job.container.image;
-        const auto loaded = text_at(member(report_, "images"), service.name);
+        const auto loaded = value_in(report_.images, service.name);
         if (loaded.empty()) continue;
         if (!have_same_tag(loaded, image)) {
             warn(context_, fmt::format("{}: other jobs run another version of {}, to which the "
@@ -117,10 +116,10 @@ void DockerImport::show_way_back() const {
     if (!context_.talkative()) return;
     std::map<std::string, std::string> by_policy;
     std::string running;
-    for (const auto& one : items_at(report_, "containers")) {
-        const auto name = " " + api::shell_word(text_at(one, "name"));
-        if (text_at(one, "restart") != "no") by_policy[text_at(one, "restart")] += name;
-        if (is_set(one, "running")) running += name;
+    for (const auto& one : report_.containers) {
+        const auto name = " " + api::shell_word(one.name);
+        if (one.restart != "no") by_policy[one.restart] += name;
+        if (one.running) running += name;
     }
     auto line = "shoal down -y -p " + project_;
     for (const auto& [policy, names] : by_policy) {

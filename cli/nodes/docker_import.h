@@ -5,6 +5,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/data/volume_import.h"
 #include "cli/jobs/project_plan.h"
+#include "node/api/responses/imports.h"
 #include "node/compose/project.h"
 
 namespace shoal::cli {
@@ -24,12 +25,12 @@ public:
     // Ends the import if its jobs are written, and prints the way back.
     void finish() const;
 
-    [[nodiscard]] bool is_deployed() const { return is_set(report_, "deployed"); }
+    [[nodiscard]] bool is_deployed() const { return report_.deployed; }
 
-    [[nodiscard]] std::string release() const { return text_at(report_, "release"); }
+    [[nodiscard]] std::string release() const { return report_.release; }
 
     [[nodiscard]] std::vector<std::string> containers() const {
-        return texts_of(member(report_, "containers"), "name");
+        return column(report_.containers, &api::ImportContainer::name);
     }
 
 private:
@@ -38,7 +39,7 @@ private:
     Context& context_;
     std::string project_;
     Json request_;
-    Json report_;
+    api::ImportReport report_;
 };
 
 }  // namespace shoal::cli

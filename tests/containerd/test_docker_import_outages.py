@@ -126,7 +126,7 @@ class ImportOutages(DockerProject):
         for (name, moment), victim in itertools.product(MOMENTS.items(), ("agent", "command")):
             with self.keeping_all_rows(f"{victim} killed ({name})"):
                 self.kill_at(moment, victim)
-                output = self.take_over(0)
+                output = self.take_over(0, "-d")
             self.go_back(output)
             self.remove_from_shoal()
 

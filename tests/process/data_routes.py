@@ -1,11 +1,31 @@
-"""The examples of test_routes.py for the routes of volumes and backups."""
+"""The examples of test_routes.py for the routes of volumes, imports and backups."""
 import os
 import time
 
 from copy_fixtures import volume_root
+from mock_docker import CONTAINERS, MockDocker, container
 
 
 class DataRouteExamples:
+    def docker_check(self):
+        docker = MockDocker(self)
+        docker.answers[CONTAINERS] = [container("old", self.root)]
+        node = self.node("beside").start(env=docker.environment)
+        self.ask(node, "POST /v1/docker/check", body={"paths": [self.root]})
+        self.ask(node, "POST /v1/init", body={})
+        self.settles(node, "GET /v1/status", lambda status: status["settled"])
+        labels = {"com.docker.compose.project": "shop", "com.docker.compose.service": "db"}
+        docker.answers.update({
+            CONTAINERS: [container("old", "", "exited", labels, Name="data", Destination="/data")],
+            "/containers/old/json": {"Image": "i"}, "/images/i/json": {}, "/volumes/data": {"Driver": "local"},
+            "/volumes": {"Volumes": [{"Name": "data", "Mountpoint": str(docker.dir)}]}})
+        job = {"name": "shop/db", "image": "x",
+               "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
+        for source in ({"name": "shop", "jobs": [job], "directories": {}, "release": "1" * 32},
+                       {"name": "data.0", "path": str(docker.dir)}):
+            step = self.ask(node, "POST /v1/imports", body={"step": "plan", **source})
+            self.settles(node, "GET /v1/imports/{id}", lambda state: "result" in state, name=step["id"])
+
     def volume_copies(self):
         nodes = self.cluster("v", "w")
         self.apply(nodes[0], name="db", image="fake/stubborn", stop_grace_ms=600_000, standby={"copies": 1},

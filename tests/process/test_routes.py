@@ -9,7 +9,6 @@ from data_routes import DataRouteExamples
 from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
-from mock_docker import CONTAINERS, MockDocker, container
 from nacos_client import NacosClient
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 from test_ui import serve_documents
@@ -366,24 +365,6 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/apis")
         self.ask(a, "GET /v1/apis/{name}", "orders")
         self.routes.asked.add("GET /v1/ui/connection")  # See test_ui.py.
-
-    def docker_check(self):
-        docker = MockDocker(self)
-        docker.answers[CONTAINERS] = [container("old", self.root)]
-        node = self.node("beside").start(env=docker.environment)
-        self.ask(node, "POST /v1/docker/check", body={"paths": [self.root]})
-        self.joined(node)
-        labels = {"com.docker.compose.project": "shop", "com.docker.compose.service": "db"}
-        docker.answers.update({
-            CONTAINERS: [container("old", "", labels=labels, Name="data", Destination="/data")],
-            "/containers/old/json": {"Image": "i"}, "/images/i/json": {}, "/volumes/data": {"Driver": "local"},
-            "/volumes": {"Volumes": [{"Name": "data", "Mountpoint": str(docker.dir)}]}})
-        job = {"name": "shop/db", "image": "x",
-               "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
-        for source in ({"name": "shop", "jobs": [job], "directories": {}, "release": "1" * 32},
-                       {"name": "data.0", "path": str(docker.dir)}):
-            step = self.ask(node, "POST /v1/imports", body={"step": "plan", **source})
-            self.settles(node, "GET /v1/imports/{id}", lambda state: "result" in state, name=step["id"])
 
     def secrets(self, a):
         self.ask(a, "PUT /v1/secrets/{name}", "key", "?project=shop", {"value": "x", "constraints": ["node.name == a"]})

@@ -3,6 +3,7 @@
 #include "node/api/responses/failover.h"
 #include "node/api/responses/hosts.h"
 #include "node/api/responses/images.h"
+#include "node/api/responses/imports.h"
 #include "node/api/responses/jobs.h"
 #include "node/api/responses/nodes.h"
 #include "node/api/responses/table.h"
@@ -331,6 +332,20 @@ static Table table_of(Status& v) {
                  ROW(capacity).when(in_cluster), ROW(committed).when(in_cluster));
 }
 
+static Table table_of(ImportContainer& v) {
+    return table("ImportContainer", ROW(name), ROW(service), ROW(image), ROW(restart),
+                 ROW(running));
+}
+
+static Table table_of(ImportVolume& v) {
+    return table("ImportVolume", ROW(name), ROW(source), ROW(size));
+}
+
+static Table table_of(ImportReport& v) {
+    return table("ImportReport", ROW(release), ROW(deployed), ROW(containers), ROW(volumes),
+                 ROW(images));
+}
+
 static Table table_of(AddressNode& v) {
     return table("AddressNode", ROW(node), ROW(state), ROW(problem), ROW(target));
 }
@@ -425,7 +440,7 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage, Failover, ImageStatus, PrunedImages, FloatingAddress>();
+                  HostUsage, Failover, ImageStatus, PrunedImages, FloatingAddress, ImportReport>();
     return kShapes;
 }
 
@@ -437,6 +452,7 @@ template const Codec& codec_of<FloatingAddress>();
 template const Codec& codec_of<Failover>();
 template const Codec& codec_of<HostStats>();
 template const Codec& codec_of<HostUsage>();
+template const Codec& codec_of<ImportReport>();
 template const Codec& codec_of<JobDetails>();
 template const Codec& codec_of<JobLine>();
 template const Codec& codec_of<JobRun>();

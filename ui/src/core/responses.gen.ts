@@ -130,6 +130,28 @@ export interface HostUsage {
   disks: DiskUsage[];
 }
 
+export interface ImportContainer {
+  name: string;
+  service: string;
+  image: string;
+  restart: string;
+  running: boolean;
+}
+
+export interface ImportReport {
+  release: string;
+  deployed: boolean;
+  containers: ImportContainer[];
+  volumes: ImportVolume[];
+  images: Record<string, string>;
+}
+
+export interface ImportVolume {
+  name: string;
+  source: string;
+  size: number;
+}
+
 export interface JobChange {
   name: string;
   action: string;

@@ -35,9 +35,6 @@ void show_import_step(const Call& call) {
 
 constexpr auto kImportShapes = std::to_array<Shape>({
     {"DockerWriter", "container:text service:text running:flag blocks:flag source:text path:text volume:text"},
-    {"ImportContainer", "name:text service:text image:text restart:text running:flag"},
-    {"ImportVolume", "name:text source:text size:number"},
-    {"ImportReport", "release:text deployed:flag containers:[ImportContainer] volumes:[ImportVolume] images:{text}"},
 });
 
 // The check changes nothing, so like a heartbeat it stays out of the audit log.

@@ -1,5 +1,6 @@
 #include "node/host/features/imports/steps.h"
 
+#include "node/api/responses/imports.h"
 #include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/copy_files.h"
@@ -97,6 +98,10 @@ private:
                 "this node has just started or reaches too few nodes to know which volumes exist");
         if (!request_.volume && !jobs::can_release_projects(member))
             return fail(Errc::Conflict, "a node runs an older shoal; upgrade it first");
+        // A crash may have interrupted the installation. The next step awaits it, and checks again.
+        if (placement::copy_index(view).copies().contains({record_.copy, self_}) &&
+            request_.step == "plan")
+            return {};
         const auto use = installation();
         is_installed_ =
             is_current && record_.phase == Phase::Installing &&
@@ -129,6 +134,8 @@ private:
             sizes_[id] = backup::allocated_bytes(path);
             total += sizes_[id];
         }
+        // The next step removes or installs the copy of an earlier attempt, and measures again.
+        if (record_.copy != 0 && request_.step == "plan") return {};
         return copies::make_copies_directory(volume_root_).and_then([&] {
             return backup::check_room(volume_root_,
                                       total - std::min(total, backup::allocated_bytes(stage_)));
@@ -297,26 +304,18 @@ private:
     }
 
     json report() {
-        json out{{"release", to_hex(record_.release)},
-                 {"deployed", is_deployed_},
-                 {"containers", json::array()},
-                 {"volumes", json::array()},
-                 {"images", json::object()}};
+        api::ImportReport out{to_hex(record_.release), is_deployed_};
         for (const auto& one : record_.containers) {
             const auto retries = one.retries == 0 ? "" : ":" + std::to_string(one.retries);
-            out["containers"].push_back({{"name", one.name},
-                                         {"service", one.service},
-                                         {"image", one.image_name},
-                                         {"restart", one.policy + retries},
-                                         {"running", one.running}});
+            out.containers.push_back(
+                {one.name, one.service, one.image_name, one.policy + retries, one.running});
             const auto image = record_.images.find(one.tag + " " + one.image_id);
-            if (image != record_.images.end()) out["images"][one.service] = image->second;
+            if (image != record_.images.end()) out.images[one.service] = image->second;
         }
         for (const auto& [id, size] : sizes_) {
-            out["volumes"].push_back(
-                {{"name", to_string(id)}, {"source", found_.sources[id]}, {"size", size}});
+            out.volumes.push_back({to_string(id), found_.sources[id], size});
         }
-        return out;
+        return api::write_response(std::move(out));
     }
 
     Task& task_;
