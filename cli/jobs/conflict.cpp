@@ -29,12 +29,10 @@ std::string conflict_of(const Job& job, WallTime now) {
         join(lost, ", "));
 }
 
-std::vector<std::string> conflicts(Context& context) {
+std::vector<std::string> conflicts(Context& context, const std::vector<JobLine>& jobs) {
     const std::string wanted = "look for conflicts";
-    const auto jobs = fetch_jobs(context.client, wanted);
     std::vector<std::string> out;
-    if (!jobs) return out;
-    for (const auto& one : *jobs) {
+    for (const auto& one : jobs) {
         if (!one.conflict) continue;
         if (out.size() == kNamedMax) {
             out.emplace_back("more jobs are in conflict: shoal ls");

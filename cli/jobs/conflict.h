@@ -14,6 +14,7 @@ namespace shoal::cli {
 [[nodiscard]] std::string conflict_of(const Job& job, WallTime now);
 
 // A line for each job that is in conflict; of many, the first.
-[[nodiscard]] std::vector<std::string> conflicts(Context& context);
+[[nodiscard]] std::vector<std::string> conflicts(Context& context,
+                                                 const std::vector<JobLine>& jobs);
 
 }  // namespace shoal::cli

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 namespace shoal::cli {
 namespace {
@@ -35,9 +36,12 @@ std::string last_lines_as_text(Context& context, const std::string& job, const a
                        .epoch = epoch,
                        .container = container_at_fault(replica)};
     std::string out;
+    std::string previous;
     for (const auto& line : last_log_lines(context, wish, replica.node)) {
-        out += fmt::format("\n  {} {}", line.stream == "stderr" ? '!' : '|',
-                           printable(tame(line.text)));
+        const auto text = fmt::format("\n  {} {}", line.stream == "stderr" ? '!' : '|',
+                                      printable(tame(line.text)));
+        // A program that keeps crashing writes the same line each time.
+        if (std::exchange(previous, text) != text) out += text;
     }
     return out;
 }

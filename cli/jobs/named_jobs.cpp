@@ -9,8 +9,6 @@
 #include "node/base/ascii.h"
 #include "node/job/one_off.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -19,6 +17,14 @@ namespace {
 
 std::vector<std::string> visible_jobs(Context& context) {
     return column(fetch_jobs(context.client).value_or(std::vector<JobLine>{}), &JobLine::name);
+}
+
+// With COMPOSE_PROJECT_NAME, any name means a job, so it matters whether that exists.
+bool names_known_job(Context& context, const std::vector<std::string>& jobs,
+                     const std::string& name) {
+    const auto meant = jobs_meant(context, jobs, name);
+    return !meant.empty() &&
+           (std::ranges::count(jobs, meant.front()) != 0 || is_service_of_folder(context, name));
 }
 
 // Compose's containers have names such as "web-1" too, but count from 1. So only host names count.
@@ -35,13 +41,13 @@ std::optional<Failure> refusal_of_replica(Context& context, const std::string& w
     if (!named.is_one()) return std::nullopt;
     const auto meant = jobs_meant(context, visible_jobs(context), named.job);
     if (meant.size() != 1) return std::nullopt;
+    auto hint = "'shoal restart " + word + "' replaces it";
+    if (named.slot)
+        hint += ", and 'shoal scale " + meant.front() + "=N' stops those from number N on";
     return Failure{
         Exit::Failed, wanted,
         "that is one replica of " + meant.front() + ", and this command takes whole jobs",
-        fmt::format("'shoal restart {}' replaces it, and 'shoal scale {}=N' stops the "
-                    "replicas from number N on",
-                    word, meant.front()),
-        Cause::NoSuchJob};
+        std::move(hint), Cause::NoSuchJob};
 }
 
 Failure unknown_job_failure(Context& context, const std::vector<std::string>& jobs,
@@ -66,18 +72,19 @@ ReplicaWord replica_or_pod(Context& context, const std::string& word) {
         dash == std::string::npos ? std::nullopt : parse_number(name.substr(dash + 1));
     if (plain.is_one() || !index) return plain;
     auto jobs = visible_jobs(context);
-    if (!jobs_meant(context, jobs, plain.job).empty()) return plain;
+    if (names_known_job(context, jobs, plain.job)) return plain;
     name.resize(dash);
     std::erase_if(jobs, [&](const std::string& job) {
         return !("/" + job).ends_with("/" + name) || !has_pod_names(context, job);
     });
     if (jobs.empty()) return plain;
+    jobs = jobs_meant(context, jobs, name);
     return {.job = jobs.size() == 1 ? jobs.front() : name, .slot = index};
 }
 
 bool names_replica(Context& context, const std::string& word) {
     return replica_or_pod(context, word).is_one() &&
-           jobs_meant(context, visible_jobs(context), job_word(word)).empty();
+           !names_known_job(context, visible_jobs(context), job_word(word));
 }
 
 std::vector<std::string> jobs_in_project(const std::vector<std::string>& jobs,

@@ -3,6 +3,7 @@
 #include "cli/data/volume_wait.h"
 #include "cli/frame/commands.h"
 #include "cli/jobs/conflict.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/release.h"
 #include "cli/nodes/clocks.h"
 #include "cli/nodes/network_words.h"
@@ -59,13 +60,12 @@ Cell trust_cell(const Status& status) {
 }
 
 // "blog/db 0/1, shop/web 2/3"; empty if no service lacks replicas.
-std::string degraded_jobs(Context& context, const Status& status) {
+std::string degraded_jobs(std::vector<JobLine> jobs) {
     constexpr std::size_t kShownMax = 5;
-    if (!context.talkative() || status.replicas_healthy >= status.replicas_wanted) return {};
-    auto jobs = fetch_jobs(context.client).value_or(std::vector<JobLine>{});
     std::erase_if(jobs, [](const JobLine& job) {
-        return job.healthy >= job.replicas || !job.trigger.empty() || job.state == "complete" ||
-               job.state == "healthy" || job.state == "in-progress";
+        return job.healthy >= job.replicas || !job.trigger.empty() ||
+               !service_of_hook(job).empty() || job.state == "complete" || job.state == "healthy" ||
+               job.state == "in-progress";
     });
     std::ranges::stable_sort(jobs, {}, &JobLine::healthy);
     std::vector<std::string> parts;
@@ -135,15 +135,18 @@ Outcome<View> status_view(Context& context) {
         status.warnings.push_back(warning);
         status.json["warnings"] = status.warnings;
     }
-    const auto table = table_of(status, degraded_jobs(context, status));
+    const bool shows_jobs = context.talkative() && status.jobs > 0;
+    std::vector<JobLine> jobs;
+    if (shows_jobs) jobs = fetch_jobs(context.client).value_or(jobs);
+    const auto table = table_of(status, degraded_jobs(jobs));
     View view{status.json, {status.node}, context.printed(table), {}};
     view.text += remarks(status);
     if (clocks.skipped > 0) {
         view.text += fmt::format("the clocks of {} were not checked in time\n",
                                  counted(clocks.skipped, "node"));
     }
-    if (context.talkative() && status.jobs > 0) {
-        for (const auto& conflict : conflicts(context)) {
+    if (shows_jobs) {
+        for (const auto& conflict : conflicts(context, jobs)) {
             view.text += "warning: " + printable(conflict) + "\n";
         }
         view.text += main_volume_rows(context, {}).map(single_volumes_line).value_or("");

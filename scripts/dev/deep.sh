@@ -231,10 +231,10 @@ deep_certificates() {
     run_tests release deep -R '^containerd\.(dns01_outages|provider_examples)$'
 }
 
-# Standbys and moves with full disks, cut links and power cuts.
+# Standbys and moves with full disks, cut links and power cuts, and what commands say of them.
 deep_data() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.standby_outages$'
+    run_tests release deep -R '^(containerd\.standby_outages|process\.said_once)$'
 }
 
 # 100 standby copies of databases under write load: 25 in each of four tests.

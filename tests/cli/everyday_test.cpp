@@ -100,7 +100,7 @@ TEST_F(Everyday, InspectOfABothOrNeitherSaysSo) {
                                    HasSubstr("there is no node 'y'; there are a\n")));
     node_.refuses("GET /v1/jobs/y-0", 404, "not-found", "there is no job 'y-0'");
     node_.refuses("GET /v1/nodes/y.0", 404, "not-found", "there is no node 'y.0'");
-    EXPECT_THAT(run({"inspect", "y.0"}).err, HasSubstr("inspect its job: shoal inspect y\n"));
+    EXPECT_THAT(run({"inspect", "y.0"}).err, HasSubstr("there is no job 'y'\n"));
 }
 
 TEST_F(Everyday, LsMarksAStoppedJob) {

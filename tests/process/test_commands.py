@@ -72,7 +72,7 @@ class Commands(ProcessTest):
         a = self.alone()
         ran = a.cli("run", "--name", "big", "--memory", "64GiB", "example/big")
         self.assertEqual(ran.code, 3, ran)
-        self.assertIn("64.0 GiB", ran.out)
+        self.assertIn("64.0 GiB", ran.err)
         self.assertIn("big.0 pending", ran.err)
         self.assertIn("64.0 GiB", a.cli("explain", "big.0").out)
         self.assertEqual(a.cli("explain", "big.1").code, 1)

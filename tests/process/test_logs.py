@@ -142,7 +142,7 @@ class Logs(ProcessTest):
         ran = a.cli("run", "--name", "loop", "fake/exit:3")
         self.assertEqual(ran.code, 4, ran)
         self.assertIn("! fake: exits with status 3\n", ran.err)
-        self.assertLessEqual(ran.err.count("! fake:"), 10)
+        self.assertEqual(ran.err.count("! fake:"), 1)
         self.assertIn("shoal logs loop.0", ran.err)
 
     def test_the_api_waits_for_a_line_and_refuses_nonsense(self):

@@ -38,7 +38,7 @@ class OneReplica(VolumeTest):
             for command in ("ps", "explain"):
                 self.assertEqual(self.shoal(a, command, name, "-o", "name").out, "k/etcd.1\n")
             self.assertEqual(self.shoal(a, "logs", name).out, self.shoal(a, "logs", "-p", "k", "pod/etcd-1").out)
-            self.says(a, f"inspect {name}", "k/etcd.1")
+            self.says(a, f"inspect {name}", "name k/etcd replicas 3/3")
             for command in ("stop", "rm -y"):
                 self.says(a, f"{command} {name}", "that is one replica of k/etcd", 1)
         for command in ("restart etcd-3", "exec etcd-3 true", "cp pod/etcd-3:/data -"):
@@ -46,7 +46,8 @@ class OneReplica(VolumeTest):
         for command in ("etcd-1 etcd-2", "--pull etcd-1", "--empty -y k/etcd", "--empty etcd-1"):
             self.says(a, "restart " + command, "", 2)
 
-        self.says(a, "restart -d etcd-1", "k/etcd.1 is restarting")
+        self.says(a, "restart etcd-1", "no job 'other/etcd'", 1, env={"COMPOSE_PROJECT_NAME": "other"})
+        self.says(a, "restart -d etcd-1", "k/etcd.1 is restarting", env={"COMPOSE_PROJECT_NAME": "k"})
         self.await_epochs(a, "k/etcd", 1, 2, 1)
         self.assertEqual(a.api("POST", "/v1/slots/k%2Fetcd.1/restart", {"epoch": 1})[0], 409)
         self.shoal(a, "node", "cordon", "a")

@@ -57,7 +57,7 @@ class SaidOnce(VolumeTest):
             a.cli("up", "-y", "-p", "shop", "-f", "-", *flags, stdin=json.dumps(file).encode())
             self.shows(a, ["ls"], state)
         self.shoal(a, "abort", "shop")
-        self.shows(a, ["history", "shop"], "shop/web was not promoted, and the release was aborted")
+        self.shows(a, ["explain", "web"], "shop/web was not promoted, and the release was aborted")
 
 
 if __name__ == "__main__":

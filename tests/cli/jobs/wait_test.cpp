@@ -130,14 +130,14 @@ TEST_F(Waits, NeverPlacedIsExit3WithEveryNodesReasons) {
     EXPECT_EQ(ran.exit, Exit::NotPlaced);
     EXPECT_GE(now_, seconds{10});
     EXPECT_LT(now_, seconds{12}) << "waiting on would be in vain";
-    EXPECT_THAT(ran.err, HasSubstr("web.1 pending: no node has room\n"));
+    EXPECT_EQ(ran.err.find("no node has room"), ran.err.rfind("no node has room"));
     EXPECT_THAT(ran.err, HasSubstr("shoal: cannot get web healthy\n"
                                    "       web: 1 of 2 replicas healthy\n"
                                    "       web.1 pending: no node has room\n"
                                    "       try: shoal explain web; shoal keeps trying"));
     EXPECT_THAT(ran.err, HasSubstr("to run only those: shoal scale web=1"));
     EXPECT_THAT(ran.err, Not(HasSubstr("shoal rm")));
-    EXPECT_THAT(ran.out, HasSubstr("memory: needs 64 GiB"));
+    EXPECT_THAT(ran.out, Not(HasSubstr("BIDS")));
     EXPECT_THAT(ran.out, Not(HasSubstr("next:")));
 }
 
