@@ -91,7 +91,8 @@ AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coord
 AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
 
 # The functions of Member and of Leases that change the cluster state.
-_WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|restart_replica|hear|drop|revoke|set_maintenance|take)\(")
+_WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|restart_replica"
+                    r"|hear|drop|revoke|set_maintenance|take)\(")
 _NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
 # These call functions of other classes that have the same names.
 _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),
