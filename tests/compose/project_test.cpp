@@ -160,7 +160,8 @@ std::string findings(const std::string& keys) {
 }
 
 TEST(Findings, AreOnePerPlace) {
-    EXPECT_EQ(findings("    external_links: [a, b]\n"), "not yet services.web.external_links 4:5\n");
+    EXPECT_EQ(findings("    external_links: [a, b]\n"),
+              "not yet services.web.external_links 4:5\n");
     EXPECT_EQ(findings("    uts: host\n    attach: false\n"),
               "unsupported services.web.uts 4:5\nignored services.web.attach 5:5\n");
     EXPECT_EQ(findings("    security_opt: ['no-new-privileges:true', 'seccomp:mine.json']\n"),
