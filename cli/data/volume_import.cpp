@@ -3,6 +3,7 @@
 #include "cli/client/older_agent.h"
 #include "cli/data/host_folders.h"
 #include "cli/text/text.h"
+#include "node/api/responses/imports.h"
 
 #include <filesystem>
 #include <memory>
@@ -26,11 +27,11 @@ Outcome<Json> await_import_step(Context& context, const Request& poll, bool is_i
         if (!is_interruptible) std::this_thread::sleep_for(kInterval);
         const auto answer = context.client.call(poll);
         if (!answer) return failed(answer.error());
-        const auto lines = texts_at(answer->body, "progress");
+        const auto [lines, result] = api::read_response<api::ImportStep>(answer->body);
         for (; shown < lines.size() && context.talkative(); ++shown) {
             context.world.err << printable(lines[shown]) << '\n' << std::flush;
         }
-        if (answer->body.contains("result")) return member(answer->body, "result");
+        if (result) return api::write_response(*result);
         if (poll.timeout && context.world.now() - began > *poll.timeout)
             return failed({Exit::TimedOut, poll.wanted, "the copy has exceeded --timeout"});
     }

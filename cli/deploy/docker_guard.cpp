@@ -55,18 +55,18 @@ void warn_of_unchecked_docker(Context& context, const std::string& problem) {
     if (!problem.empty()) warn(context, "Docker's containers were not fully checked: " + problem);
 }
 
-void warn_of_idle_volumes(Context& context, const Json& volumes) {
-    for (const auto& volume : volumes.items()) {
+void warn_of_idle_volumes(Context& context, const std::map<std::string, std::string>& volumes) {
+    for (const auto& [name, path] : volumes) {
         warn(context, fmt::format("Docker's volume {} has data that shoal's volume of that name "
                                   "lacks; without 'up --from-docker' or 'volume import' it is not "
                                   "copied, and stays in {}",
-                                  volume.key(), text_at(volumes, volume.key().c_str())));
+                                  name, path));
     }
 }
 
 // The jobs would start with empty volumes.
-Outcome<void> check_unfinished_imports(const DockerGuard& guard, const Json& report) {
-    for (const auto& name : texts_at(report, "importing")) {
+Outcome<void> check_unfinished_imports(const DockerGuard& guard, const api::DockerReport& report) {
+    for (const auto& name : report.importing) {
         if (guard.taken_over && name == guard.owner.project) continue;
         return failed(
             {Exit::Conflict, guard.wanted, "the import of " + name + " is unfinished",
@@ -75,15 +75,15 @@ Outcome<void> check_unfinished_imports(const DockerGuard& guard, const Json& rep
     return {};
 }
 
-Outcome<void> check_docker_writers(Context& context, const DockerGuard& guard, const Json& report) {
-    auto blocking = Json::array();
+Outcome<void> check_docker_writers(Context& context, const DockerGuard& guard,
+                                   const api::DockerReport& report) {
+    std::vector<api::DockerWriter> blocking;
     std::vector<std::string> lines;
-    for (const auto& writer : items_at(report, "writers")) {
-        if (guard.taken_over &&
-            std::ranges::count(*guard.taken_over, text_at(writer, "container")) != 0)
+    for (const auto& writer : report.writers) {
+        if (guard.taken_over && std::ranges::count(*guard.taken_over, writer.container) != 0)
             continue;
         const auto line = describe_docker_writer(writer);
-        if (!is_set(writer, "blocks")) {
+        if (!writer.blocks) {
             warn(context, line);
         } else if (guard.dry_run) {
             warn(context, "'up' would be refused: " + line);
@@ -120,8 +120,8 @@ Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
         }
         return {};
     }
-    warn_of_unchecked_docker(context, text_at(*report, "problem"));
-    if (!guard.taken_over) warn_of_idle_volumes(context, member(*report, "idle_volumes"));
+    warn_of_unchecked_docker(context, report->problem);
+    if (!guard.taken_over) warn_of_idle_volumes(context, report->idle_volumes);
     return check_unfinished_imports(guard, *report).and_then([&] {
         return check_docker_writers(context, guard, *report);
     });

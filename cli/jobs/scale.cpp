@@ -307,8 +307,7 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas) {
     if (is_global(job) || replicas < 2 || replicas <= job.replicas) return false;
     // Members with their own host names, as in a StatefulSet, are meant to have their own data.
-    if (text_at(member(job.json, "process"), "hostname").find("{{") != std::string::npos)
-        return false;
+    if (host_name_of(job).find("{{") != std::string::npos) return false;
     std::set<std::string> volumes;
     for (const auto& mount : job.mounts) {
         if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);

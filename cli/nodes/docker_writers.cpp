@@ -12,7 +12,7 @@
 
 namespace shoal::cli {
 
-Outcome<Json> ask_about_docker(Context& context, Json query) {
+Outcome<api::DockerReport> ask_about_docker(Context& context, Json query) {
     const auto& settings = context.client.settings();
     const bool has_socket = std::ranges::any_of(settings.addresses, [&](const Address& address) {
         return !std::holds_alternative<HttpAddress>(address) &&
@@ -32,33 +32,33 @@ Outcome<Json> ask_about_docker(Context& context, Json query) {
                                        .repeatable = true,
                                        .timeout = std::chrono::seconds{30}});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    return std::move(answer->body);
+    return api::read_response<api::DockerReport>(answer->body);
 }
 
-std::string describe_docker_writer(const Json& writer) {
-    const auto path = text_at(writer, "path");
-    auto data = text_at(writer, "source");
+std::string describe_docker_writer(const api::DockerWriter& writer) {
+    const auto& path = writer.path;
+    auto data = writer.source;
     if (path.empty()) {
         data = fmt::format("Docker's volume {}, whose data shoal's volume of that name lacks",
-                           text_at(writer, "volume"));
+                           writer.volume);
     } else if (data != path) {
         data += ", which overlaps " + path;
     }
-    return fmt::format("Docker's container {} {} {}", text_at(writer, "container"),
-                       is_set(writer, "running")
+    return fmt::format("Docker's container {} {} {}", writer.container,
+                       writer.running
                            ? "writes to"
                            : "has 'restart: always', so it will start with dockerd and write to",
                        data);
 }
 
-std::string docker_stop_commands(const Json& writers) {
+std::string docker_stop_commands(const std::vector<api::DockerWriter>& writers) {
     std::set<std::string> containers;
     std::set<std::string> commands;
     for (const auto& writer : writers) {
-        if (const auto service = text_at(writer, "service"); !service.empty()) {
+        if (const auto& service = writer.service; !service.empty()) {
             commands.insert("docker service scale " + service + "=0");
         } else {
-            containers.insert(text_at(writer, "container"));
+            containers.insert(writer.container);
         }
     }
     if (!containers.empty()) {
@@ -70,20 +70,19 @@ std::string docker_stop_commands(const Json& writers) {
 
 std::vector<Check> docker_writer_checks(Context& context) {
     const auto report = ask_about_docker(context, {{"replicas", true}});
-    if (report ? !is_set(*report, "found") : report.error().exit == Exit::Conflict) return {};
+    if (report ? !report->found : report.error().exit == Exit::Conflict) return {};
     std::vector<Check> checks;
-    const auto problem = report ? text_at(*report, "problem") : report.error().happened;
+    const auto problem = report ? report->problem : report.error().happened;
     if (!problem.empty()) {
         checks.push_back({"docker", Check::State::Warning,
                           "Docker's containers were not fully checked: " + problem,
                           "make sure that none of them mounts a host directory of a job"});
     }
     if (!report) return checks;
-    for (const auto& writer : items_at(*report, "writers")) {
-        checks.push_back(
-            {"docker", Check::State::Warning,
-             describe_docker_writer(writer) + "; a job writes there too",
-             "unless that is intended: " + docker_stop_commands(Json::array({writer}))});
+    for (const auto& writer : report->writers) {
+        checks.push_back({"docker", Check::State::Warning,
+                          describe_docker_writer(writer) + "; a job writes there too",
+                          "unless that is intended: " + docker_stop_commands({writer})});
     }
     if (checks.empty()) {
         checks.push_back({"docker", Check::State::Ok,

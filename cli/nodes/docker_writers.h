@@ -3,6 +3,7 @@
 
 #include "cli/frame/context.h"
 #include "cli/nodes/checks.h"
+#include "node/api/responses/imports.h"
 
 #include <string>
 #include <vector>
@@ -11,12 +12,12 @@ namespace shoal::cli {
 
 // Sends POST /v1/docker/check. Fails with Exit::Conflict if the agent is too old for it, or would
 // not answer this caller.
-Outcome<Json> ask_about_docker(Context& context, Json query);
+Outcome<api::DockerReport> ask_about_docker(Context& context, Json query);
 
-[[nodiscard]] std::string describe_docker_writer(const Json& writer);
+[[nodiscard]] std::string describe_docker_writer(const api::DockerWriter& writer);
 
 // The commands that stop these writers permanently, and delete no data.
-[[nodiscard]] std::string docker_stop_commands(const Json& writers);
+[[nodiscard]] std::string docker_stop_commands(const std::vector<api::DockerWriter>& writers);
 
 // The rows of `doctor`. There are none unless the node has Docker and writes to a host directory.
 [[nodiscard]] std::vector<Check> docker_writer_checks(Context& context);

@@ -77,8 +77,7 @@ FLOORS = {
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway install",
-             "deploy",
-             "one_off", ""),
+             "deploy", "one_off", ""),
 }
 # The only includes within a floor: each of these may include those before it.
 FEATURE_ORDER = ("features/gateway", "features/addresses", "features/services", "features/ui", "features/secrets",

@@ -346,6 +346,20 @@ static Table table_of(ImportReport& v) {
                  ROW(images));
 }
 
+static Table table_of(ImportStep& v) {
+    return table("ImportStep", ROW(progress), ROW(result).optional());
+}
+
+static Table table_of(DockerWriter& v) {
+    return table("DockerWriter", ROW(container), ROW(service), ROW(running), ROW(blocks),
+                 ROW(source), ROW(path), ROW(volume));
+}
+
+static Table table_of(DockerReport& v) {
+    return table("DockerReport", ROW(found), ROW(problem), ROW(writers), ROW(idle_volumes),
+                 ROW(importing));
+}
+
 static Table table_of(AddressNode& v) {
     return table("AddressNode", ROW(node), ROW(state), ROW(problem), ROW(target));
 }
@@ -440,7 +454,8 @@ const Shapes& response_shapes() {
     static const Shapes kShapes =
         shapes_of<JobSlot, EndingSlot, LogPage, PastRelease, ReleaseDiff, RollbackPlan, Rollout,
                   JobLine, JobStatus, Explanation, NodeLinks, NodeDetails, Drain, Status, Volume,
-                  HostUsage, Failover, ImageStatus, PrunedImages, FloatingAddress, ImportReport>();
+                  HostUsage, Failover, ImageStatus, PrunedImages, FloatingAddress, ImportStep,
+                  DockerReport>();
     return kShapes;
 }
 
@@ -453,6 +468,8 @@ template const Codec& codec_of<Failover>();
 template const Codec& codec_of<HostStats>();
 template const Codec& codec_of<HostUsage>();
 template const Codec& codec_of<ImportReport>();
+template const Codec& codec_of<ImportStep>();
+template const Codec& codec_of<DockerReport>();
 template const Codec& codec_of<JobDetails>();
 template const Codec& codec_of<JobLine>();
 template const Codec& codec_of<JobRun>();

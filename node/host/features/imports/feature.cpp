@@ -33,15 +33,11 @@ void show_import_step(const Call& call) {
 
 // clang-format off
 
-constexpr auto kImportShapes = std::to_array<Shape>({
-    {"DockerWriter", "container:text service:text running:flag blocks:flag source:text path:text volume:text"},
-});
-
 // The check changes nothing, so like a heartbeat it stays out of the audit log.
 constexpr auto kImportRoutes = std::to_array<Route>({
-    {"POST", "/v1/docker/check", Who::Socket, "", "paths?:[text] volumes?:[text] project?:text directory?:text replicas?:flag", "found:flag problem:text writers:[DockerWriter] idle_volumes:{text} importing:[text]", "finds the containers and volumes of Docker that have the given data", answer_docker_check, true},
+    {"POST", "/v1/docker/check", Who::Socket, "", "paths?:[text] volumes?:[text] project?:text directory?:text replicas?:flag", "DockerReport", "finds the containers and volumes of Docker that have the given data", answer_docker_check, true},
     {"POST", "/v1/imports", Who::Socket, "", "name:text step:text path?:text jobs?:[NewJob] directories?:{text} release?:text", "id:text", "starts a step of an import from Docker or from a directory", start_import_step},
-    {"GET", "/v1/imports/{id}", Who::Socket, "", "", "progress:[text] result?:ImportReport", "returns the progress or the result of that step", show_import_step, true},
+    {"GET", "/v1/imports/{id}", Who::Socket, "", "", "ImportStep", "returns the progress or the result of that step", show_import_step, true},
 });
 
 // clang-format on
@@ -99,23 +95,9 @@ Result<DockerQuery> read_docker_query(const Call& call) {
     return query;
 }
 
-http::Response docker_response(const DockerReport& report,
-                               const std::vector<std::string>& importing) {
-    auto writers = nlohmann::json::array();
-    for (const auto& writer : report.writers) {
-        writers.push_back({{"container", writer.container},
-                           {"service", writer.service},
-                           {"running", writer.running},
-                           {"blocks", writer.blocks},
-                           {"source", writer.source},
-                           {"path", writer.path},
-                           {"volume", writer.volume}});
-    }
-    return answer({{"found", report.found},
-                   {"problem", report.problem},
-                   {"writers", std::move(writers)},
-                   {"idle_volumes", report.idle_volumes},
-                   {"importing", importing}});
+http::Response docker_response(DockerReport report, const std::vector<std::string>& importing) {
+    report.importing = importing;
+    return answer(api::write_response(std::move(report)));
 }
 
 void read_import_jobs(FieldReader& body, imports::Request& request) {
@@ -160,7 +142,7 @@ Result<imports::Request> read_import_request(const Call& call) {
 }  // namespace
 
 ImportsFeature::ImportsFeature(asio::io_context& loop, const AgentOptions& options)
-    : Feature(kImportRoutes, kImportShapes),
+    : Feature(kImportRoutes),
       docker_config_(docker_config_path(std::getenv("SHOAL_DOCKER_CONFIG"),
                                         options.runtime == RuntimeKind::Containerd)),
       threads_(loop.get_executor()),
