@@ -10,7 +10,7 @@ share_packages=nfs-kernel-server,samba,containerd,nftables,apparmor
 # So has the machine for the host steps. scripts/machine/host.py defines them.
 host_packages=ufw,needrestart,nftables,wireguard-tools,ca-certificates,apparmor,busybox-static
 host_packages+=',?name(^docker)?depends(?name(^containerd$))' # Docker's daemon
-host_steps=(upgrade neighbours oom freeze needrestart reboot)
+host_steps=(upgrade cluster-upgrade neighbours oom freeze needrestart reboot)
 machine_suffix=
 disabled_units=()
 

@@ -6,7 +6,9 @@ import argparse
 import os
 import subprocess
 import sys
+import tempfile
 from collections.abc import Collection
+from pathlib import Path
 
 import cgroups
 import freeze
@@ -17,6 +19,11 @@ from disk import Disk
 from guest import Failed, Guest
 from play import INSTALL, Play, say
 from workload import DATA, LOG, SITE, STORE, TIMEOUT, WEB_PORT, Workload, expect, until
+
+INSTALL_SCRIPT = Path(__file__).resolve().parents[2] / "cli/install/install.sh"
+# Makes a release whose program differs from that of the package in its last bytes.
+OTHER_BUILD = """dpkg-deb -R "$0" files; echo other >> files/usr/bin/shoal; dpkg-deb -Znone -b files .; rm -r files
+cp "$1" .; sha256sum shoal_* install.sh > SHA256SUMS"""
 
 
 def upgrade(work: Workload) -> str:
@@ -41,6 +48,19 @@ def upgrade(work: Workload) -> str:
             work.deploy(project)
         freeze.sync(work)
     return f"from {earlier} to {current} with the same containers and state, also after an unchanged `up`"
+
+
+def cluster_upgrade(work: Workload) -> str:
+    guest = work.guest
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(["sh", "-ec", OTHER_BUILD, work.play.package, INSTALL_SCRIPT], cwd=folder, check=True)
+        guest.run("mkdir /root/release")
+        for file in Path(folder).iterdir():
+            guest.put(str(file), f"/root/release/{file.name}")
+    with work.undisturbed():
+        guest.run(f"shoal cluster upgrade {TIMEOUT} --from /root/release one", timeout=600)
+        expect("the end of the agent's program", guest.run(f"tail -c 6 /proc/{work.play.agent()}/exe"), "other")
+    return "another build was installed through systemd, with the same containers"
 
 
 def oom(work: Workload) -> str:
@@ -108,8 +128,8 @@ def reboot(work: Workload) -> str:
 
 
 # The steps run in this order. scripts/dev/machine.sh lists them too.
-STEPS = {"upgrade": upgrade, "neighbours": neighbours.check, "oom": oom, "freeze": freeze.check,
-         "needrestart": needrestart, "reboot": reboot}
+STEPS = {"upgrade": upgrade, "cluster-upgrade": cluster_upgrade, "neighbours": neighbours.check, "oom": oom,
+         "freeze": freeze.check, "needrestart": needrestart, "reboot": reboot}
 
 
 def run_steps(work: Workload, names: Collection[str]) -> list[str]:
