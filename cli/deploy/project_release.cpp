@@ -16,6 +16,7 @@ constexpr const char* kOversizedRelease = "oversized-release";
 
 Json release_body(const WholeRelease& release) {
     Json out{{"rollback", release.rollback}, {"deadline_ms", release.deadline_ms}};
+    if (release.starts_here) out["start_here"] = true;
     std::uint64_t newest = 0;
     for (const Step& step : release.steps) {
         newest = std::max(newest, or_empty(step.there.release).number);

@@ -12,6 +12,7 @@ struct WholeRelease {
     ReleaseOptions options{};
     bool rollback = false;
     std::uint32_t deadline_ms = 0;
+    bool starts_here = false;
 };
 
 // Fails if the agent would refuse the release. An agent that cannot check it counts as agreeing.

@@ -125,6 +125,7 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
         release.deadline_ms = default_deadline_ms(context);
     const bool is_import = !arguments.import_release.empty();
     if (is_import) release.options.id = arguments.import_release;
+    release.starts_here = is_import;
     const auto done = send_release(context, release);
     if (!done && (is_import || !needs_single_writes(done.error()))) return failed(done.error());
     if (!done) return release_from_here(context, file, arguments, steps, done.error());

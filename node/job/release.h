@@ -95,13 +95,16 @@ struct ReleaseInfo {
     std::uint64_t restores = 0;      // of a rollback: the release that first had this version
     std::uint64_t template_gen = 0;  // that the release gave the job
     bool changes_secrets = false;
+    bool starts_here = false;  // New replicas prefer `node`, whose addresses their clients know.
     Rest rest{};
     friend bool operator==(const ReleaseInfo&, const ReleaseInfo&) = default;
+
+    static constexpr std::size_t kReleasedFields = 10;  // see fields_in_use()
 };
 
 auto fields(Is<ReleaseInfo> auto& v) {
     return std::tie(v.number, v.id, v.at, v.node, v.user, v.message, v.first, v.restores,
-                    v.template_gen, v.changes_secrets, v.rest);
+                    v.template_gen, v.changes_secrets, v.starts_here, v.rest);
 }
 
 [[nodiscard]] Result<void> validate(const ReleaseInfo& release);

@@ -8,6 +8,7 @@
 namespace shoal::placement {
 
 std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
+    if (!need.replaces && spec.release.starts_here && !spec.global) return spec.release.node;
     if (!need.replaces || need.replaces->kind != ReplaceKind::Moved || spec.global ||
         !view.balances()) {
         return std::nullopt;

@@ -9,7 +9,8 @@ namespace shoal::placement {
 
 inline constexpr std::uint32_t kSlotsPerAward = 64;
 
-// The node on which an updated replica preferably stays, because clients may call its address.
+// The node on which an updated or imported replica preferably stays, because clients may call its
+// address.
 [[nodiscard]] std::optional<NodeId> home_node(const View& view, const job::Spec& spec,
                                               const Need& need);
 

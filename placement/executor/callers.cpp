@@ -1,6 +1,7 @@
 #include "placement/executor/callers.h"
 
 #include "node/base/mutant.h"
+#include "node/job/image_repository.h"
 #include "placement/executor/handover.h"
 #include "placement/executor/supervisor.h"
 #include "placement/rules/copy_queries.h"
@@ -28,12 +29,6 @@ bool allows_linger(StopReason reason) {
            reason == JobDeleted || reason == Restarted;
 }
 
-std::string_view image_repository(const job::Spec& spec) {
-    std::string_view image = spec.container.image;
-    image = image.substr(0, image.find('@'));
-    return image.substr(0, image.find(':', image.rfind('/') + 1));
-}
-
 // A release renames a service if it removes one job, and adds another with the same image.
 std::vector<std::string> former_names_of(const View& view, const std::string& name) {
     const job::Spec* own = view.marked(name);
@@ -43,7 +38,8 @@ std::vector<std::string> former_names_of(const View& view, const std::string& na
         const job::Spec* other = view.marked(candidate);
         return other == nullptr || other->marks->role != job::MemberRole::Removed ||
                other->marks->release.id != own->marks->release.id ||
-               image_repository(*other) != image_repository(*own);
+               job::image_repository(other->container.image) !=
+                   job::image_repository(own->container.image);
     });
     return out;
 }

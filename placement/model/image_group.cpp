@@ -1,5 +1,6 @@
 #include "placement/model/image_group.h"
 
+#include "node/job/image_repository.h"
 #include "node/job/one_off.h"
 
 namespace shoal::placement {
@@ -9,11 +10,7 @@ std::string image_group_key(const job::Spec& spec) {
     const bool ends = job::is_batch(spec) || job::is_hook(spec) || job::has_trigger(spec) ||
                       job::is_one_off(spec.name);
     if (project.empty() || spec.global || ends) return {};
-    std::string_view image = spec.container.image;
-    image = image.substr(0, image.find('@'));
-    // A colon before the last slash belongs to the registry's port.
-    const auto last = image.find_last_of(":/");
-    if (last != std::string_view::npos && image[last] == ':') image = image.substr(0, last);
+    const auto image = job::image_repository(spec.container.image);
     return std::string{project}.append(" ").append(image).append(" ");
 }
 

@@ -95,6 +95,16 @@ TEST(ImageGroups, ANewVolumeWaitsAWhileForASuspectNodeWithoutAMember) {
     }
 }
 
+TEST(ImageGroups, ImportedServicesStartOnTheNodeOfTheirRelease) {
+    World world{8};
+    for (const auto* name : {"web", "worker", "proxy"}) {
+        auto spec = group_member(name, 1, false);
+        spec.release = {.number = 1, .node = world.id(5), .starts_here = true};
+        world.submits(spec);
+    }
+    EXPECT_EQ(world.containers(5).size(), 3U);
+}
+
 TEST(ImageGroups, AnUpdatedReplicaStaysOnItsNode) {
     World world{8};
     world.submits(group_member("web", 1, false));

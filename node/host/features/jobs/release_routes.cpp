@@ -38,6 +38,7 @@ public:
         if (out_.dry_run) out_.caller.audit.reset();  // It changes no job and no secret.
         if (!body.value("based_on").is_null()) out_.based_on = body.number("based_on", job::kUnset);
         const auto restarts = body.texts("restart");
+        release.info.starts_here = body.flag("start_here");
         const bool restarts_users = body.flag("restart_users");
         const json& specs = list_in(body, "jobs");
         const json& secrets = list_in(body, "secrets");
