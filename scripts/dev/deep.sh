@@ -245,7 +245,7 @@ deep_databases() {
 
 deep_import() {
     compile release shoal
-    run_tests release deep -R '^containerd\.docker_import_outages$'
+    run_tests release deep -R '^containerd\.docker_import'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.

@@ -30,7 +30,7 @@ foreach(name addresses agent bad_cases bridge builds canaries causes configs cop
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|provider_examples|vpn")
+    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages|docker_import|provider_examples|vpn")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
@@ -65,3 +65,8 @@ set_tests_properties(containerd.many_database_copies PROPERTIES LABELS deep TIME
 set_tests_properties(containerd.database_copies containerd.many_database_copies
     PROPERTIES FIXTURES_REQUIRED server_images)
 set_tests_properties(containerd.docker_import_outages PROPERTIES FIXTURES_REQUIRED server_images)
+
+# The gate runs one case of the deep part `import`.
+add_test(NAME containerd.docker_takeover
+    COMMAND ${world} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_docker_import.py -k moves_in_and_back)
+set_tests_properties(containerd.docker_takeover PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT "${environment}")
