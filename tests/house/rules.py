@@ -31,7 +31,9 @@ DETERMINISM = {
 # (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
     containerd/common/gateway_connections.cpp
-    features/imports/docker_check.cpp features/imports/docker_daemon.cpp
+    features/imports/docker_check.cpp features/imports/docker_daemon.cpp features/imports/host_paths.cpp
+    features/imports/host_paths.h features/imports/records.cpp features/imports/steps.cpp features/imports/survey.cpp
+    features/imports/transfer.cpp features/backups/install.cpp
     copies/file_edits.cpp copies/originals.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
