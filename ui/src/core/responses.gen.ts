@@ -61,6 +61,24 @@ export interface DiskUsage {
   low_inodes: boolean;
 }
 
+export interface DockerReport {
+  found: boolean;
+  problem: string;
+  writers: DockerWriter[];
+  idle_volumes: Record<string, string>;
+  importing: string[];
+}
+
+export interface DockerWriter {
+  container: string;
+  service: string;
+  running: boolean;
+  blocks: boolean;
+  source: string;
+  path: string;
+  volume: string;
+}
+
 export interface Drain extends Maintenance {
   name: string;
   standing: string;
@@ -130,6 +148,17 @@ export interface HostUsage {
   disks: DiskUsage[];
 }
 
+export interface ImageStatus {
+  job: string;
+  container: string;
+  image: string;
+  digest: string;
+  latest: string;
+  state: string;
+  detail: string;
+  command: string;
+}
+
 export interface ImportContainer {
   name: string;
   service: string;
@@ -144,6 +173,11 @@ export interface ImportReport {
   containers: ImportContainer[];
   volumes: ImportVolume[];
   images: Record<string, string>;
+}
+
+export interface ImportStep {
+  progress: string[];
+  result?: ImportReport;
 }
 
 export interface ImportVolume {
