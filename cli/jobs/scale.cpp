@@ -235,6 +235,16 @@ Request refresh_request(const std::string& name, const std::string& release) {
             .body = Json::object()};
 }
 
+// `release` is set if the jobs are to get new images.
+Request request_of_verb(const Verb& verb, const Verb& action, const std::string& name,
+                        const std::string& release) {
+    if (!release.empty()) return refresh_request(name, release);
+    return {.wanted = fmt::format("{} job '{}'", verb.word, name),
+            .method = "POST",
+            .path = job_path(name) + "/" + action.word,
+            .body = Json::object()};
+}
+
 // The agent refuses such a job too, but the other jobs would then run without its migration.
 Outcome<void> refuse_jobs_with_hooks(Context& context, const std::vector<std::string>& names) {
     for (const auto& name : names) {
@@ -247,6 +257,23 @@ Outcome<void> refuse_jobs_with_hooks(Context& context, const std::vector<std::st
     return {};
 }
 
+// A job waits for a dependency only if that one has been restarted before it.
+std::vector<std::string> dependencies_first(Context& context,
+                                            const std::vector<std::string>& names) {
+    std::set<std::string> left{names.begin(), names.end()};
+    std::vector<std::string> out;
+    const std::function<void(const std::string&)> add = [&](const std::string& name) {
+        if (left.erase(name) == 0) return;
+        const Job job = left.empty() ? Job{} : fetch_job(context.client, name).value_or(Job{});
+        for (const auto& after : job.after) {
+            add(after.job);
+        }
+        out.push_back(name);
+    };
+    std::ranges::for_each(names, add);
+    return out;
+}
+
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
     const auto jobs = jobs_to_change(context, arguments.words, verb.word);
@@ -255,18 +282,14 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
     if (!allowed) return failed(allowed.error());
     const auto release = arguments.pull ? context.world.draw_id() : "";
     Written done;
-    for (const auto& job : *jobs) {
+    for (const auto& job : &verb == &kRestart ? dependencies_first(context, *jobs) : *jobs) {
         const auto action = verb_for_job(context, verb, job, arguments.words);
         if (!action) {
             note_failure(context, action.error(), done);
             continue;
         }
         const auto request = [&](const std::string& name) {
-            if (arguments.pull) return refresh_request(name, release);
-            return Request{.wanted = fmt::format("{} job '{}'", verb.word, name),
-                           .method = "POST",
-                           .path = job_path(name) + "/" + action->word,
-                           .body = Json::object()};
+            return request_of_verb(verb, *action, name, release);
         };
         write_one(context, job, action->done, request, done);
     }

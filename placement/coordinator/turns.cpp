@@ -34,7 +34,9 @@ void add_partner_slot(const View& view, const SlotId& slot, PartnerState& state)
         const bool is_old = view.is_outdated(claim);
         has_replica |= exists;
         state.has_new |= !is_old && claim.replaces.has_value();
-        is_served |= claim.state == ClaimState::Complete;
+        // A numbered member that has replaced a running one is a server, and should not have ended.
+        is_served |= claim.state == ClaimState::Complete &&
+                     (!claim.replaces || role_in_group(slot.job).empty());
         if (!exists || !view.is_present(owner.first)) continue;
         is_served = true;
         state.has_old |= is_old;
@@ -42,6 +44,18 @@ void add_partner_slot(const View& view, const SlotId& slot, PartnerState& state)
     }
     state.is_absent |= has_replica && !is_served;
     state.is_steady &= is_served;
+}
+
+// Whether the other member has been taken out of the release that the job is still waiting to get.
+bool has_left_release(const View& view, const job::Spec& spec, const job::Spec& other) {
+    const bool is_of_release =
+        spec.release.template_gen == spec.template_gen && spec.release.restores == 0;
+    if (!is_of_release || other.replicas == 0 || view.release(spec.name).is_going_back())
+        return false;
+    const job::ReleaseInfo& theirs = view.wish(other.name)->release;
+    if (theirs.restores != 0) return theirs.number > spec.release.number;
+    return theirs.number >= spec.release.number &&
+           view.release(other.name).phase == ReleasePhase::RolledBack;
 }
 
 // Why `job` waits for the other member; empty if it does not.
@@ -71,6 +85,10 @@ std::string_view reason_to_wait(const View& view, const std::string& job, const 
 
 std::string awaited_partner(const View& view, const job::Spec& spec) {
     for (const job::Spec* other : turn_partners(view, spec)) {
+        if (has_left_release(view, spec, *other)) {
+            return other->name +
+                   ", which was rolled back; deploy the project again, or roll this job back too";
+        }
         const auto reason = reason_to_wait(view, spec.name, *other);
         if (!reason.empty()) return std::string{other->name}.append(reason);
     }

@@ -15,7 +15,7 @@ echo $NAME up >> /records/members
 echo > /tmp/ready
 sleep 99999 & wait
 """
-ACTIONS = ["bad-release", "partition-in-release", "release", "restart", "restart-in-release", "rollback"]
+ACTIONS = ["bad-member", "bad-release", "partition-in-release", "release", "restart", "restart-in-release", "rollback"]
 
 
 class Members:
@@ -24,17 +24,19 @@ class Members:
     def __init__(self, options, counts):
         self.fleet, self.counts, self.minimum_actions = Fleet(3, machines=3), counts, 0
         self.script, self.edition = options.play, 0
+        self.addresses = []
 
     def start(self):
         self.fleet.boot()
         self.release(self.fleet.members[0])
+        self.addresses = [job(self.fleet.members[0], f"kv/{name}")["slots"][0]["address"] for name in NAMES]
 
-    def file(self, edition):
+    def file(self, edition, **keys):
         services = {name: {
             "image": make_image.NAME, "restart": "always", "command": ["sh", "-c", MEMBER.replace("$", "$$")],
             "environment": {"NAME": name, "EDITION": str(edition)},
             "healthcheck": {"test": "cat /tmp/ready", "interval": "1s", "start_period": "1m", "start_interval": "1s"},
-            "volumes": [f"{name}:/data", f"{self.fleet.records}:/records"]} for name in NAMES}
+            "volumes": [f"{name}:/data", f"{self.fleet.records}:/records"], **keys} for name in NAMES}
         return json.dumps({"name": "kv", "services": services, "volumes": dict.fromkeys(NAMES)}).encode()
 
     def check_steady(self):
@@ -42,6 +44,7 @@ class Members:
             jobs = [job(member, f"kv/{name}") for name in NAMES]
             assert all(one["release"]["steady"] for one in jobs), f"{member.name} sees members change"
             assert len({one["slots"][0]["node"] for one in jobs}) == len(NAMES), "Members: two share a node"
+            assert [one["slots"][0]["address"] for one in jobs] == self.addresses, "Members: an address has changed"
 
     def finish(self):
         self.fleet.eventually(self.check_steady)
@@ -69,6 +72,17 @@ class Members:
     def bad_release(self, node):
         ran = node.agent.cli("up", "-y", "--rollback", "-", stdin=self.file("broken"), timeout=300)
         assert ran.code == 4, ran
+
+    def bad_member(self, node):
+        """The first member rolls back by itself, and the others must not try that version."""
+        def check():
+            assert "was rolled back" in node.shoal("explain", "kv/db2").out, "db2 is not held"
+
+        file = self.file("broken", deploy={"update_config": {"failure_action": "rollback"}})
+        ran = node.agent.cli("up", "-y", "-", stdin=file, timeout=300)
+        assert ran.code == 4, ran
+        self.fleet.eventually(check)
+        self.release(node)
 
     def restart(self, node):
         node.shoal("restart", "kv")

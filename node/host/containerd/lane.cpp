@@ -357,6 +357,7 @@ Awaitable<void> Lane::run(const Ended& /*ended*/) {
     if (usage && usage->oom_kills > 0) shortage_.killed = true;
     const auto report = exit_report();
     end_.reset();
+    if (!in_pod_) release_network();  // The report can start a successor, which needs the address.
     site_->say(report);
     co_await remove_for_good();
 }

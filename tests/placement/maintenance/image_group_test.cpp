@@ -203,6 +203,27 @@ TEST_F(GroupView, ANumberedMemberThatIsDownHoldsUpEveryChange) {
     EXPECT_EQ(awaited_partner(view, group_member("db1", 2)), "kv/db2 to be updated and healthy");
 }
 
+TEST_F(GroupView, AReleaseDoesNotGoOnAfterOneMemberWasRolledBack) {
+    auto waiting = group_member("db2", 2);
+    waiting.release = {.number = 2, .template_gen = 2};
+    write(waiting);
+    auto restored = group_member("db1");
+    restored.release = {.number = 3, .restores = 1};
+    run(restored, kAnn);
+    EXPECT_THAT(awaited_partner(view, waiting), testing::HasSubstr("was rolled back"));
+    waiting.release.number = 4;
+    EXPECT_EQ(awaited_partner(view, waiting), "");
+}
+
+TEST_F(GroupView, ANumberedMemberThatExitsAfterItsUpdateHoldsUpTheOthers) {
+    write(group_member("db1", 2));
+    write(group_member("db2", 2));
+    auto claim = claim_of(group_member("db1", 2), 0, 2, ClaimState::Complete);
+    claim.replaces = Replaces{kAnn, 1, ReplaceKind::Moved};
+    view.see(ClaimSeen{kAnn, claim.slot, 2, claim});
+    EXPECT_NE(awaited_partner(view, group_member("db2", 2)), "");
+}
+
 TEST_F(GroupView, ARebalanceSeparatesMembersEvenOntoFullerNodes) {
     for (const NodeId& node : {kSelf, kBob}) {
         auto large = job(1, 1, view.name_of(node));
