@@ -5,6 +5,7 @@
 #include "cli/text/text.h"
 #include "node/api/responses/imports.h"
 
+#include <csignal>
 #include <filesystem>
 #include <memory>
 #include <thread>
@@ -83,7 +84,12 @@ Outcome<Json> run_import_step(Context& context, Json body, const std::string& st
     const auto name = text_at(body, "name");
     const auto wanted = (step == "cancel" ? "cancel the import of " : "import ") + name;
     const bool copies = step == "copy" || step == "switch";
-    if (copies && context.world.heed_interrupt) context.world.heed_interrupt();
+    if (copies && context.world.heed_interrupt) {
+        context.world.heed_interrupt();
+        // A lost terminal must not end the command while neither Docker nor shoal serves.
+        (void)std::signal(SIGHUP, SIG_IGN);
+        (void)std::signal(SIGPIPE, SIG_IGN);
+    }
     body["step"] = step;
     const auto begun = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/imports", .body = std::move(body)});

@@ -30,7 +30,12 @@ Outcome<void> pull_tags_of(Context& context, const std::vector<std::string>& wor
     if (!known) return failed(known.error());
     std::vector<WantedImage> wanted;
     for (const auto& tag : tags) {
-        if (known->contains(tag) && !known->at(tag).from_registry) continue;
+        if (known->contains(tag) && !known->at(tag).from_registry) {
+            warn(context, printable(tag) +
+                              " is not pulled, because it was built, loaded or imported; 'shoal "
+                              "pull' asks its registry");
+            continue;
+        }
         wanted.push_back({.name = tag, .anew = true});
     }
     return know_images(context, wanted);

@@ -67,6 +67,9 @@ Outcome<void> DockerImport::run(const std::string& step) {
 }
 
 void DockerImport::show_plan() const {
+    if (!report_.differences.empty())
+        warn(context_, join(report_.differences, "; ") +
+                           "; check the file's variables, which sudo does not pass on");
     if (containers().empty())
         warn(context_,
              "Docker has no container of the project, so only named volumes are copied, and no "
@@ -107,8 +110,8 @@ void DockerImport::finish() const {
     const auto done = run_import_step(context_, {{"name", project_}}, "finish");
     if (done) return show_way_back();
     warn(context_,
-         "Docker's containers stay stopped; repeat the command to continue, or run: shoal volume "
-         "import --cancel " +
+         "Docker's containers stay stopped; repeat the command to continue, or, if shoal has no "
+         "jobs of the project, run: shoal volume import --cancel " +
              project_);
 }
 
@@ -127,7 +130,7 @@ void DockerImport::show_way_back() const {
     }
     if (!running.empty()) line += " && docker start" + running;
     context_.world.err << "the way back, which loses what shoal has written to volumes, but not to "
-                          "host directories:\n  "
+                          "host directories unless they have moved to another node:\n  "
                        << printable(line) << '\n';
 }
 

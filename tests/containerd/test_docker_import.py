@@ -58,6 +58,23 @@ class DockerImport(DockerProject):
         self.assertEqual([self.state("db"), self.state("web")], ["running always", "running on-failure"])
         self.assertIn("never replaces a volume", self.take_over(6))
 
+    def test_a_hangup_is_ignored_and_later_writes_of_docker_are_reported(self):
+        self.write(db={**self.db, "environment": {"PASSWORD": "dev"}, "ports": ["8081:80"]})
+        self.assertIn("another value of PASSWORD than in Docker; shop/db no longer publishes port 8080",
+                      self.take_over(0, "--dry-run"))
+        self.write(db=self.db)
+        self.proxy.on(AFTER_STOP, lambda: command.send_signal(signal.SIGHUP))
+        command = self.begin_takeover()
+        self.assertNotIn("check the file's variables", command.communicate()[0])
+        self.assertEqual(command.returncode, 0)
+        self.shoal(0, "down", "-y", "-p", "shop")
+        self.assertNotIn("shop_data has data", self.shoal(0, *self.up, "--dry-run"))
+        self.shoal(0, "volume", "import", "--cancel", "shop")
+        self.assertEqual(self.state("db"), "running always")
+        self.serves("named", "last")
+        self.docker.shell("docker stop shop-db-1 && docker rm shop-db-1")
+        self.assertIn("shop_data has data", self.shoal(0, *self.up, "--dry-run"))
+
     def test_a_companion_keeps_its_data(self):
         self.run_service("Side.car", f"--network container:shop-db-1 --stop-signal KILL -v /listed {NAME}")
         self.docker.shell("docker exec shop-Side.car-1 sh -c 'echo side >/listed/rows'")

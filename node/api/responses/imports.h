@@ -45,6 +45,7 @@ struct ImportReport {
     std::vector<ImportContainer> containers{};
     std::vector<ImportVolume> volumes{};
     std::map<std::string, std::string> images{};  // pinned, by service
+    std::vector<std::string> differences{};       // between the file and what Docker runs
 };
 
 struct ImportStep {

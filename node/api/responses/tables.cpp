@@ -343,7 +343,7 @@ static Table table_of(ImportVolume& v) {
 
 static Table table_of(ImportReport& v) {
     return table("ImportReport", ROW(release), ROW(deployed), ROW(containers), ROW(volumes),
-                 ROW(images));
+                 ROW(images), ROW(differences));
 }
 
 static Table table_of(ImportStep& v) {

@@ -47,12 +47,15 @@ struct ImageRecord {
     // Under a name: the variants that its registry lists, or that its archive had. In a log: those
     // that the node holds. Releases 0.1.0 and 0.2.0 leave it empty.
     job::Architectures architectures{};
+    std::string origin{};  // of an image from Docker: the digest that it had in its registry
     friend bool operator==(const ImageRecord&, const ImageRecord&) = default;
+
+    static constexpr std::size_t kReleasedFields = 10;  // see fields_in_use()
 };
 
 auto fields(Is<ImageRecord> auto& v) {
     return std::tie(v.digest, v.media_type, v.size, v.total, v.exposed, v.volumes, v.pulled,
-                    v.parts, v.projects, v.architectures);
+                    v.parts, v.projects, v.architectures, v.origin);
 }
 
 // The record of an image that the runtime holds.

@@ -101,10 +101,16 @@ public:
 private:
     static constexpr int kFailuresMax = 2;
 
-    void add_row(const job::Spec& spec, const std::string& container, const std::string& pinned) {
-        if (!scope_.image.empty() && pinned != scope_.image) return;
+    void add_row(const job::Spec& spec, const std::string& container, std::string pinned) {
         const ClusterView& cluster = member_.cluster();
-        const auto image = api::parse_image_name(pinned).value_or(api::ImageName{.name = pinned});
+        auto image = api::parse_image_name(pinned).value_or(api::ImageName{.name = pinned});
+        const auto named = images::named(cluster, image.name).value_or(images::ImageRecord{});
+        const bool is_imported = named.digest == image.digest && api::is_digest(named.origin);
+        if (is_imported) {
+            image.digest = named.origin;
+            pinned = api::pinned(image.name, image.digest);
+        }
+        if (!scope_.image.empty() && pinned != scope_.image) return;
         SurveyRow row{{.job = spec.name,
                        .container = container,
                        .image = image.name,
@@ -114,7 +120,8 @@ private:
                                                            : "shoal restart --pull " + spec.name},
                       job::allowed_architectures(spec.constraints,
                                                  placement::node_architectures(cluster.view()))};
-        if (!judge_without_registry(cluster, image, row))
+        if (is_imported) row.command = "shoal up --pull";
+        if (is_imported || !judge_without_registry(cluster, image, row))
             unchecked_[pinned].push_back(rows_.size());
         rows_.push_back(std::move(row));
     }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sys/stat.h>
 #include <system_error>
 
 namespace shoal::host {
@@ -88,6 +89,20 @@ bool may_have_containers(const DockerQuery& query, const DockerDaemon& daemon) {
            });
 }
 
+// It stops at the deadline, because a volume can have millions of files.
+bool has_changed_since(const fs::path& directory, WallTime since, DockerClient::Deadline deadline) {
+    std::error_code error;
+    for (fs::recursive_directory_iterator at{directory, error}, end;
+         !error && at != end && std::chrono::steady_clock::now() < deadline; at.increment(error)) {
+        struct stat status {};
+
+        if (::lstat(at->path().c_str(), &status) != 0) continue;
+        if (status.st_ctim.tv_sec * 1000 + status.st_ctim.tv_nsec / 1'000'000 > since.ms)
+            return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 DockerReport check_docker(const DockerQuery& query, DockerClient::Deadline deadline) {
@@ -106,6 +121,11 @@ DockerReport check_docker(const DockerQuery& query, DockerClient::Deadline deadl
         volumes.try_emplace(name,
                             (fs::path{daemon->data_root} / "volumes" / name / "_data").string());
         if (has_entries(volumes[name])) report.idle_volumes[name] = volumes[name];
+    }
+    // Docker has run again after an import.
+    for (const auto& [name, since] : query.held_volumes) {
+        const auto path = fs::path{daemon->data_root} / "volumes" / name / "_data";
+        if (has_changed_since(path, since, deadline)) report.idle_volumes[name] = path;
     }
     for (const auto& writer : report.writers) {
         report.idle_volumes.erase(writer.volume);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/api/responses/imports.h"
+#include "node/base/time.h"
 #include "node/host/features/imports/docker_client.h"
 
 #include <set>
@@ -16,7 +17,8 @@ struct DockerQuery {
     std::set<std::string> paths{};           // the host paths that the jobs write to
     std::set<std::string> new_volumes{};
     std::string project{};
-    std::string directory{};  // of the project
+    std::string directory{};                         // of the project
+    std::map<std::string, WallTime> held_volumes{};  // when shoal got each
 };
 
 using api::DockerReport;

@@ -164,9 +164,17 @@ Result<DockerDetails> parse_docker_details(const std::string& text) {
         .image_id = fields.text("Image"),
         .image_name = fields.nested("Config").text("Image"),
         .declared_volumes = fields.nested("Config").nested("Volumes").names(),
-        .is_plain_volume = fields.text("Driver") == "local" &&
-                           (options.text("device").empty() ||
-                            options.text("o").find("bind") != std::string::npos)};
+        .is_plain_volume =
+            fields.text("Driver") == "local" &&
+            (options.text("device").empty() || options.text("o").find("bind") != std::string::npos),
+        .environment = fields.nested("Config").texts("Env"),
+        .repo_digests = fields.texts("RepoDigests")};
+    auto bindings = host.nested("PortBindings");
+    for (const auto& port : bindings.names()) {
+        for (const auto& binding : docker_list(bindings, port)) {
+            details.host_ports.push_back(FieldReader{binding, problem}.text("HostPort"));
+        }
+    }
     if (!problem.empty()) return fail(Errc::Malformed, problem);
     return details;
 }

@@ -46,6 +46,9 @@ struct DockerDetails {
     std::string image_name{};
     std::vector<std::string> declared_volumes{};
     bool is_plain_volume = false;  // Its data stays in its directory while nothing mounts it.
+    std::vector<std::string> environment{};  // as KEY=VALUE
+    std::vector<std::string> host_ports{};
+    std::vector<std::string> repo_digests{};  // of an image, as REPOSITORY@DIGEST
 };
 
 // The directory that has the data of each volume, by the volume's name.

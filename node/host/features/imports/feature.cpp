@@ -55,6 +55,8 @@ void resolve_held_volumes(const ClusterView& cluster, DockerQuery& query) {
     for (const auto& [id, records] : cluster.view().volumes) {
         if (!names.contains(id.name) || !cluster.view().holder(id)) continue;
         query.new_volumes.erase(id.name);
+        const auto& record = records.begin()->second;
+        if (record.promoted) query.held_volumes[id.name] = record.since;
         add_volume_directory(cluster, id, query);
     }
 }
@@ -224,7 +226,8 @@ void ImportsFeature::check(const Call& call) {
                 importing.push_back(name);
         }
     }
-    if (docker_config_.empty() || (query->paths.empty() && query->new_volumes.empty())) {
+    if (docker_config_.empty() ||
+        (query->paths.empty() && query->new_volumes.empty() && query->held_volumes.empty())) {
         return call.respond(docker_response({}, importing));
     }
     query->config = docker_config_;

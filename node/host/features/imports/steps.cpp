@@ -57,8 +57,10 @@ private:
         const bool was_released = known && is_released(cluster, request_.name, *known);
         is_deployed_ = !cluster.view().jobs_of(request_.name).empty();
         if (is_deployed_ && (!was_released || request_.step == "cancel")) return already_deployed();
-        has_record_ = known && was_released == is_deployed_;
+        has_record_ = known && (was_released == is_deployed_ || request_.step == "cancel");
         record_ = known && has_record_ ? *known : Record{.release = request_.release};
+        // After a finished import and `down`, only the record has the restart policies.
+        if (known) record_.containers = known->containers;
         return {};
     }
 
@@ -118,7 +120,8 @@ private:
         for (auto& one : record_.containers) {
             if (one.policy.empty()) one.policy = "no";
             const auto known = std::ranges::find(before, one.id, &Container::id);
-            if (known == before.end() || record_.phase == Phase::Copying) continue;
+            const bool is_untouched = record_.phase == Phase::Copying && one.policy != "no";
+            if (known == before.end() || is_untouched) continue;
             one.running = one.running || known->running;
             one.policy = known->policy;
             one.retries = known->retries;
@@ -258,8 +261,9 @@ private:
                 return restore_containers(client, record_.containers, may_be_stopping);
             });
         }
-        if (record_.phase == Phase::Installing)
-            (void)announce("volumes that were already installed stay; see 'shoal volume ls'");
+        if (record_.phase >= Phase::Installing)
+            (void)announce(
+                "shoal's volumes stay, and will be outdated; remove them with 'shoal volume rm'");
         if (done) done = discard_copy();
         return done ? forget() : done;
     }
@@ -305,6 +309,7 @@ private:
 
     json report() {
         api::ImportReport out{to_hex(record_.release), is_deployed_};
+        out.differences.assign(found_.differences.begin(), found_.differences.end());
         for (const auto& one : record_.containers) {
             const auto retries = one.retries == 0 ? "" : ":" + std::to_string(one.retries);
             out.containers.push_back(

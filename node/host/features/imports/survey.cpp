@@ -6,6 +6,7 @@
 #include "node/host/features/imports/docker_daemon.h"
 #include "node/host/features/imports/host_paths.h"
 #include "node/host/images/unkept.h"
+#include "node/job/port_range.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/publishing.h"
@@ -34,6 +35,24 @@ std::string job_name_for(const DockerContainer& container) {
     auto name = lower(container.project + "/" + container.compose_service);
     std::ranges::replace(name, '.', '-');
     return name;
+}
+
+// A file gives other values if its variables are not set as they were for Docker.
+void note_differences(const job::Spec& spec, const DockerDetails& running,
+                      std::set<std::string>& out) {
+    for (const auto& [key, value] : spec.container.environment) {
+        if (std::ranges::count(running.environment, fmt::format("{}={}", key, value)) == 0)
+            out.insert(fmt::format("{} gets another value of {} than in Docker", spec.name, key));
+    }
+    for (const auto& text : running.host_ports) {
+        const int port = parse_number<std::uint16_t>(text).value_or(0);
+        const auto has_port = [&](const job::PortWish& wish) {
+            return port >= wish.host_port &&
+                   port < wish.host_port + static_cast<int>(job::port_count(wish));
+        };
+        if (port != 0 && std::ranges::none_of(spec.container.ports, has_port))
+            out.insert(fmt::format("{} no longer publishes port {}", spec.name, port));
+    }
 }
 
 // Collects all obstacles, so that the user can remove them at once.
@@ -88,7 +107,13 @@ private:
         }
         const auto first = std::ranges::find(containers_, spec.name, job_name_for);
         if (first != containers_.end()) {
-            const auto image = value_of(docker_.inspect("containers", first->id)).image_id;
+            const auto details = value_of(docker_.inspect("containers", first->id));
+            note_differences(spec, details, out_.differences);
+            const auto count = std::ranges::count(containers_, spec.name, job_name_for);
+            if (count != spec.replicas)
+                out_.differences.insert(
+                    fmt::format("{} is scaled from {} to {}", spec.name, count, spec.replicas));
+            const auto& image = details.image_id;
             auto folders = value_of(docker_.inspect("images", image)).declared_volumes;
             std::erase_if(folders, std::not_fn(job::is_plain_path));
             placement::imply(

@@ -21,7 +21,8 @@ struct Request {
 struct Survey {
     std::vector<Container> containers{};  // in the order of their jobs
     std::map<job::VolumeId, std::string> sources{};
-    std::vector<job::Spec> jobs{};  // with their anonymous volumes
+    std::vector<job::Spec> jobs{};        // with their anonymous volumes
+    std::set<std::string> differences{};  // between the file and what Docker runs
 };
 
 [[nodiscard]] Result<DockerClient> connect_to_docker(const std::string& config,

@@ -5,6 +5,7 @@
 #include "node/host/copies/worker.h"
 #include "node/host/core/member_images.h"
 #include "node/host/features/images/naming.h"
+#include "node/job/image_repository.h"
 
 #include <fstream>
 #include <future>
@@ -18,6 +19,16 @@ Result<void> set_policy(const DockerClient& docker, const Container& container) 
     const nlohmann::json policy{{"Name", container.policy},
                                 {"MaximumRetryCount", container.retries}};
     return docker.change(container.id, "update", nlohmann::json{{"RestartPolicy", policy}}.dump());
+}
+
+// Empty if Docker has neither pulled nor pushed the image under that name.
+std::string registry_digest_of(const DockerClient& docker, const Container& container) {
+    const auto details = docker.inspect("images", container.image_id).value_or(DockerDetails{});
+    for (const auto& text : details.repo_digests) {
+        const auto name = api::parse_image_name(text);
+        if (name && name->name == job::image_repository(container.tag)) return name->digest;
+    }
+    return {};
 }
 
 }  // namespace
@@ -65,12 +76,15 @@ Result<std::string> load_image(backup::Worker& worker, const DockerClient& docke
         });
     if (!loaded) return fail(loaded.error());
     ImageMeaning meaning{name, images::record_of(loaded->at(0))};
+    meaning.record.origin = registry_digest_of(docker, container);
     const auto& digest = meaning.record.digest;
     const auto named = worker.await<void>([&](Member& member, const auto& reply) {
         const auto known = images::named(member.cluster(), name);
         if (known && known->digest != digest &&
-            (is_taken || !images::jobs_using(member.cluster(), known->digest).empty()))
+            (is_taken || !images::jobs_using(member.cluster(), known->digest).empty())) {
             meaning.name += "-docker-" + digest.substr(digest.size() - 8);
+            meaning.record.origin.clear();  // No registry has this tag.
+        }
         member.images().keeper()->look([&member, meaning, reply] {
             write_names(member, member.clock().wall(), {meaning}, reply);
         });
