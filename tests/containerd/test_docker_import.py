@@ -3,6 +3,7 @@ import os
 import signal
 import urllib.request
 
+from debian import Registry
 from docker_project import AFTER_LAST_COPY, AFTER_STOP, DockerProject
 from harness import main, until
 from make_image import NAME
@@ -74,6 +75,21 @@ class DockerImport(DockerProject):
         self.serves("named", "last")
         self.docker.shell("docker stop shop-db-1 && docker rm shop-db-1")
         self.assertIn("shop_data has data", self.shoal(0, *self.up, "--dry-run"))
+
+    def test_an_imported_image_is_compared_with_its_registry(self):
+        registry = Registry(self.file.parent, inside=self.host.inside)
+        self.addCleanup(registry.close)
+        image = f"{registry.host}/web:1"
+        self.docker.shell(f"docker tag {NAME} {image} && docker push {image}")
+        self.run_service("web", f"--stop-signal KILL {image}")
+        self.write(web={"image": image, "stop_grace_period": "0s"}, db=self.db)
+        self.take_over(0, "-d")
+        self.assertIn("1 current", self.shoal(0, "image", "outdated"))
+        self.docker.shell(f"docker tag {KEEPING} {image} && docker push {image}")
+        self.assertIn("shoal up --pull", self.shoal(0, "image", "outdated"))
+        self.assertIn("is not pulled", self.shoal(0, "restart", "-d", "--pull", "shop/web"))
+        self.shoal(0, *self.up, "-d", "--pull", "web")
+        self.assertIn("1 current", self.shoal(0, "image", "outdated"))
 
     def test_a_companion_keeps_its_data(self):
         self.run_service("Side.car", f"--network container:shop-db-1 --stop-signal KILL -v /listed {NAME}")

@@ -50,7 +50,7 @@ class Certificates:
 class Registry:
     """docker-registry. `more` goes into its configuration, which is YAML and so takes JSON."""
 
-    def __init__(self, folder, **more):
+    def __init__(self, folder, inside=(), **more):
         if not os.access(PROGRAM, os.X_OK):
             raise FileNotFoundError(f"{PROGRAM}: unpacked by: ./dev setup test")
         http_part = {"addr": "127.0.0.1:0", "secret": "of one process", **more.pop("http", {})}
@@ -60,7 +60,7 @@ class Registry:
                        "http": http_part, **more}, file)
         self.log = configuration + ".log"
         with open(self.log, "wb") as log:
-            self.process = subprocess.Popen([PROGRAM, "serve", configuration], stdout=log, stderr=log)
+            self.process = subprocess.Popen([*inside, PROGRAM, "serve", configuration], stdout=log, stderr=log)
         self.host = f"127.0.0.1:{self._port()}"
 
     def _port(self):
