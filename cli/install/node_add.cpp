@@ -108,6 +108,19 @@ struct NodeAddition {
         return run_step("configuring the agent", step);
     }
 
+    // Clones of a machine have the same host name.
+    Outcome<void> check_name() {
+        const auto host = shell.status();
+        if (!host) return failed(host.error());
+        const auto nodes = fetch_nodes(context.client);
+        if (!nodes) return failed(nodes.error());
+        const auto has_name = [&](const ClusterNode& one) {
+            return one.name == host->node && api::is_present(one.standing);
+        };
+        if (std::ranges::none_of(*nodes, has_name)) return {};
+        return failed({Exit::Conflict, {}, "another node is named " + host->node, "--name NAME"});
+    }
+
     Outcome<void> join_with_token() {
         const Request create{.method = "POST",
                              .path = "/v1/tokens",
@@ -159,6 +172,7 @@ struct NodeAddition {
         return check_clock()
             .and_then([this] { return install(); })
             .and_then([this] { return configure("idle"); })
+            .and_then([this] { return check_name(); })
             .and_then([this] { return run_step("running shoal doctor", {"step_doctor"}); });
     }
 

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/coordinator/turns.h"
 #include "placement/rules/batch.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/cordon.h"
@@ -345,7 +346,8 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
         again = std::min(again, survey.again);
         return of_one_template(std::move(survey.missing), job.failures);
     };
-    const RolloutRules usual = rollout_rules(view_, spec);
+    RolloutRules usual = rollout_rules(view_, spec);
+    usual.held |= !failed_partner(view_, spec).empty();
     if (!usual.held && waits_with_fallback(view_, spec)) {
         auto upkeep = needs_under(RolloutRules{.pace = usual.pace, .held = true}, admitted);
         if (!upkeep.empty()) return upkeep;

@@ -11,6 +11,8 @@ namespace shoal::placement {
 namespace {
 
 constexpr Duration kTurnCheckEvery = std::chrono::milliseconds{500};
+constexpr const char* kReleaseFailed = ", whose release has failed";
+constexpr const char* kWaitsForTurn = " is not updated yet: it waits for ";
 constexpr const char* kUpdatedAndHealthy = " to be updated and healthy";
 
 bool serves_well(const Claim& claim) {
@@ -46,16 +48,14 @@ void add_partner_slot(const View& view, const SlotId& slot, PartnerState& state)
     state.is_steady &= is_served;
 }
 
-// Whether the other member has been taken out of the release that the job is still waiting to get.
-bool has_left_release(const View& view, const job::Spec& spec, const job::Spec& other) {
-    const bool is_of_release =
-        spec.release.template_gen == spec.template_gen && spec.release.restores == 0;
-    if (!is_of_release || other.replicas == 0 || view.release(spec.name).is_going_back())
-        return false;
+// What has become of the job's release on the other member; empty unless it has ended badly.
+std::string_view bad_end_at(const View& view, const job::Spec& spec, const job::Spec& other) {
     const job::ReleaseInfo& theirs = view.wish(other.name)->release;
-    if (theirs.restores != 0) return theirs.number > spec.release.number;
-    return theirs.number >= spec.release.number &&
-           view.release(other.name).phase == ReleasePhase::RolledBack;
+    if (other.replicas == 0 || theirs.number < spec.release.number) return {};
+    const ReleasePhase phase = view.release(other.name).phase;
+    if (phase == ReleasePhase::Failed) return kReleaseFailed;
+    if (theirs.restores == 0 && phase != ReleasePhase::RolledBack) return {};
+    return ", which was rolled back; deploy the project again, or roll this job back too";
 }
 
 // Why `job` waits for the other member; empty if it does not.
@@ -71,7 +71,7 @@ std::string_view reason_to_wait(const View& view, const std::string& job, const 
     if (waits_for(view, other)) return {};
     // A replica that keeps crashing is healthy now and then.
     if (release.phase == ReleasePhase::Failed && (state.has_new || !state.is_steady)) {
-        return SHOAL_MUTANT(TurnAfterFailure) ? "" : ", whose release has failed";
+        return SHOAL_MUTANT(TurnAfterFailure) ? "" : kReleaseFailed;
     }
     // Unless it is numbered, a member that broke without any change may be an unrelated service.
     const bool is_untried =
@@ -83,12 +83,25 @@ std::string_view reason_to_wait(const View& view, const std::string& job, const 
 
 }  // namespace
 
-std::string awaited_partner(const View& view, const job::Spec& spec) {
+std::string failed_partner(const View& view, const job::Spec& spec) {
+    const ReleasePhase phase = view.release(spec.name).phase;
+    // A restart, a retry and a rollback are new decisions of a user.
+    const bool is_open = spec.release.template_gen == spec.template_gen &&
+                         spec.release.restores == 0 &&
+                         (phase == ReleasePhase::Unproven || phase == ReleasePhase::None);
+    if (!is_open || spec.replicas == 0 || view.has_begun(spec) ||
+        spec.release.first == spec.release.number)
+        return {};
     for (const job::Spec* other : turn_partners(view, spec)) {
-        if (has_left_release(view, spec, *other)) {
-            return other->name +
-                   ", which was rolled back; deploy the project again, or roll this job back too";
-        }
+        const auto reason = bad_end_at(view, spec, *other);
+        if (!reason.empty()) return std::string{other->name}.append(reason);
+    }
+    return {};
+}
+
+std::string awaited_partner(const View& view, const job::Spec& spec) {
+    if (auto failed = failed_partner(view, spec); !failed.empty()) return failed;
+    for (const job::Spec* other : turn_partners(view, spec)) {
         const auto reason = reason_to_wait(view, spec.name, *other);
         if (!reason.empty()) return std::string{other->name}.append(reason);
     }
@@ -97,6 +110,10 @@ std::string awaited_partner(const View& view, const job::Spec& spec) {
 
 // A replica that is not healthy has nothing to lose, and its update may be the repair.
 void Coordinator::hold_back_for_partners(Survey& survey) const {
+    if (const auto failed = failed_partner(view_, survey.spec); !failed.empty()) {
+        survey.job.staying[0] = kWaitsForTurn + failed;
+        survey.again = std::min(survey.again, survey.now + kTurnCheckEvery);
+    }
     const bool ignored = SHOAL_MUTANT(IgnoreTurns);
     if (survey.due.empty() || ignored) return;
     auto awaited = awaited_partner(view_, survey.spec);
@@ -114,7 +131,7 @@ void Coordinator::hold_back_for_partners(Survey& survey) const {
     std::erase_if(survey.due, [&](const Due& due) {
         const Claim& old = due.old.claim;
         if (!serves_well(old) || !view_.is_outdated(old) || survey.rules.held) return false;
-        survey.job.staying[due.index] = " is not updated yet: it waits for " + awaited;
+        survey.job.staying[due.index] = kWaitsForTurn + awaited;
         return true;
     });
     survey.again = std::min(survey.again, survey.now + kTurnCheckEvery);

@@ -12,4 +12,8 @@ namespace shoal::placement {
 // The member that the job's update waits for, with the reason. It is empty if there is none.
 [[nodiscard]] std::string awaited_partner(const View& view, const job::Spec& spec);
 
+// The same, but only if the job's release has failed on that member. The job is then held: even
+// after a crash, it keeps its last good version.
+[[nodiscard]] std::string failed_partner(const View& view, const job::Spec& spec);
+
 }  // namespace shoal::placement

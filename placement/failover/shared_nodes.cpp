@@ -4,13 +4,22 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/drain_status.h"
 #include "placement/rules/occupancy.h"
+#include "placement/rules/ordered_start.h"
 #include "placement/rules/rebalance.h"
 
 namespace shoal::placement {
 namespace {
 
-// One slot of each job that a node runs.
-using MembersOnNode = std::map<std::string, std::uint32_t>;
+// One slot of each job that a node runs, or all of them for a StatefulSet.
+using MembersOnNode = std::map<std::string, SlotId>;
+
+bool is_own_cluster(const View& view, const std::string& name) {
+    return has_numbered_members(*view.spec(name)) && takes_turns(*view.spec(name));
+}
+
+std::string member_name(const View& view, const SlotId& slot) {
+    return is_own_cluster(view, slot.job) ? to_string(slot) : slot.job;
+}
 
 class SharedNodeFinder {
 public:
@@ -20,10 +29,10 @@ public:
         counts_.add_group_of(*members.begin());
         for (const auto& [node, here] : by_node(members)) {
             if (here.size() < 2) continue;
-            SharedNode out{.node = node};
-            for (const auto& [name, index] : here) {
+            SharedNode out{.node = node, .job = here.begin()->second.job};
+            for (const auto& [name, slot] : here) {
                 out.jobs.push_back(name);
-                if (out.fix.empty()) out.fix = way_to_move({name, index}, node);
+                if (out.fix.empty()) out.fix = way_to_move(slot, node);
             }
             if (out.fix.empty() && has_majority(out.jobs, members)) {
                 out.fix = "add a node, or check their constraints and shared volumes";
@@ -41,7 +50,7 @@ private:
             for (const auto& [slot, claims] : view_.claims_of_job(name)) {
                 for (const auto& [owner, claim] : claims) {
                     if (is_live(claim.state) && view_.is_present(owner.first))
-                        out[owner.first].emplace(name, slot.index);
+                        out[owner.first].emplace(member_name(view_, slot), slot);
                 }
             }
         }
@@ -74,7 +83,8 @@ private:
                                     const std::set<std::string>& members) const {
         return std::ranges::any_of(here, [&](const std::string& name) {
             const auto role = role_in_group(name);
-            if (role.empty() || !takes_turns(*view_.spec(name))) return false;
+            if (role.empty() || !members.contains(name) || !takes_turns(*view_.spec(name)))
+                return false;
             const auto count = std::ranges::count(here, role, role_in_group);
             return count > 1 && 2 * count > std::ranges::count(members, role, role_in_group);
         });
@@ -91,7 +101,8 @@ std::vector<SharedNode> shared_nodes(const View& view) {
     std::vector<SharedNode> out;
     std::optional<SharedNodeFinder> finder;  // It reads all claims, so it is made only if needed.
     for (const auto& [key, members] : view.image_groups) {
-        if (members.size() < 2 || view.members() == 1) continue;
+        const bool is_single = members.size() < 2 && !is_own_cluster(view, *members.begin());
+        if (is_single || view.members() == 1) continue;
         if (!finder) finder.emplace(view);
         if (auto found = finder->find(members)) out.push_back(std::move(*found));
     }

@@ -7,7 +7,8 @@ namespace shoal::placement {
 
 struct SharedNode {
     NodeId node{};
-    std::vector<std::string> jobs{};
+    std::string job{};                // one of the members
+    std::vector<std::string> jobs{};  // or the replicas of a StatefulSet
     std::string fix{};
 };
 

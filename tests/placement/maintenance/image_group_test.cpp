@@ -224,6 +224,15 @@ TEST_F(GroupView, ANumberedMemberThatExitsAfterItsUpdateHoldsUpTheOthers) {
     EXPECT_NE(awaited_partner(view, group_member("db2", 2)), "");
 }
 
+TEST_F(GroupView, PodsOfAStatefulSetOnOneNodeAreReported) {
+    auto spec = group_member("db");
+    spec.replicas = 2;
+    spec.ordered_start = true;
+    run(spec, kAnn);
+    view.see(ClaimSeen{kAnn, {spec.name, 1}, 1, claim_of(spec, 1, 1, ClaimState::Healthy)});
+    EXPECT_THAT(shared_nodes(view).at(0).jobs, testing::ElementsAre("kv/db.0", "kv/db.1"));
+}
+
 TEST_F(GroupView, ARebalanceSeparatesMembersEvenOntoFullerNodes) {
     for (const NodeId& node : {kSelf, kBob}) {
         auto large = job(1, 1, view.name_of(node));

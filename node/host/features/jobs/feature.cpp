@@ -69,7 +69,7 @@ api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNo
                 (more == 0 ? "" : " and " + std::to_string(more) + " more") +
                 " have the same image, and would fail together with " +
                 display_name(cluster, shared.node) + "; to separate them: " + shared.fix,
-            shared.jobs.front()};
+            shared.job};
 }
 
 }  // namespace
