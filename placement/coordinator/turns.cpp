@@ -55,7 +55,7 @@ std::string_view bad_end_at(const View& view, const job::Spec& spec, const job::
     const ReleasePhase phase = view.release(other.name).phase;
     if (phase == ReleasePhase::Failed) return kReleaseFailed;
     if (theirs.restores == 0 && phase != ReleasePhase::RolledBack) return {};
-    return ", which was rolled back; deploy the project again, or roll this job back too";
+    return ", which was rolled back; roll this job back too, or restart it to update it anyway";
 }
 
 // Why `job` waits for the other member; empty if it does not.

@@ -74,6 +74,7 @@ class Add(Machines):
 
         tokens = n1.ask("token ls")
         self.fails(2, "not valid", f"{ADD} {n2.address} --name 'a b'")
+        self.fails(6, "another node is named n1", f"{ADD} {n2.address} --name n1")
         line = f"{ADD} ann@{n2.address}:22 --name second --advertise {n2.address} --label \"note=it's \\$HOME: #1\""
         with repeating(process_with_token) as seen:
             self.assertEqual(n1.ok(line + " -o name").out, "second\n")
