@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
+#include "placement/copies/member_moves.h"
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
@@ -231,6 +232,9 @@ void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& 
         return item.second.move.active && view.is_present(item.second.move.to);
     });
     if (is_busy || !view.facts.at(view.self).availability.is_drained()) return;
+    // A shutdown has a deadline, and stops the member anyway.
+    const bool has_time = view.facts.at(view.self).availability.departure == Departure::None;
+    if (has_time && is_other_member_starting(view, ids_of(group.volumes))) return;
     const auto target = choose_move_target(view, view.self, group);
     if (!target) return;
     auto others = volumes_of_same_project(view, group.volumes.front().id);

@@ -2,6 +2,7 @@
 #include "placement/model/image_group.h"
 
 #include "placement/coordinator/turns.h"
+#include "placement/copies/member_moves.h"
 #include "placement/failover/shared_nodes.h"
 #include "placement/model/prices.h"
 #include "placement/rules/rebalance.h"
@@ -231,6 +232,15 @@ TEST_F(GroupView, PodsOfAStatefulSetOnOneNodeAreReported) {
     run(spec, kAnn);
     view.see(ClaimSeen{kAnn, {spec.name, 1}, 1, claim_of(spec, 1, 1, ClaimState::Healthy)});
     EXPECT_THAT(shared_nodes(view).at(0).jobs, testing::ElementsAre("kv/db.0", "kv/db.1"));
+}
+
+TEST_F(GroupView, ADrainWaitsForTheMemberThatHasMovedUnlessItCrashes) {
+    run(group_member("db2"), kSelf);
+    view.see(VolumeSeen{kAnn, {"kv_db1", 0}, VolumeRecord{.used = true}});
+    for (const auto state : {ClaimState::Starting, ClaimState::Healthy, ClaimState::Backoff}) {
+        run(group_member("db1"), kAnn, state);
+        EXPECT_EQ(is_other_member_starting(view, {{"kv_db2", 0}}), state == ClaimState::Starting);
+    }
 }
 
 TEST_F(GroupView, ARebalanceSeparatesMembersEvenOntoFullerNodes) {
