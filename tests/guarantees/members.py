@@ -82,7 +82,8 @@ class Members:
         ran = node.agent.cli("up", "-y", "-", stdin=file, timeout=300)
         assert ran.code == 4, ran
         self.fleet.eventually(check)
-        node.shoal("restart", "kv/db2.0")  # It would fail with the broken version.
+        node.shoal("restart", "kv/db2.0")
+        assert job(node, "kv/db2")["release"]["state"] == "rolling", "Members: db2 has tried the broken version"
         self.release(node)
 
     def restart(self, node):
