@@ -284,7 +284,9 @@ Spread Coordinator::spread_of(Instant now, const job::Spec& spec, const Job& job
         const bool moves = need.replaces && need.replaces->kind == ReplaceKind::Moved;
         if (moves) out.gives_up(need.replaces->node);
     }
-    if (!view_.balances()) return out;
+    // Counting takes time for each member, and prices alone spread a group of this size.
+    constexpr std::size_t kGroupMax = 64;
+    if (!view_.balances() || image_group_of(view_, spec.name).size() > kGroupMax) return out;
     out.group().add_group_of(spec.name);
     for (const auto& name : image_group_of(view_, spec.name)) {
         const Job* member = jobs_.find(name);
