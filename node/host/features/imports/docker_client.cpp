@@ -45,6 +45,15 @@ Result<os::Descriptor> send_to_docker(const std::string& path, const std::string
     return socket;
 }
 
+bool would_have_blocked(ssize_t count) {
+    return count < 0 && errno == EAGAIN;
+}
+
+// Returns false if writing has failed. Without a sink, the body stays in the parser.
+bool pass_body_on(http::AnswerParser& parser, std::ostream* sink) {
+    return sink == nullptr || !(*sink << parser.take_body()).fail();
+}
+
 Result<http::Response> receive_from_docker(int socket, DockerClient::Deadline deadline,
                                            std::ostream* sink) {
     http::AnswerParser parser{"GET", kDockerResponseMax};
@@ -56,13 +65,12 @@ Result<http::Response> receive_from_docker(int socket, DockerClient::Deadline de
         pollfd readable{socket, POLLIN, 0};
         if (::poll(&readable, 1, static_cast<int>(left.count())) <= 0) continue;
         const auto count = ::recv(socket, buffer.data(), buffer.size(), 0);
-        if (count < 0 && errno == EAGAIN) continue;
+        if (would_have_blocked(count)) continue;
         if (count < 0) return fail(io_error("reading from", "the socket"));
         if (count == 0) return parser.finish();
         auto response = parser.push({buffer.data(), static_cast<std::size_t>(count)});
         if (response) return std::move(*response);
-        if (sink != nullptr && !(*sink << parser.take_body()))
-            return fail(io_error("writing", "the archive"));
+        if (!pass_body_on(parser, sink)) return fail(io_error("writing", "the archive"));
     }
 }
 

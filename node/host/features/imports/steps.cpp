@@ -94,10 +94,11 @@ private:
 
     Result<void> check_cluster(const Member& member, bool is_current) {
         const auto& view = member.cluster().view();
-        if (!member.cluster().settled() || !view.reaches_half() || !view.facts.contains(self_))
+        if (!member.cluster().settled() || !view.reaches_half() || !view.facts.contains(self_)) {
             return fail(
                 Errc::Conflict,
                 "this node has just started or reaches too few nodes to know which volumes exist");
+        }
         if (!request_.volume && !jobs::can_release_projects(member))
             return fail(Errc::Conflict, "a node runs an older shoal; upgrade it first");
         // A crash may have interrupted the installation. The next step awaits it, and checks again.
@@ -165,9 +166,10 @@ private:
         for (const auto& one : record_.containers) {
             if (done) done = load_image_of(one);
         }
-        if (done && std::ranges::any_of(found_.containers, &Container::running))
+        if (done && std::ranges::any_of(found_.containers, &Container::running)) {
             done = copy(request_.step == "copy" ? "copying the volumes while Docker runs"
                                                 : "copying the changes");
+        }
         if (!done || request_.step == "copy") return done;
         if (!record_.containers.empty()) done = stop_docker();
         return done.and_then([&] { return install(); });
@@ -261,9 +263,10 @@ private:
                 return restore_containers(client, record_.containers, may_be_stopping);
             });
         }
-        if (record_.phase >= Phase::Installing)
+        if (record_.phase >= Phase::Installing) {
             (void)announce(
                 "shoal's volumes stay, and will be outdated; remove them with 'shoal volume rm'");
+        }
         if (done) done = discard_copy();
         return done ? forget() : done;
     }

@@ -31,6 +31,11 @@ const job::Mount* mount_at(const job::Spec& spec, const std::string& companion,
     return nullptr;
 }
 
+bool needs_no_import(const job::Mount* mount) {
+    return mount != nullptr && mount->kind != job::MountKind::Volume &&
+           mount->kind != job::MountKind::Bind;
+}
+
 std::string job_name_for(const DockerContainer& container) {
     auto name = lower(container.project + "/" + container.compose_service);
     std::ranges::replace(name, '.', '-');
@@ -79,9 +84,10 @@ public:
             if (std::ranges::count(out_.containers, container.id, &Container::id) == 0)
                 check_bystander(container);
         }
-        if (problems_.empty() && out_.containers.empty() && out_.sources.empty())
+        if (problems_.empty() && out_.containers.empty() && out_.sources.empty()) {
             refuse("Docker has no container or volume of a project {}; -p selects another name",
                    request_.name);
+        }
         if (out_.sources.size() > placement::kGroupVolumesMax)
             refuse("the project has more than {} volumes", placement::kGroupVolumesMax);
         if (!problems_.empty())
@@ -110,9 +116,10 @@ private:
             const auto details = value_of(docker_.inspect("containers", first->id));
             note_differences(spec, details, out_.differences);
             const auto count = std::ranges::count(containers_, spec.name, job_name_for);
-            if (count != spec.replicas)
+            if (count != spec.replicas) {
                 out_.differences.insert(
                     fmt::format("{} is scaled from {} to {}", spec.name, count, spec.replicas));
+            }
             const auto& image = details.image_id;
             auto folders = value_of(docker_.inspect("images", image)).declared_volumes;
             std::erase_if(folders, std::not_fn(job::is_plain_path));
@@ -154,9 +161,7 @@ private:
 
     void match(const std::string& container, const DockerMount& theirs, const job::Mount* ours,
                std::uint32_t index) {
-        if (ours != nullptr && ours->kind != job::MountKind::Volume &&
-            ours->kind != job::MountKind::Bind)
-            return;
+        if (needs_no_import(ours)) return;
         const bool is_volume = volumes_.contains(theirs.volume);
         const auto& source = is_volume ? volumes_.at(theirs.volume) : theirs.source;
         std::error_code ignored;
@@ -170,11 +175,12 @@ private:
                 return add_volume({ours->source, ours->shared ? 0 : index}, theirs.volume);
             if (is_same_file(path, source)) return;
         }
-        if (has_data)
+        if (has_data) {
             refuse(
                 "{0} has data in {1}, which the file does not mount at {2}; add that mount, as '- "
                 "{2}' for an anonymous volume",
                 container, source, theirs.target);
+        }
     }
 
     [[nodiscard]] std::string host_path(const job::Mount& mount) const {
@@ -184,14 +190,16 @@ private:
     }
 
     void add_volume(const job::VolumeId& id, const std::string& name) {
-        if (!value_of(docker_.inspect("volumes", name)).is_plain_volume)
+        if (!value_of(docker_.inspect("volumes", name)).is_plain_volume) {
             refuse("Docker's volume {} belongs to a plugin or a device, and cannot be copied",
                    name);
-        if (targets_.try_emplace(name, id).first->second != id)
+        }
+        if (targets_.try_emplace(name, id).first->second != id) {
             refuse(
                 "several containers share Docker's volume {}, but would get one each; scale the "
                 "service to 1",
                 name);
+        }
         if (out_.sources.try_emplace(id, volumes_.at(name)).first->second != volumes_.at(name))
             refuse("several volumes of Docker would become {}", to_string(id));
     }
@@ -212,10 +220,11 @@ private:
             one.mounts, [&](const auto& mount) { return targets_.contains(mount.volume); });
         if (!shares && one.project != request_.name) return;
         if (one.state == "exited" && !value_of(docker_.restarts_always(one.id))) return;
-        if (!one.service.empty())
+        if (!one.service.empty()) {
             return refuse(
                 "Swarm's tasks cannot be taken over; first run: docker service scale {}=0",
                 one.service);
+        }
         refuse(
             "{0} {1} the project, but is none of the selected services; first run: docker update "
             "--restart no {0} && docker stop {0}",
@@ -278,9 +287,11 @@ Result<void> check_placement(const placement::View& view, const Request& request
                              const Survey& found) {
     for (const auto& [name, path] : request.directories) {
         const auto holder = view.holder({name, 0});
-        if (holder && (holder != view.self || view.volumes.at({name, 0}).at(*holder).path.empty()))
+        if (holder &&
+            (holder != view.self || view.volumes.at({name, 0}).at(*holder).path.empty())) {
             return fail(Errc::Conflict, fmt::format("volume {}.0 on {} would be used instead of {}",
                                                     name, view.name_of(*holder), path));
+        }
     }
     placement::Occupancy occupancy{view};
     for (auto spec : found.jobs) {
@@ -292,10 +303,12 @@ Result<void> check_placement(const placement::View& view, const Request& request
                    (!objection || objection->filter == placement::Filter::Privilege);
         };
         const bool has_data = !job::volumes_of(spec.container.mounts, 0).empty();
-        if (has_data ? !fits(*view.facts.find(view.self)) : std::ranges::none_of(view.facts, fits))
+        if (has_data ? !fits(*view.facts.find(view.self))
+                     : std::ranges::none_of(view.facts, fits)) {
             return fail(Errc::Conflict,
                         fmt::format("{} could not run: {} {}", spec.name, view.name_of(view.self),
                                     occupancy.obstacle(view.self, spec)));
+        }
         if (has_data || view.facts.size() == 1)
             occupancy.add(view.self, spec.name, placement::reserved(spec));
     }
