@@ -60,9 +60,10 @@ Outcome<compose::PreStartHook> one_off_overrides(const Context& context,
     out.process.command = context.tail;
     if (!arguments.entrypoint.empty()) {
         const auto words = compose::split_words(arguments.entrypoint.back());
-        if (!words)
+        if (!words) {
             return failed(
                 {Exit::Usage, arguments.wanted(), "--entrypoint: a quote is not closed", {}});
+        }
         out.entrypoint = words->empty() ? no_words() : *words;
     } else if (context.tail.empty()) {
         out.process.command = service.job.container.command;

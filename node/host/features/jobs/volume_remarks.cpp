@@ -189,9 +189,10 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
             return std::string{"waiting for "}.append(reason);
         }
-        if (has_shut_down(agent, *holder))
+        if (has_shut_down(agent, *holder)) {
             return fmt::format("waiting for {}, which holds volume {} and has shut down", name,
                                to_string(id));
+        }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}{}", name,
                            to_string(id), to_string(standing),

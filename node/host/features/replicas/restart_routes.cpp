@@ -50,9 +50,10 @@ Result<RestartTarget> find_restart_target(const Member& member, const std::strin
     const job::Spec* spec = dot == std::string::npos ? nullptr : view.spec(name.substr(0, dot));
     if (spec == nullptr || !index || !placement::may_have(*spec, *index, view.self))
         return fail(Errc::NotFound, "there is no replica '" + name + "'");
-    if (job::is_batch(*spec) || job::is_hook(*spec) || spec->remove_after_ms != 0)
+    if (job::is_batch(*spec) || job::is_hook(*spec) || spec->remove_after_ms != 0) {
         return fail(Errc::Conflict,
                     "its job runs to completion, and can only run again as a whole");
+    }
     RestartTarget target{spec, {spec->name, *index}};
     for (const auto& [owner, claim] : view.claims_at(target.slot)) {
         if (!placement::is_over(claim, *spec)) continue;
