@@ -374,7 +374,7 @@ void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winn
     if (project.empty() || facts == view_.facts.end() || !view_.balances()) return;
     const auto share = std::max(permille_of(reserved(spec), facts->second.capacity), 1U);
     for (const auto& [request, name] : rounds_) {
-        if (job::project_of(name) != project) continue;
+        if (job::project_of(name) != project || SHOAL_MUTANT(IgnoreGroupAwards)) continue;
         jobs_.change(name).round->won_since[to] += share * static_cast<std::uint32_t>(slots.size());
     }
 }

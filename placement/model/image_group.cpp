@@ -41,10 +41,13 @@ std::vector<const job::Spec*> turn_partners(const View& view, const job::Spec& s
     if (!takes_turns(spec)) return out;
     auto members = image_group_of(view, spec.name);
     // A release can change the repository, and the others may still have the previous one.
-    if (const auto& previous = view.release(spec.name).fallback) {
-        const auto group = view.image_groups.find(image_group_key(*previous));
-        if (group != view.image_groups.end())
-            members.insert(group->second.begin(), group->second.end());
+    const auto& previous = view.release(spec.name).fallback;
+    const auto key = previous ? image_group_key(*previous) : "";
+    if (!key.empty() && key != image_group_key(spec)) {
+        const auto has_key = [&](const job::Spec* one) { return image_group_key(*one) == key; };
+        for (const auto& name : view.jobs_of(job::project_of(spec.name))) {
+            if (std::ranges::any_of(view.versions(name), has_key)) members.insert(name);
+        }
     }
     for (const auto& name : members) {
         const job::Spec* other = view.spec(name);
