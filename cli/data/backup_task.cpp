@@ -16,6 +16,11 @@
 namespace shoal::cli {
 namespace {
 
+Failure unfinished_backup_task(const std::string& wanted, bool is_late) {
+    return {is_late ? Exit::TimedOut : Exit::Interrupted, wanted,
+            "it has not finished yet, and continues on the node", "shoal volume ls"};
+}
+
 Json parse_backup_environment(const std::string& text) {
     Json out = Json::object();
     for (const auto raw : split(text, '\n')) {
@@ -121,9 +126,7 @@ Outcome<Json> await_backup_task(Context& context, const std::string& wanted, con
         if (progress) progress(items_at(state->body, "saved"));
         const bool is_late = limit && context.world.now() - began >= *limit;
         if (is_late || !context.world.pause(std::chrono::milliseconds{200})) {
-            return failed({is_late ? Exit::TimedOut : Exit::Interrupted, wanted,
-                           "it has not finished yet, and continues on the node",
-                           "shoal volume ls"});
+            return failed(unfinished_backup_task(wanted, is_late));
         }
     }
 }

@@ -39,8 +39,8 @@ Outcome<Json> await_import_step(Context& context, const Request& poll, bool is_i
     return failed({Exit::Interrupted, poll.wanted, "interrupted"});
 }
 
-Outcome<Exit> import_volume(Context& context, VolumeImportArguments arguments) {
-    auto& [name, path, cancel] = arguments;
+Outcome<Exit> import_volume(Context& context, const VolumeImportArguments& arguments) {
+    auto [name, path, cancel] = arguments;
     if (cancel != path.empty())
         return failed({Exit::Usage, {}, "expected VOLUME PATH, or --cancel NAME"});
     if (auto good = keep_to_one_socket(context, "import " + name); !good)

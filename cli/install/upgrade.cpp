@@ -54,9 +54,10 @@ struct ClusterUpgrade {
         }
         for (const auto& address : context.client.settings().addresses) {
             const auto* host = std::get_if<SshAddress>(&address);
-            if (host != nullptr && !identify(*host))
+            if (host != nullptr && !identify(*host)) {
                 warn(context,
                      to_string(address) + " gives no root shell on a node of this cluster");
+            }
         }
         return {};
     }

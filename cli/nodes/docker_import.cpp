@@ -67,13 +67,15 @@ Outcome<void> DockerImport::run(const std::string& step) {
 }
 
 void DockerImport::show_plan() const {
-    if (!report_.differences.empty())
+    if (!report_.differences.empty()) {
         warn(context_, join(report_.differences, "; ") +
                            "; check the file's variables, which sudo does not pass on");
-    if (containers().empty())
+    }
+    if (containers().empty()) {
         warn(context_,
              "Docker has no container of the project, so only named volumes are copied, and no "
              "images");
+    }
     if (!context_.talkative()) return;
     auto& err = context_.world.err;
     err << "from Docker:\n";

@@ -182,6 +182,10 @@ Failure join_timeout(const std::vector<std::string>& seeds, const Status& status
             "result"};
 }
 
+bool is_join_complete(Context& context, const Status& status, bool force) {
+    return has_met_member(status) && (force || has_cluster_state(context));
+}
+
 Outcome<Status> wait_for_membership(Context& context, const std::vector<std::string>& seeds,
                                     bool force) {
     const auto wait = context.flags.timeout.value_or(kJoinWait);
@@ -196,7 +200,7 @@ Outcome<Status> wait_for_membership(Context& context, const std::vector<std::str
             !status && status.error().exit == Exit::TimedOut && !body.json.is_null();
         if (!status && !too_late) return failed(status.error());
         if (status) body = Status(status->body);
-        if (has_met_member(body) && (force || has_cluster_state(context))) return body;
+        if (is_join_complete(context, body, force)) return body;
         if (auto refusal = join_refusal(seeds, body)) return failed(std::move(*refusal));
         if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
             return failed(join_timeout(seeds, body, wait, status));

@@ -1,7 +1,7 @@
 // A one-off job has no say in what happens to the volumes of its service.
 #include "node/job/one_off.h"
 
-#include "placement/copies/takeover.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/implied.h"
 
 #include <gtest/gtest.h>

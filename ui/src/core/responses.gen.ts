@@ -173,6 +173,7 @@ export interface ImportReport {
   containers: ImportContainer[];
   volumes: ImportVolume[];
   images: Record<string, string>;
+  differences: string[];
 }
 
 export interface ImportStep {
