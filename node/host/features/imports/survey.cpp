@@ -7,6 +7,7 @@
 #include "node/host/features/imports/host_paths.h"
 #include "node/host/images/unkept.h"
 #include "node/job/port_range.h"
+#include "placement/model/copy_records.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/publishing.h"
