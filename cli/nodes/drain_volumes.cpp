@@ -22,6 +22,13 @@ std::string project_of_volume(const Volume& volume) {
     return volume.slots.empty() ? "" : std::string{job::project_of(volume.slots.front())};
 }
 
+// The replicas db.0 and db.1 have the same role, and so do the services db1 and db2.
+std::string role_of_volume(const Volume& volume) {
+    std::string role = volume.slots.empty() ? volume.name : volume.slots.front();
+    std::erase_if(role, [](char c) { return c >= '0' && c <= '9'; });
+    return role;
+}
+
 bool has_to_leave(const Volume& volume, const api::Node& node) {
     const bool is_of_global_job = volume.index >= job::kReplicasMax;
     return volume.node_id == node.id && volume.used && !is_of_global_job;
@@ -68,6 +75,12 @@ public:
 
     Outcome<void> move(Context& context, const std::string& wanted, const Volume& volume) {
         tried_.insert(volume.name);
+        // Without a health check, the previous replica of that role is healthy before it serves.
+        const bool follows = !roles_.insert(role_of_volume(volume)).second &&
+                             volume.node_id == node_.id && !volume.move.active;
+        if (follows && !context.world.pause(std::chrono::milliseconds{job::kDefaultTrialMs})) {
+            return failed({Exit::Interrupted, wanted, "some volumes have not moved yet"});
+        }
         const auto begun = begin_or_join_move(context, wanted, node_, volume);
         if (!begun) return failed(begun.error());
         const auto moved = await_volume_move(context, wanted, volume.name, *begun);
@@ -82,6 +95,7 @@ private:
     const std::set<std::string>& projects_;
     std::set<std::string> found_;
     std::set<std::string> tried_;
+    std::set<std::string> roles_;
 };
 
 std::map<std::string, Volume> volumes_held_by(const std::string& node_id,

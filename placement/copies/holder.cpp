@@ -226,15 +226,20 @@ void GroupHolder::offer_round(const CopyStep& step, GroupRecord& group, Progress
 
 void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress) {
     const View& view = step.view;
-    if (step.now < progress.drain_at || !moves_with_drain(view, view.self, group)) return;
+    if (!moves_with_drain(view, view.self, group)) return;
+    // A shutdown has a deadline, and stops the member anyway.
+    const bool has_time = view.facts.at(view.self).availability.departure == Departure::None;
+    if (has_time && is_other_member_starting(view, ids_of(group.volumes))) {
+        // Without a health check, that member is healthy before it serves.
+        const auto serving = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
+        progress.drain_at = std::max(progress.drain_at, serving);
+    }
+    if (step.now < progress.drain_at) return;
     const auto& groups = step.ledger.groups();
     const bool is_busy = std::any_of(groups.begin(), groups.end(), [&](const auto& item) {
         return item.second.move.active && view.is_present(item.second.move.to);
     });
     if (is_busy || !view.facts.at(view.self).availability.is_drained()) return;
-    // A shutdown has a deadline, and stops the member anyway.
-    const bool has_time = view.facts.at(view.self).availability.departure == Departure::None;
-    if (has_time && is_other_member_starting(view, ids_of(group.volumes))) return;
     const auto target = choose_move_target(view, view.self, group);
     if (!target) return;
     auto others = volumes_of_same_project(view, group.volumes.front().id);

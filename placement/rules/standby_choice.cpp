@@ -5,6 +5,7 @@
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/ordered_start.h"
 
 #include <algorithm>
 #include <set>
@@ -17,31 +18,48 @@ constexpr Duration kStandbyAbsenceMax = std::chrono::hours{1};
 constexpr Duration kEmptyStandbyAbsenceMax = std::chrono::minutes{1};
 constexpr std::size_t kRefusingNodesShown = 8;
 
-// The other members, best first: those with a copy, then those of the holder's
-// architecture, because some programs' files depend on it, then those in another zone, then those
-// with fewer members of the image group.
+// How many pods of the StatefulSet each node runs; empty for other jobs.
+std::map<NodeId, int> pods_by_node(const View& view, const std::string& job) {
+    std::map<NodeId, int> out;
+    const job::Spec* spec = view.spec(job);
+    if (spec == nullptr || !has_numbered_members(*spec)) return out;
+    for (const auto& [slot, claims] : view.claims_of_job(job)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_live(claim.state)) ++out[owner.first];
+        }
+    }
+    return out;
+}
+
+// The other nodes, best first. Some programs' files depend on the architecture. Members of a
+// clustered application stay apart even at the price of a full copy, except during a shutdown,
+// which has a deadline. Then come nodes with a copy, and then those in another zone.
 std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
                                     const GroupRecord& group) {
     const auto own = view.facts.find(holder);
+    const bool is_known = own != view.facts.end();
     const auto key = to_string(group.volumes.front().id);
     const auto users = jobs_mounting(view, ids_of(group.volumes));
     const std::string user = users.empty() ? "" : users.front()->name;
+    const bool has_time = is_known && own->second.availability.departure == Departure::None;
+    const bool has_role = !role_in_group(user).empty();
     GroupCounts members{view};
     members.add_group_of(user);
-    std::vector<std::tuple<bool, bool, bool, Crowding, std::uint64_t, NodeId>> ranked;
+    auto pods = pods_by_node(view, user);
+    std::vector<std::tuple<bool, int, bool, bool, bool, Crowding, std::uint64_t, NodeId>> ranked;
     for (const auto& [node, facts] : view.facts) {
         if (node == holder || has_departed(view, node)) continue;
-        const bool shares_zone = own != view.facts.end() && own->second.zone == facts.zone;
-        const bool is_foreign =
-            own != view.facts.end() && own->second.architecture != facts.architecture;
-        ranked.emplace_back(!has_ready_copy(view, group, node), is_foreign, shares_zone,
-                            members.crowding(node, user), rendezvous_score(key, node), node);
+        const bool shares_zone = is_known && own->second.zone == facts.zone;
+        const bool is_foreign = is_known && own->second.architecture != facts.architecture;
+        const bool lacks_copy = !has_ready_copy(view, group, node);
+        const Crowding crowding = members.crowding(node, user);
+        const int peers = pods[node] + (has_role ? crowding.of_role : 0);
+        ranked.emplace_back(is_foreign && lacks_copy, has_time ? peers : 0, lacks_copy, is_foreign,
+                            shares_zone, crowding, rendezvous_score(key, node), node);
     }
     std::sort(ranked.begin(), ranked.end());
-    std::vector<NodeId> out;
-    for (const auto& item : ranked) {
-        out.push_back(std::get<NodeId>(item));
-    }
+    std::vector<NodeId> out(ranked.size());
+    std::ranges::transform(ranked, out.begin(), [](auto& item) { return std::get<NodeId>(item); });
     return out;
 }
 

@@ -239,6 +239,17 @@ TEST_F(CopyGroups, ReplicasTieVolumesTransitivelyButNotAcrossIndexes) {
     EXPECT_EQ(show_volumes(group_around(view, kSelf, {"a", 0})), "a.0, b.0, c.0");
 }
 
+TEST_F(CopyGroups, AMemberAvoidsTheNodeOfAnotherMemberEvenIfItsStandbyIsThere) {
+    const auto other = job_with_standby("kv/db2", {"b"});
+    add(job_with_standby("kv/db1", {"a"}));
+    add(other);
+    ASSERT_EQ(standbys_after({}), std::vector{kBob});
+    finish_round(kBob);
+    EXPECT_EQ(choose_move_target(view, kSelf, group).value_or(kSelf), kBob);
+    view.see(ClaimSeen{kBob, {other.name, 0}, 1, claim_of(other, 0, 1, ClaimState::Healthy)});
+    EXPECT_EQ(choose_move_target(view, kSelf, group).value_or(kSelf), kAnn);
+}
+
 TEST_F(CopyGroups, TheMostProtectiveOptionsCount) {
     auto one = job_with_standby("one", {"a", "b", "c"});
     one.standby = {.copies = 1, .every_ms = 5'000, .unwitnessed = true, .exclude = {"b", "c"}};
