@@ -119,20 +119,17 @@ Outcome<Request> stats_request(Context& context, const std::string& word,
     return out;
 }
 
-Outcome<View> stats_view(Context& context, const std::string& word, const std::string& name) {
-    const auto request = stats_request(context, word, name);
-    if (!request) return failed(request.error());
-    const auto nodes = present_nodes(context);
-    if (!nodes) return failed(nodes.error());
+std::vector<Json> measure_containers(Context& context, const std::vector<std::string>& nodes,
+                                     const Request& request) {
     std::vector<std::pair<std::string, Json>> before;
-    for (const auto& node : *nodes) {
-        if (auto stats = stats_of(context, node, *request))
+    for (const auto& node : nodes) {
+        if (auto stats = stats_of(context, node, request))
             before.emplace_back(node, std::move(*stats));
     }
     (void)context.world.pause(kBetween);
     std::vector<Json> all;
     for (const auto& [node, first] : before) {
-        const auto second = stats_of(context, node, *request);
+        const auto second = stats_of(context, node, request);
         if (!second) continue;
         for (auto container : items_at(*second, "containers")) {
             const auto cores = cores_between(first, *second, container);
@@ -145,6 +142,23 @@ Outcome<View> stats_view(Context& context, const std::string& word, const std::s
         return std::pair{text_at(a, "job"), count_at(a, "index")} <
                std::pair{text_at(b, "job"), count_at(b, "index")};
     });
+    return all;
+}
+
+Outcome<View> stats_view(Context& context, const std::string& word, const std::string& name) {
+    const auto replica = !word.empty() && names_replica(context, word)
+                             ? replica_or_pod(context, word)
+                             : ReplicaWord{};
+    const bool is_one = replica.slot && !replica.canary;
+    const auto request = stats_request(context, is_one ? replica.job : word, name);
+    if (!request) return failed(request.error());
+    const auto nodes = present_nodes(context);
+    if (!nodes) return failed(nodes.error());
+    auto all = measure_containers(context, *nodes, *request);
+    if (is_one) {
+        std::erase_if(all, [&](const Json& one) { return count_at(one, "index") != replica.slot; });
+        if (all.empty()) return failed({Exit::Failed, request->wanted, word + " is not running"});
+    }
     return view_of(context, all);
 }
 
@@ -161,7 +175,7 @@ void add_stats_command(Program& program) {
             return show(context, [&](Context& c) { return stats_view(c, *job, *container); });
         },
         {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME", *job, "name of a job (default: all jobs)");
+    command.add_option("NAME", *job, "name of a job, a replica or a pod (default: all jobs)");
     command
         .add_option("-c,--container", *container,
                     "count only this container of each replica (default: all of them)")

@@ -66,6 +66,16 @@ TEST_F(StatsTest, OneJobAloneIsAskedForAndJsonHasTheNumbers) {
     EXPECT_THAT(node_.lines(), Contains("GET /v1/stats?job=web&node=id-a"));
 }
 
+TEST_F(StatsTest, AReplicaOrAPodCanBeNamed) {
+    node_.answers("GET /v1/jobs", R"([{"name": "web"}])");
+    node_.answers("GET /v1/jobs/web",
+                  R"({"name": "web", "process": {"hostname": "web-{{.Replica.Index}}"}})");
+    then(1'000'000'000, {container(0, 0), container(1, 0)});
+    EXPECT_EQ(run({"stats", "web.0", "-o", "name"}).out, "web.0\n");
+    EXPECT_EQ(run({"stats", "web-1", "-o", "name"}).out, "web.1\n");
+    EXPECT_THAT(run({"stats", "web-2"}).err, HasSubstr("web-2 is not running"));
+}
+
 TEST_F(StatsTest, AJobThatDoesNotExistIsSaidNotToExist) {
     node_.refuses("GET /v1/jobs/wbe", 404, "not-found", "there is no job 'wbe'");
     const auto ran = run({"stats", "wbe"});
