@@ -33,6 +33,11 @@ std::vector<Check> published_checks(const Status& status) {
         }
         out.push_back(std::move(check));
     }
+    for (const auto& warning : status.warning_details) {
+        if (warning.kind != "tunnel") continue;
+        out.push_back({"tunnel-links", Check::State::Warning, warning.text,
+                       "allow the tunnel's UDP port and pings between the nodes, on both hosts"});
+    }
     return out;
 }
 

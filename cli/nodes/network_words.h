@@ -13,7 +13,8 @@ namespace shoal::cli {
 // "10.200.3.0/24, tunnel at 7374/udp". `network`: that member of GET /v1/status.
 [[nodiscard]] std::string network_line(const api::Network& network);
 
-// From where each shared port of the cluster can be reached on this node.
+// From where each shared port of the cluster can be reached on this node, and whether its tunnel
+// reaches the other nodes.
 [[nodiscard]] std::vector<Check> published_checks(const Status& status);
 
 // A line for each way that does not go through the tunnel, and one for all that do.

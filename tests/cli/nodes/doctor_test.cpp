@@ -369,6 +369,13 @@ TEST_F(Doctor, AndStatusTellOfTheNetwork) {
                 HasSubstr("10.200.3.0/24, tunnel at 7374/udp by wireguard-go, which is slow\n"));
 }
 
+TEST_F(Doctor, WarnsOfNodesThatTheTunnelDoesNotReach) {
+    auto status = good_status();
+    status["warning_details"] = Json::parse(R"([{"kind": "tunnel", "text": "unencrypted"}])");
+    node_.answers("GET /v1/status", status.dump());
+    EXPECT_THAT(run({"doctor"}).out, AllOf(HasSubstr("warning   unencrypted"), HasSubstr("pings")));
+}
+
 TEST_F(Doctor, WarnsOfAFillingDiskOfVolumes) {
     node_.answers("GET /v1/status", good_status().dump());
     node_.answers("GET /v1/stats", R"({"hosts": [{"disks": [{"use": "images"},
