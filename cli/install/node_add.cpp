@@ -18,7 +18,7 @@ constexpr std::int64_t kNewHostSkewSeconds = 30;
 constexpr std::int64_t kNewHostTokenMs = 600'000;
 constexpr std::chrono::milliseconds kNewLinksWait{30'000};
 constexpr const char* kOpenPortsHint =
-    "open 7373/tcp, 7373/udp and 7374/udp between the nodes, and repeat this command";
+    "allow 7373/tcp, 7373/udp, 7374/udp and pings between the nodes, and repeat this command";
 
 struct NodeAddArguments {
     std::vector<std::string> hosts{};
@@ -131,7 +131,12 @@ struct NodeAddition {
         const auto address = text_at(token->body, "address");
         auto joined = run_step("joining through " + address,
                                {"step_join", address, text_at(token->body, "token")});
-        if (!joined && joined.error().hint.empty()) joined.error().hint = kOpenPortsHint;
+        if (!joined && joined.error().hint.empty()) {
+            joined.error().hint = fmt::format(
+                "{}; if its address is wrong, add --advertise ADDRESS, which replaces the one "
+                "kept in its /etc/shoal/agent.yaml",
+                kOpenPortsHint);
+        }
         const Request remove{.method = "DELETE",
                              .path = "/v1/tokens/" + url_escaped(text_at(token->body, "id"))};
         if (has_member_list && !context.client.call(remove)) {
@@ -162,6 +167,12 @@ struct NodeAddition {
     }
 
     Outcome<void> prepare(const Status& host) {
+        if (host.state == "leaving") {
+            return failed({Exit::Conflict,
+                           {},
+                           "it is still leaving its cluster",
+                           "repeat this command when it has left"});
+        }
         if (host.cluster == cluster.cluster) return configure("member");
         if (!host.cluster.empty()) {
             return failed({Exit::Conflict,

@@ -163,6 +163,10 @@ class Upgrade(Machines):
         self.fails(6, "is older than", f"{UPGRADE} --from old")
         self.fails(6, "is older than", "sudo sh old/install.sh")
 
+        n3.ok(f"sudo SHOAL_CONTAINERD_NAMESPACE={n3.host.namespace} apt-get purge -y shoal")
+        self.assertEqual(containers(n3), [])
+        self.assertNotRegex(n3.ok("ip -brief link; sudo nft list tables").out, "shoal[-_]|-wg")
+
     def test_a_broken_package_reaches_at_most_one_node(self):
         n1, n2, n3 = self.machines
         self.follow_tutorial()
