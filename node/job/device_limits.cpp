@@ -3,6 +3,8 @@
 #include "node/base/ascii.h"
 #include "node/job/mounts.h"
 
+#include <algorithm>
+
 namespace shoal::job {
 
 std::optional<DeviceRule> parse_device_rule(std::string_view text) {
@@ -18,7 +20,8 @@ std::optional<DeviceRule> parse_device_rule(std::string_view text) {
     if (access.empty() || access.size() > 3 || access.find_first_not_of("rwm") != std::string::npos)
         return std::nullopt;
     // The kernel ignores the rest of a rule of type 'a', so a narrower one would allow everything.
-    const bool allows_all = text.starts_with("a *:* ") && access.size() == 3;
+    const bool allows_all =
+        text.starts_with("a *:* ") && std::ranges::is_permutation(access, std::string_view{"rwm"});
     if (rule.type != 'b' && rule.type != 'c' && !allows_all) return std::nullopt;
     return rule;
 }

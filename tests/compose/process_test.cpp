@@ -195,7 +195,7 @@ TEST(Process, DeviceRulesNeedPrivilegesAndNewNodes) {
     EXPECT_TRUE(job::needs_privilege(pod.container));
     EXPECT_THAT(job::members_above(4, pod), ElementsAre("containers.process.device_cgroup_rules"));
     for (const char* bad : {"", "c", "c 1:3", "c 1 r", "c :3 r", "x 1:3 r", "c 1:3 x", "c -1:3 r",
-                            "a 1:3 rwm", "a *:* r"}) {
+                            "a 1:3 rwm", "a *:* r", "a *:* rrr"}) {
         EXPECT_THAT(process_complaint(std::string{"    device_cgroup_rules: ['"} + bad + "']\n"),
                     HasSubstr("MAJOR:MINOR"))
             << bad;
