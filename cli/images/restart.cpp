@@ -4,6 +4,7 @@
 #include "cli/images/replica_restart.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/scale.h"
+#include "cli/text/text.h"
 #include "node/api/image_name.h"
 
 #include <algorithm>

@@ -122,6 +122,15 @@ TEST_F(Turning, StartRestartsOnlyJobsWhoseReplicasHaveExited) {
                                HasSubstr("'web' was not stopped")));
 }
 
+TEST_F(Turning, RestartWritesADependencyBeforeTheJobThatWaitsForIt) {
+    node_.answers("GET /v1/jobs", R"([{"name": "db1"}, {"name": "db2"}])");
+    node_.answers("GET /v1/jobs/db1", R"({"name": "db1", "after": [{"job": "db2"}]})");
+    job_becomes(node_, "db2", {{.state = "healthy"}});
+    node_.answers("POST /v1/jobs/db1/restart", write_answer("db1"));
+    node_.answers("POST /v1/jobs/db2/restart", write_answer("db2"));
+    EXPECT_EQ(run({"restart", "-d", "-q", "db1", "db2"}).out, "db2\ndb1\n");
+}
+
 TEST_F(Turning, StartRunsAFinishedBatchAgain) {
     node_.answers("GET /v1/jobs", R"([{"name": "bat"}])");
     auto job = job_now("bat", {{.state = "complete"}, {.state = "failed"}});

@@ -6,6 +6,7 @@
 #include "node/host/features/imports/docker_daemon.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
 
 #include <fmt/format.h>
 
