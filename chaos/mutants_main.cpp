@@ -89,7 +89,7 @@ const std::vector<Case>& cases() {
         {Mutant::ReplaceNobody, "ReplaceNobody", {"L3", "L6"}},
         {Mutant::BidInTrouble, "BidInTrouble", {"S18"}},
         {Mutant::IgnoreVolumes, "IgnoreVolumes", {"S19"}},
-        {Mutant::MakeMissing, "MakeMissing", {"S19"}},
+        in_scenario("shares", Mutant::MakeMissing, "MakeMissing", {"S19"}),
         {Mutant::PermitAnything, "PermitAnything", {"S40"}},
         {Mutant::AnswerForTheDead, "AnswerForTheDead", {"S42"}},
         {Mutant::LeaveOrphans, "LeaveOrphans", {"L12"}},

@@ -46,6 +46,13 @@ public:
             set_mode(host, placement::NodeMode::Open);
             settle();
         }
+        // Unlike a share, an external volume must be on a node already, and is never created (S19).
+        auto external = job_with_share(0);
+        external.name = "external";
+        external.container.mounts = {
+            {.source = "absent", .target = "/data", .shared = true, .external = true}};
+        workload().submit(0, external);
+        cluster().run_for(std::chrono::seconds{10});
         return finish();
     }
 
