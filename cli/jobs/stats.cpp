@@ -138,9 +138,8 @@ std::vector<Json> measure_containers(Context& context, const std::vector<std::st
             all.push_back(std::move(container));
         }
     }
-    std::sort(all.begin(), all.end(), [](const Json& a, const Json& b) {
-        return std::pair{text_at(a, "job"), count_at(a, "index")} <
-               std::pair{text_at(b, "job"), count_at(b, "index")};
+    std::ranges::sort(all, {}, [](const Json& one) {
+        return std::pair{text_at(one, "job"), count_at(one, "index")};
     });
     return all;
 }
