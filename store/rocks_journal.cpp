@@ -207,15 +207,26 @@ public:
 
 private:
     Result<void> open_files() {
+        // Open() would write and parse its file of options again for each family that it creates.
+        std::error_code error;
+        const bool is_new = !fs::exists(path_ + "/CURRENT", error) && !error;
         std::vector<rocksdb::ColumnFamilyDescriptor> wanted{
             {rocksdb::kDefaultColumnFamilyName, {}}};
+        std::vector<rocksdb::ColumnFamilyDescriptor> missing;
         for (const char* name : kFamilies) {
-            wanted.emplace_back(name, rocksdb::ColumnFamilyOptions{options()});
+            (is_new ? missing : wanted).emplace_back(name, rocksdb::ColumnFamilyOptions{options()});
         }
         rocksdb::DB* db = nullptr;
-        const auto status = rocksdb::DB::Open(options(ear_), path_, wanted, &families_, &db);
+        auto status = rocksdb::DB::Open(options(ear_), path_, wanted, &families_, &db);
         if (!status.ok()) return fail(describe(path_, status));
         db_.reset(db);
+        std::vector<rocksdb::ColumnFamilyHandle*> created;
+        if (is_new) status = db_->CreateColumnFamilies(missing, &created);
+        families_.insert(families_.end(), created.begin(), created.end());
+        if (!status.ok()) {
+            close_files();
+            return fail(describe(path_, status));
+        }
         wiper_ = std::make_unique<RocksWiper>(*db_, families_, wipe_after_);
         return {};
     }
