@@ -51,7 +51,12 @@ std::string global_section(const Settings& settings, const NodeSetup& setup, boo
     out.add("mworker-max-reloads 50");  // Old workers keep the streams that are still open.
     out.add("expose-experimental-directives");
     out.add("stats socket unix@", kAdminSocket, " mode 600 level admin expose-fd listeners");
+    // A master that release 0.3.0 has started lacks the pipe.
+    out.add(".if defined(", kLogPipeVariable, ")");
+    out.add("log fd@3 len 4000 format raw daemon");  // A pipe takes up to 4,096 bytes atomically.
+    out.add(".else");
     out.add("log unix@", kLogSocket, " len 4096 format raw daemon");
+    out.add(".endif");
     out.add("httpclient.ssl.verify none");  // It calls only a local socket, and needs no CAs.
     out.add("ssl-default-bind-options ssl-min-ver TLSv1.2");
     if (!uses_lua) return out.text();

@@ -15,6 +15,8 @@ namespace shoal::gateway {
 // The sockets, relative to HAProxy's directory. Its workers can use only those in "open".
 inline constexpr const char* kAdminSocket = "admin.sock";
 inline constexpr const char* kLogSocket = "open/log.sock";
+// It is set if the master has inherited the pipe for the access log as descriptor 3.
+inline constexpr const char* kLogPipeVariable = "SHOAL_LOG_PIPE";
 inline constexpr const char* kLoginSocket = "open/login.sock";
 inline constexpr const char* kApiSocket = "open/api.sock";
 // The login socket gets the client's Authorization header under this name.

@@ -21,30 +21,34 @@ constexpr const char* kForwardingRules = R"(
     http-request del-header x-forwarded -m beg
     http-request del-header x_forwarded -m beg
     http-request del-header x_real_ip
-    http-request set-header x-forwarded-for %[var(txn.client)]
+    http-request add-header x-forwarded-for %[var(txn.client)]
     http-request set-header x-real-ip %[var(txn.client)]
-    http-request set-header x-forwarded-proto %[var(txn.scheme)]
-    http-request set-header x-forwarded-host %[req.fhdr(host)]
+    http-request add-header x-forwarded-proto %[var(txn.scheme)]
+    http-request add-header x-forwarded-host %[req.fhdr(host)]
     http-request set-header x-forwarded-host %[var(txn.forwarded_host)] if { var(txn.forwarded_host) -m found }
     http-request set-header x-forwarded-port %[var(txn.forwarded_port)] if { var(txn.forwarded_port) -m found }
 )";
 
 // These rules give each path one spelling in txn.path. Otherwise "/x/../admin" or "/admin;x" would
 // pass the guards of "/admin". The replica gets the query and "/./" unchanged, because they may be
-// signed. HAProxy would decode the query too, so it is taken off meanwhile.
+// signed. HAProxy would decode the query too, so it is taken off meanwhile. Most paths have
+// only one spelling, and skip these rules.
 constexpr const char* kNormalizingRules = R"cfg(
+    acl unusual var(req.unusual) -m found
     acl encoded var(req.encoded) -m found
     http-request set-var-fmt(req.query) ?%[query] if { query -m found }
-    http-request set-var(req.encoded) bool(1) if { path -i -m reg '%(2[de]|[3-7])' }
+    http-request set-var(req.unusual) bool(1) if { path -m sub % ; /. // }
+    http-request set-var(txn.path) path,bytes(0,1024) if !unusual
+    http-request set-var(req.encoded) bool(1) if unusual { path -i -m reg '%(2[de]|[3-7])' }
     http-request set-pathq %[path] if encoded
     http-request normalize-uri percent-decode-unreserved strict if encoded
     http-request set-pathq %[path]%[var(req.query)] if encoded
-    http-request normalize-uri path-strip-dot if { path -m sub /.. }
-    http-request normalize-uri path-strip-dotdot full
-    http-request set-var(req.path) 'path,regsub("(/[.])+(/|$)",/,g)'
-    http-request set-var(txn.path) 'var(req.path),regsub(";[^/]*",,g),url_dec,regsub(/+,/,g),bytes(0,1024)'
+    http-request normalize-uri path-strip-dot if unusual { path -m sub /.. }
+    http-request normalize-uri path-strip-dotdot full if unusual
+    http-request set-var(req.path) 'path,regsub("(/[.])+(/|$)",/,g)' if unusual
+    http-request set-var(txn.path) 'var(req.path),regsub(";[^/]*",,g),url_dec,regsub(/+,/,g),bytes(0,1024)' if unusual
     http-request deny deny_status 400 unless { var(txn.path) -m found }
-    http-request deny deny_status 400 if { var(req.path),url_dec -m reg '/\.\.?(/|;|$)' } || { path -m sub %00 }
+    http-request deny deny_status 400 if unusual { var(req.path),url_dec -m reg '/\.\.?(/|;|$)' } || unusual { path -m sub %00 }
 )cfg";
 
 // The order is the host itself, N.HOST, *.HOST, and any host. See match_key().
@@ -95,7 +99,7 @@ void add_listeners(const Settings& settings, const NodeSetup& setup, Lines& out)
 void find_client(const Settings& settings, Lines& out) {
     out.add("acl relayed so_name -m str relay");
     out.add("acl trusted so_name -m str relay");
-    out.add("acl trusted src -f trusted.acl");
+    if (!settings.trusted.empty()) out.add("acl trusted src -f trusted.acl");
     out.request("set-var(txn.client) src");
     std::string condition = "trusted";
     for (std::uint64_t hop = 1; hop <= (settings.trusted.empty() ? 1 : kProxiesMax); ++hop) {

@@ -33,8 +33,8 @@ std::vector<char*> c_strings(const std::vector<std::string>& texts) {
     return out;
 }
 
-void isolate(posix_spawn_file_actions_t& actions, posix_spawnattr_t& attributes) {
-    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+void isolate(posix_spawn_file_actions_t& actions, posix_spawnattr_t& attributes, int first_closed) {
+    ::posix_spawn_file_actions_addclosefrom_np(&actions, first_closed);
     sigset_t signals{};
     sigemptyset(&signals);
     ::posix_spawnattr_setsigmask(&attributes, &signals);
@@ -66,7 +66,8 @@ int spawn(const ProcessOptions& options, int child_end, pid_t& pid) {
         }
         ++stream;
     }
-    if (options.isolated) isolate(actions, attributes);
+    if (options.extra >= 0) ::posix_spawn_file_actions_adddup2(&actions, options.extra, stream++);
+    if (options.isolated) isolate(actions, attributes, stream);
     char* const* settings = options.environment ? environment.data() : environ;
     const int error = options.path.empty() ? ::posix_spawnp(&pid, arguments[0], &actions,
                                                             &attributes, arguments.data(), settings)

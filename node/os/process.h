@@ -57,6 +57,7 @@ struct ProcessOptions {
     int errors = kInherit;
     // The child inherits no other descriptor, and no blocked or ignored signal.
     bool isolated = false;
+    int extra = -1;  // The child gets this descriptor as number 3, even if it is isolated.
 };
 
 struct ExitStatus {

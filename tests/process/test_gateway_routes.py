@@ -174,6 +174,17 @@ class Routes(GatewayTest):
         self.assertIn('shoal_gateway_requests_total{route="other.test",code="200"} 1\n', metrics)
         self.assertEqual(promtool("check", "metrics", stdin=metrics.encode()).count("shoal_gateway"), 0)
 
+    def test_requests_are_counted_while_the_agent_is_busy(self):
+        self.route({"host": "shop.test"})
+        self.route({"host": "shop.test"}, {"host": "fixed.test", "respond": {"status": 204}})  # HAProxy is reloaded.
+        self.first.process.send_signal(signal.SIGSTOP)
+        try:
+            self.assertEqual({self.status("fixed.test") for _ in range(600)}, {204})
+        finally:
+            self.first.process.send_signal(signal.SIGCONT)
+        line = 'shoal_gateway_requests_total{route="fixed.test",code="204"} 600\n'
+        self.until(lambda: line in self.metrics(self.first), "all requests are counted")
+
     def test_conflicts_name_both_parties(self):
         self.route({"host": "shop.test"})
         self.assertIn("job shop/web has this route",

@@ -108,6 +108,15 @@ Result<void> Directory::write(const shoal::gateway::Files& files,
     return {};
 }
 
+os::Descriptor Directory::open_log_pipe() const {
+    constexpr int kCapacity = 1024 * 1024;
+    const auto path = path_of("log.pipe");
+    (void)::mkfifo(path.c_str(), 0600);
+    os::Descriptor pipe{::open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC)};
+    if (pipe.open()) (void)::fcntl(pipe.get(), F_SETPIPE_SZ, kCapacity);
+    return pipe;
+}
+
 void Directory::remove_socket(const std::string& name) const {
     ::unlink(path_of(name).c_str());
 }

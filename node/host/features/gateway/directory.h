@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/gateway/render.h"
+#include "node/os/descriptor.h"
 
 #include <optional>
 #include <string>
@@ -36,6 +37,10 @@ public:
     // `written` is updated.
     [[nodiscard]] Result<void> write(const shoal::gateway::Files& files,
                                      shoal::gateway::Files& written) const;
+
+    // Opens the named pipe of the access log for reading and writing, and creates it if necessary.
+    // The descriptor is not open after a failure.
+    [[nodiscard]] os::Descriptor open_log_pipe() const;
 
     void remove_socket(const std::string& name) const;
     void remove() const;

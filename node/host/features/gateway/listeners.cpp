@@ -1,6 +1,7 @@
 #include "node/host/features/gateway/listeners.h"
 
 #include "node/host/features/gateway/credentials.h"
+#include "node/host/sys/files.h"
 
 #include <array>
 
@@ -46,6 +47,12 @@ Result<void> Listeners::open() {
     if (!error) socket.non_blocking(true, error);
     if (error) return fail(Errc::Io, directory_.path_of(kLogSocket) + ": " + error.message());
     if (done = directory_.share(kLogSocket, setup_.user); !done) return done;
+    auto pipe = directory_.open_log_pipe();
+    if (!pipe.open()) return fail(io_error("opening the access log in", directory_.path()));
+    log_pipe_ = std::make_shared<LogPipe>(loop_, std::move(pipe), [this](std::string_view line) {
+        log_.add(line, member_.clock().wall());
+    });
+    log_pipe_->begin();
     log_socket_ = std::move(socket);
     read_log();
     return {};

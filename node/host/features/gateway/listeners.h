@@ -4,6 +4,7 @@
 
 #include "node/gateway/access_log.h"
 #include "node/host/features/gateway/directory.h"
+#include "node/host/features/gateway/log_pipe.h"
 #include "node/host/features/gateway/snapshot.h"
 #include "node/host/http/server.h"
 
@@ -48,7 +49,8 @@ private:
     shoal::gateway::NodeSetup setup_;
     std::shared_ptr<const Snapshot> snapshot_;
     shoal::gateway::AccessLog log_;
-    asio::local::datagram_protocol::socket log_socket_;
+    asio::local::datagram_protocol::socket log_socket_;  // for a master without the pipe
+    std::shared_ptr<LogPipe> log_pipe_;
     std::unique_ptr<http::HttpServer> logins_;
     std::unique_ptr<http::HttpServer> api_;
     std::size_t logins_waiting_ = 0;

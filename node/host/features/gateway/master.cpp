@@ -75,15 +75,17 @@ struct ProgramOutput {
 
 // The program is looked for in PATH, and then in /usr/sbin. It gets no other variable of the agent
 // than those that find it and its libraries.
-Result<ProgramOutput> run_system_program(std::vector<std::string> arguments) {
+Result<ProgramOutput> run_system_program(std::vector<std::string> arguments,
+                                         const os::Descriptor& log_pipe = {}) {
     // By default, glibc returns HAProxy's large buffers to the kernel after each burst of requests.
     os::Environment environment{{"MALLOC_TRIM_THRESHOLD_", "8388608"}};
     for (const char* name : {"PATH", "LD_LIBRARY_PATH"}) {
         if (const char* value = std::getenv(name)) environment[name] = value;
     }
+    if (log_pipe.open()) environment[shoal::gateway::kLogPipeVariable] = "1";
     const os::MemoryFile output;
     os::ProcessOptions options{std::move(arguments), {},           environment, os::kDiscard,
-                               output.get(),         output.get(), true};
+                               output.get(),         output.get(), true,        log_pipe.get()};
     auto process = os::Process::start(options);
     if (!process) {
         options.arguments.front().insert(0, "/usr/sbin/");
@@ -119,7 +121,7 @@ Result<void> Master::run(const std::vector<std::string>& arguments) const {
     std::vector<std::string> all{"haproxy", "-C", directory_.path(), "-f",
                                  shoal::gateway::kConfigFile};
     all.insert(all.end(), arguments.begin(), arguments.end());
-    const auto ran = run_system_program(std::move(all));
+    const auto ran = run_system_program(std::move(all), directory_.open_log_pipe());
     if (!ran) return fail(Errc::NotFound, "HAProxy is not installed; install the package haproxy");
     if (!ran->failed) return {};
     return fail(Errc::Refused, "HAProxy reports: " + first_alert(ran->text));
