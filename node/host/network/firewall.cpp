@@ -2,6 +2,7 @@
 
 #include "node/host/network/netlink/files.h"
 #include "node/host/network/netlink/nft.h"
+#include "node/host/network/rules/table_patch.h"
 
 #include <algorithm>
 #include <iterator>
@@ -48,20 +49,38 @@ bool has_legacy_filter() {
     return tables && tables->find("filter") != std::string::npos;
 }
 
+// Whether no other program has changed any table since a check found nothing wrong.
+bool Firewall::is_intact() const {
+    return good_generation_ && nft_generation() == *good_generation_;
+}
+
+// A transaction advances the generation by one, so this node's own changes need no check.
+Result<void> Firewall::apply(const std::string& text) {
+    const auto before = is_intact() ? good_generation_ : std::nullopt;
+    auto applied = nft_apply(text);
+    if (applied && before) good_generation_ = *before + 1;
+    if (!applied || !is_intact()) good_generation_.reset();
+    return applied;
+}
+
 Result<void> Firewall::install(const std::vector<Mapping>& all) {
-    return nft_apply(table_text(names_, premises_, all, members_));
+    return apply(table_text(names_, premises_, all, members_));
 }
 
 Result<void> Firewall::set_members(std::vector<Ipv4> members, const std::vector<Mapping>& all) {
     if (members == members_) return {};
     members_ = std::move(members);
-    if (nft_apply(members_text(names_, members_))) return {};
+    if (apply(members_text(names_, members_))) return {};
     return install(all);
 }
 
 Result<void> Firewall::set_services(std::string text) {
-    if (auto applied = nft_apply(text); !applied) return applied;
+    const bool is_patched = !services_.empty() && is_intact() &&
+                            apply(table_patch(names_.services, services_, text)) && is_intact();
+    if (auto applied = is_patched ? Result<void>{} : apply(text); !applied) return applied;
     services_ = std::move(text);
+    services_listed_.clear();
+    if (is_patched) return {};
     auto listed = list_services(names_);
     if (!listed) return fail(listed.error());
     services_listed_ = std::move(*listed);
@@ -80,12 +99,12 @@ Result<void> Firewall::set_policy(bool drop) {
 }
 
 Result<void> Firewall::publish(const std::vector<Mapping>& fresh, const std::vector<Mapping>& all) {
-    if (fresh.empty() || (!has_range(fresh) && nft_apply(add_text(names_, fresh)))) return {};
+    if (fresh.empty() || (!has_range(fresh) && apply(add_text(names_, fresh)))) return {};
     return install(all);
 }
 
 Result<void> Firewall::withdraw(const std::vector<Mapping>& gone, const std::vector<Mapping>& all) {
-    if (gone.empty() || (!has_range(gone) && nft_apply(delete_text(names_, gone)))) return {};
+    if (gone.empty() || (!has_range(gone) && apply(delete_text(names_, gone)))) return {};
     return install(all);
 }
 
@@ -135,14 +154,17 @@ Result<void> Firewall::check_table(bool there, const std::vector<Mapping>& all,
 // The table belongs to shoal alone, so comparing it with what was written is enough.
 Result<void> Firewall::check_services(bool there, std::vector<std::string>& restored) {
     if (services_.empty()) return {};
-    if (there) {
-        const auto listed = list_services(names_);
-        if (!listed && listed.error().code != Errc::NotFound) return fail(listed.error());
-        if (listed && *listed == services_listed_) return {};
+    const auto listed = there ? list_services(names_) : fail(Errc::NotFound, "");
+    if (!listed && listed.error().code != Errc::NotFound) return fail(listed.error());
+    if (listed && *listed == services_listed_) return {};
+    // A patched table has no listing to compare with, until it has been replaced.
+    const bool was_patched = services_listed_.empty();
+    auto set = set_services(services_);
+    if (!listed || !was_patched || !has_same_objects(*listed, services_listed_)) {
+        restored.push_back("nft table ip " + names_.services +
+                           (there ? " had been changed" : " was missing"));
     }
-    restored.push_back("nft table ip " + names_.services +
-                       (there ? " had been changed" : " was missing"));
-    return set_services(services_);
+    return set;
 }
 
 Result<void> Firewall::check_foreign(const std::vector<ForeignChain>& chains,

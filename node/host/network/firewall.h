@@ -42,7 +42,7 @@ public:
     void keep_policy(bool drop) { drops_ = drop; }
 
     // Restores what others removed and says what that was. Costs microseconds as long as nobody
-    // changed any table since the last check that found nothing.
+    // else has changed any table since the last check that found nothing.
     [[nodiscard]] Result<std::vector<std::string>> check(std::vector<Mapping> all);
 
     // What may drop our packets and is not ours to change; as of the last check.
@@ -52,6 +52,8 @@ public:
     [[nodiscard]] static Result<std::vector<std::string>> clear(const Names& names);
 
 private:
+    [[nodiscard]] bool is_intact() const;
+    [[nodiscard]] Result<void> apply(const std::string& text);
     [[nodiscard]] Result<void> check_table(bool there, const std::vector<Mapping>& all,
                                            std::vector<std::string>& restored);
     [[nodiscard]] Result<void> check_foreign(const std::vector<ForeignChain>& chains,
@@ -65,8 +67,8 @@ private:
     Premises premises_;
     std::vector<Ipv4> members_;
     std::string services_;                          // as it was set; empty: not yet, by this run
-    std::string services_listed_;                   // how nft lists that
-    std::optional<std::uint32_t> good_generation_;  // of the tables when a check found nothing
+    std::string services_listed_;                   // how nft lists that; empty after a patch
+    std::optional<std::uint32_t> good_generation_;  // of the tables when they were last intact
     std::vector<std::string> notices_;
     bool drops_ = false;  // what is forwarded for others, by our policy
 };

@@ -33,6 +33,7 @@ std::uint32_t number_of(const Json& json, const char* key, std::uint64_t unit) {
 
 // The JSON that we left in a runtime spec under this name; null if there is none.
 Json annotation_in(std::string_view spec, const char* name) {
+    if (spec.find(name) == std::string_view::npos) return nullptr;  // Parsing takes much longer.
     const auto json = Json::parse(spec, nullptr, false);
     if (!json.is_object()) return nullptr;
     const auto annotations = json.find("annotations");

@@ -20,6 +20,17 @@ Replica at_neighbour(std::uint16_t port, std::uint16_t host_port) {
     return {{}, ip(kNeighbourAddress), {{Protocol::Tcp, port, host_port}}};
 }
 
+// The sets and chains of a table, which nft lists in the order of their creation.
+std::set<std::string> blocks_of(const std::string& listing) {
+    std::set<std::string> out;
+    for (auto at = listing.find("\n\t"); at != std::string::npos;) {
+        const auto end = listing.find("\n\t}", at);
+        out.insert(listing.substr(at, end - at));
+        at = listing.find("\n\t", end + 1);
+    }
+    return out;
+}
+
 class Services : public World {
 protected:
     void SetUp() override {
@@ -209,6 +220,43 @@ TEST_F(Services, APortForMembersAnswersNodesAndSiblingsAlone) {
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "refused");
 }
 
+TEST_F(Services, PatchesLeadToTheSameTableAsAReplacement) {
+    const auto table_handle = [] {
+        const auto listing = run(kHost, "nft -a list table ip shoal_7f3a91c2_services");
+        return listing.substr(0, listing.find('\n'));
+    };
+    const Project blog{"blog", {"blog"}, {{"db", {at_neighbour(80, 8080), here("blog")}}}};
+    const Project shop{"shop", {"web"}, {{"api", {here("web")}}}};
+    const std::vector<std::vector<Project>> steps{{blog, shop}, {shop}, {blog}, {}, {shop}};
+    ASSERT_TRUE(network_->serve({shop}, {}));
+    (void)attached(*network_, "web", {});
+    (void)attached(*network_, "blog", {});
+    std::uint32_t floating = ip("198.51.100.1").value;
+    for (const auto& projects : steps) {
+        EXPECT_THAT(network_->watch().restored, IsEmpty());
+        const auto handle = table_handle();
+        ASSERT_TRUE(network_->serve(projects, {}, {.floating = {Ipv4{floating++}}}));
+        EXPECT_EQ(table_handle(), handle) << "the table was replaced";
+        // Another program's change makes the watch compare the table with a replacement.
+        nft("add table ip other" + std::to_string(floating));
+        EXPECT_THAT(network_->watch().restored, IsEmpty());
+    }
+}
+
+TEST_F(Services, AStrangersChangeOfAPatchedTableIsRestored) {
+    serve({"web", "api-0"}, {here("api-0")});
+    EXPECT_THAT(network_->watch().restored, IsEmpty());
+    const auto web = attached(*network_, "web", {});
+    const auto replica = attached(*network_, "api-0", {});
+    const Server server{replica.namespace_path, "0.0.0.0", 80, "api"};
+    nft("flush map ip shoal_7f3a91c2_services ways");
+    EXPECT_THAT(network_->watch().restored, ElementsAre(HasSubstr("had been changed")));
+    EXPECT_THAT(network_->watch().restored, IsEmpty());
+    nft("flush map ip shoal_7f3a91c2_services ways");
+    serve({"web", "api-0"}, {here("api-0")}, {ip(kNeighbourAddress)});
+    EXPECT_THAT(fetch(web.namespace_path, api(), 80), StartsWith("api for"));
+}
+
 TEST_F(Services, WhatAStrangerFlushesOrChangesIsRestored) {
     serve({"web", "api-0"}, {here("api-0")}, {ip(kNeighbourAddress)});
     const auto web = attached(*network_, "web", {});
@@ -250,7 +298,7 @@ TEST_F(Services, AddressesAndRulesOutliveARestart) {
                 StartsWith("api for"));
     serve({"web", "api-0"}, {here("api-0")}, {ip(kNeighbourAddress)});
     EXPECT_EQ(api(), address);
-    EXPECT_EQ(run(kHost, table), before);
+    EXPECT_EQ(blocks_of(run(kHost, table)), blocks_of(before));
     ASSERT_TRUE(network_->serve({}, {}));
     EXPECT_EQ(api(), "no address");
 }

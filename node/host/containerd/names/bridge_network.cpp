@@ -187,6 +187,7 @@ public:
     void detach(const placement::ContainerId& id) {
         work([this, id, name = name_of(id)] {
             here_.erase(id);
+            files_.note_address_change(id.slot.job);
             files_.remove(name);
             if (const auto gone = network_->detach(name); !gone) {
                 tell_("the network of " + name +
@@ -237,9 +238,11 @@ private:
             news = std::exchange(waiting_, std::nullopt);
         }
         if (!news) return;
-        services_ = std::move(news);
+        const auto before = std::exchange(services_, std::move(news));
         leave_lost_subnet();
         apply_services();
+        if (!before) return refresh_names();
+        files_.refresh_changed(here_, *before, known(*services_));
     }
 
     // Comes before the shared ports are bound, which may be among the ports that this frees.
@@ -261,7 +264,6 @@ private:
             network_->serve(projects_of(*services_, name), members_of(*services_), around);
         // The network tries again at every watch.
         if (!served) tell_("some services cannot be reached by name: " + served.error().detail);
-        refresh_names();
     }
 
     [[nodiscard]] NameFiles::Known known(const ServiceTable& services) const {
@@ -326,6 +328,7 @@ private:
             attachment = std::move(*attached);
         }
         here_.insert(replica);
+        files_.note_address_change(replica.slot.job);
         const ServiceTable none;
         return files_.make(request, *attachment, known(services_ ? *services_ : none));
     }

@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/host/containerd/mounts/own_files.h"
 #include "node/host/containerd/names/peer_names.h"
+#include "node/host/containerd/names/stale_names.h"
 #include "node/host/network/hosts_file.h"
 #include "node/host/network/name_sockets.h"
 #include "node/host/network/netlink/files.h"
@@ -125,7 +126,10 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
     const auto hosts =
         network::refresh_hosts(folder_ + "/" + container + "/hosts", names.services, callers);
     // There is no file where the container shares the host's network.
-    if (!hosts && hosts.error().code != Errc::NotFound) tell_(hosts.error().detail);
+    if (!hosts && hosts.error().code != Errc::NotFound) {
+        tell_(hosts.error().detail);
+        readdressed_.insert(id.slot.job);  // The next change tries again.
+    }
     if (adopted_.erase(container) > 0) serve_again(container, known.network);
     names_.tell(container,
                 {.hosts = hosts ? *hosts : network::with_services({}, names.services, callers),
@@ -133,6 +137,16 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
                  .project = lower(job::project_of(id.slot.job)),
                  .walled_in = std::ranges::count(known.services.internal, id) > 0,
                  .reserved = std::move(names.reserved)});
+}
+
+void NameFiles::refresh_changed(const std::set<placement::ContainerId>& containers,
+                                const ServiceTable& before, const Known& known) {
+    const auto old_addresses = std::exchange(addresses_, known.network.virtual_addresses());
+    const auto jobs = jobs_with_stale_names({before, old_addresses}, {known.services, addresses_},
+                                            std::exchange(readdressed_, {}));
+    for (const auto& id : containers) {
+        if (!jobs || jobs->contains(id.slot.job)) refresh(id, known);
+    }
 }
 
 bool NameFiles::asks_name_server(const std::string& container) const {

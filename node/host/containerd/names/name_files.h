@@ -37,6 +37,13 @@ public:
                                             const network::Attachment& attachment,
                                             const Known& known);
     void refresh(const placement::ContainerId& id, const Known& known);
+    // Refreshes those of the containers whose names may differ from what they were with `before`.
+    void refresh_changed(const std::set<placement::ContainerId>& containers,
+                         const ServiceTable& before, const Known& known);
+
+    // A container of this job has got or lost its address.
+    void note_address_change(const std::string& job) { readdressed_.insert(job); }
+
     void remove(const std::string& container);
 
     // After a restart: removes what containers had that no longer run. The name server of the
@@ -59,7 +66,9 @@ private:
     std::string folder_;
     ContainerNames names_;
     Tell tell_;
-    std::set<std::string> adopted_;  // and not served yet
+    std::set<std::string> readdressed_;  // jobs, since the last refresh_changed()
+    agent::VirtualAddresses addresses_;  // at the last refresh_changed()
+    std::set<std::string> adopted_;      // and not served yet
     // What /etc/hosts has to list without the name server, for containers where that is more.
     std::map<std::string, HostsFile> without_server_;
 };

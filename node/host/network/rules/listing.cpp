@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 namespace shoal::network {
 namespace {
@@ -208,6 +209,18 @@ std::vector<std::string> differences(const TableListing& found,
     }
     if (found.members != members) out.emplace_back("the list of cluster nodes had been changed");
     return out;
+}
+
+bool has_same_objects(std::string_view one, std::string_view other) {
+    const auto objects_in = [](std::string_view text) {
+        std::multiset<std::string> out;
+        (void)walk(text, [&](const std::string& kind, json object) {
+            object.erase("handle");
+            out.insert(kind + object.dump());
+        });
+        return out;
+    };
+    return objects_in(one) == objects_in(other);
 }
 
 }  // namespace shoal::network

@@ -52,4 +52,7 @@ struct TaggedRules {
                                                    const std::vector<Ipv4>& members,
                                                    const Premises& premises = {});
 
+// Whether two listings have the same objects, whatever their handles and their order.
+[[nodiscard]] bool has_same_objects(std::string_view one, std::string_view other);
+
 }  // namespace shoal::network

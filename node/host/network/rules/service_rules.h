@@ -1,7 +1,7 @@
 // The text of the table that follows the cluster: where services and shared ports lead, and which
 // container reaches which. Pure, and one transaction as all texts here.
 //
-// A table of its own, so that it is replaced as a whole whenever a replica comes or goes, and stays
+// A table of its own, so that it can be replaced as a whole (see also table_patch.h), and stays
 // as it is while the agent restarts. Connections do not notice: the kernel asks once for each.
 #pragma once
 
