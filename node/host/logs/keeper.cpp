@@ -1,6 +1,7 @@
 #include "node/host/logs/keeper.h"
 
 #include "node/host/logs/attachment.h"
+#include "node/host/logs/folder_watch.h"
 #include "node/host/logs/layout.h"
 #include "node/host/logs/log_stream.h"
 #include "node/host/sys/contain.h"
@@ -27,19 +28,26 @@ public:
     std::atomic<bool> ending = false;
     Containers live{};
 
-    // Also looks at the containers that have just ended: their last output came after the last
-    // look.
+    // Containers that have just ended are due too: their last output came after the last look.
+    void take(const LiveNews& news) {
+        due_.merge(take_news(live, news));
+        due_.insert(news.containers.begin(), news.containers.end());
+    }
+
     void note() {
-        Containers all = live;
-        all.insert(noted_.begin(), noted_.end());
-        for (const auto& id : all) {
-            if (ending) return;
-            note(id);
-        }
-        std::erase_if(seen_, [&](const auto& one) { return !live.contains(one.first.first); });
+        // A user has only 128 inotify instances by default, and a few files are cheap to check.
+        constexpr std::size_t kPolledMax = 16;
+        watch_.take_changes(due_);
+        std::erase_if(due_, [&](const placement::ContainerId& id) {
+            if (ending) return false;
+            const bool is_watched =
+                live.size() > kPolledMax && watch_.watch(id, folder_of(birth_.root, id));
+            const bool was_full = note(id);
+            if (live.contains(id)) return is_watched && !was_full;
+            forget(id);
+            return true;
+        });
         std::erase_if(readers_, [&](const auto& one) { return !live.contains(one.first); });
-        std::erase_if(idle_, [&](const auto& one) { return !live.contains(one.first); });
-        noted_ = live;
     }
 
     // After a restart of the agent, what was written meanwhile.
@@ -47,6 +55,7 @@ public:
         for (const auto& id : all_containers(birth_.root)) {
             if (ending) return;
             note(id);
+            forget(id);
         }
     }
 
@@ -134,26 +143,37 @@ private:
         return reader.received.at(stream);
     }
 
-    void note(const placement::ContainerId& id) {
+    void forget(const placement::ContainerId& id) {
+        watch_.forget(id);
+        seen_.erase(id);
+        idle_.erase(id);
+    }
+
+    // Returns whether a file was too large. Its rotation may have to wait for a reader.
+    bool note(const placement::ContainerId& id) {
+        bool was_full = false;
         const auto folder = folder_of(birth_.root, id);
         for (std::size_t stream = 0; stream < kStreams.size(); ++stream) {
             const auto path = folder + kStreams[stream];
             const Look now = look_at(path);
             if (now.size < 0) continue;
-            auto& before = seen_[{id, stream}];
+            auto& before = seen_[id].at(stream);
             const bool is_full = static_cast<std::uint64_t>(now.size) > birth_.generation_max;
             if (now == before && !is_full) continue;
             before = now;
+            was_full |= is_full;
             LogStream{path}.tend(birth_.generation_max,
                                  is_full ? unread(id, stream) : std::nullopt);
         }
+        return was_full;
     }
 
     Birth birth_;
     std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
     AgeLimit age_limit_{};
-    Containers noted_{};
-    std::map<std::pair<placement::ContainerId, std::size_t>, Look> seen_{};
+    Containers due_{};  // Every other live container has a watch.
+    FolderWatch watch_{};
+    std::map<placement::ContainerId, std::array<Look, 2>> seen_{};
     std::map<placement::ContainerId, Reader> readers_{};
     std::map<placement::ContainerId, Idle> idle_{};
 };
@@ -180,7 +200,7 @@ void Keeper::arm() {
 
 void Keeper::pass_news() {
     asio::post(thread_, [work = work_, news = birth_.live()] {
-        contain("listing containers", [&] { take_news(work->live, news); });
+        contain("listing containers", [&] { work->take(news); });
     });
 }
 

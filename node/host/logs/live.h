@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace shoal::host::logs {
 
@@ -41,18 +42,18 @@ struct LiveNews {
     return out;
 }
 
-inline void take_news(Containers& live, const LiveNews& news) {
-    if (!news.jobs) {
-        live = news.containers;
-        return;
-    }
+// Returns the containers that the news replaces.
+inline Containers take_news(Containers& live, const LiveNews& news) {
+    if (!news.jobs) return std::exchange(live, news.containers);
+    Containers replaced;
     for (const auto& job : *news.jobs) {
         auto at = live.lower_bound({{job, 0}, 0});
         while (at != live.end() && at->slot.job == job) {
-            at = live.erase(at);
+            replaced.insert(live.extract(at++));
         }
     }
     live.insert(news.containers.begin(), news.containers.end());
+    return replaced;
 }
 
 }  // namespace shoal::host::logs

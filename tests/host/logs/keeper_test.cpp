@@ -20,13 +20,19 @@ protected:
     void start(std::chrono::milliseconds reader_timeout = 1h) {
         keeper_ = std::make_unique<Keeper>(
             loop_, Keeper::Birth{.root = folder_.root(),
-                                 .live = [this] { return LiveNews{.containers = live_}; },
+                                 .live = [this] { return news(); },
                                  .wall_ms = [this] { return now_ms_; },
                                  .note_every = 5ms,
                                  .sweep_every = 5ms,
                                  .generation_max = 10,
                                  .keeping = {.age_max_ms = 60'000, .startup_ms = 0},
                                  .reader_timeout = reader_timeout});
+    }
+
+    LiveNews news() {
+        ++looks_;
+        if (std::exchange(told_, live_) != live_) return {.containers = live_};
+        return {.jobs = std::set<std::string>{}};
     }
 
     // The deadline only bounds a failure.
@@ -51,6 +57,8 @@ protected:
     asio::io_context loop_;
     asio::executor_work_guard<asio::io_context::executor_type> work_{loop_.get_executor()};
     Containers live_{};
+    Containers told_{};
+    int looks_ = 0;
     std::int64_t now_ms_ = 1'700'000'000'000;
     std::unique_ptr<Keeper> keeper_;
 };
@@ -67,6 +75,20 @@ TEST_F(KeeperTest, NotesWhatLiveContainersWriteAndKeepsItSmall) {
     ASSERT_EQ(page.lines.size(), 1U);
     EXPECT_EQ(page.lines[0].text, "0123456789abc");
     EXPECT_TRUE(page.containers.at(0).live);
+}
+
+TEST_F(KeeperTest, NoticesEachWriteAmongManySilentContainers) {
+    for (std::uint32_t slot = 0; slot < 30; ++slot) {
+        live_.insert(container(slot));
+        if (slot != 29) folder_.write(container(slot), "x");
+    }
+    start();
+    for (const std::uint32_t slot : {7U, 7U, 29U, 29U}) {
+        ASSERT_TRUE(comes_true([this, quiet = looks_ + 4] { return looks_ >= quiet; }));
+        folder_.write(container(slot), "0123456789abc\n");
+        const auto path = folder_.path(container(slot));
+        EXPECT_TRUE(comes_true([&] { return std::filesystem::file_size(path) == 0; })) << slot;
+    }
 }
 
 TEST_F(KeeperTest, StopsKeepingOutputForAReaderThatStaysAway) {
