@@ -117,10 +117,13 @@ std::uint64_t Copier::rate(const std::string& image) const {
 }
 
 void Copier::look() {
+    const std::array state{cluster_.store().map_fingerprint(), cluster_.store().logs_fingerprint(),
+                           cluster_.view().roster_version};
+    if (std::exchange(state_, state) == state && alone_since_.empty()) return;
     const auto now = steady_clock::now();
     std::map<std::string, Moment> since;
     std::string due;
-    for (const auto& image : images_of_jobs(cluster_)) {
+    for (const auto& image : of_jobs_.update(cluster_)) {
         const auto turn = turn_of_ours(cluster_, image);
         if (!turn) continue;
         const auto known = alone_since_.find(image);
@@ -145,7 +148,7 @@ void Copier::copy(const std::string& image) {
             if (weak.expired()) return;
             copying_.clear();
             if (!how) {
-                alone_since_.erase(image);  // Others have their turn meanwhile.
+                alone_since_[image] = steady_clock::now();  // Others have their turn meanwhile.
                 return world_.log("cannot copy image " + image + ": " + how.error().detail);
             }
             world_.log("fetched a second copy of image " + image + ", which only one node had");

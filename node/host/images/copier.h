@@ -1,12 +1,14 @@
 // Copies images that jobs need to a second node, so that no image is lost with one node.
 #pragma once
 
+#include "node/host/images/job_images.h"
 #include "node/host/runtime/images.h"
 #include "node/host/sys/alarm.h"
 #include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -59,8 +61,11 @@ private:
     Settings settings_;
     World world_;
     Alarm alarm_;
+    JobImages of_jobs_;
     std::map<std::string, Moment> alone_since_;  // by pinned name
     std::string copying_{};
+    // The fingerprints of the store and the version of the roster at the last look.
+    std::array<std::uint64_t, 3> state_{};
     std::shared_ptr<Copier*> alive_;
 };
 

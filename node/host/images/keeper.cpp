@@ -121,7 +121,9 @@ void Keeper::resolve(const std::string& image, Images::Done<std::string> done) {
 }
 
 std::vector<HeldImage> Keeper::unneeded(std::vector<HeldImage> images, bool make_room) {
-    auto needed = digests_in_use(cluster_);
+    // The last check before a removal reads all jobs, whose earlier versions may have arrived late.
+    auto needed =
+        make_room ? digests_in_use(cluster_) : digests_in_use(cluster_, of_jobs_.update(cluster_));
     for (const auto& image : all_named(cluster_)) {
         if (!image.record.pulled || !make_room) needed.insert(image.record.digest);
     }
@@ -152,7 +154,7 @@ void Keeper::collect() {
     const auto now = steady_clock::now();
     const bool is_short = world_.is_short_of_space();
     const auto patience = is_short ? settings_.keep_at_least : settings_.keep_unused;
-    // Finding the unused images reads all jobs, so it is not repeated on the same state.
+    // Finding the unused images reads all their names, so it is not repeated on the same state.
     const auto store = cluster_.store();
     const State state{store.map_fingerprint(), store.logs_fingerprint(), is_short};
     const auto is_due = [&](const auto& one) { return now - one.second >= patience; };

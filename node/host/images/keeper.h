@@ -6,6 +6,7 @@
 // containerd by other means than ours.
 #pragma once
 
+#include "node/host/images/job_images.h"
 #include "node/host/runtime/images.h"
 #include "node/host/sys/alarm.h"
 #include "node/host/view/cluster_view.h"
@@ -91,6 +92,7 @@ private:
     Settings settings_;
     World world_;
     Alarm alarm_;
+    JobImages of_jobs_;
     std::vector<HeldImage> held_;
     bool blind_ = true;                           // the last look failed
     std::map<std::string, Moment> unused_since_;  // by digest

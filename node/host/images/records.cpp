@@ -254,19 +254,18 @@ std::vector<std::string> jobs_using(const ClusterView& cluster, std::string_view
     return out;
 }
 
-std::set<std::string> images_of_jobs(const ClusterView& cluster) {
+std::set<std::string> images_of_job(const ClusterView& cluster, const placement::JobView& job) {
     std::set<std::string> out;
     const auto add = [&](const std::vector<std::string>& images) {
         out.insert(images.begin(), images.end());
     };
-    for (const auto& [name, job] : cluster.view().jobs) {
-        if (job.marked) add(job::pod_images(job.marked->container));
-        if (const auto& other = job.release.alternative) add(job::pod_images(other->container));
-        if (!job.spec) continue;
+    if (job.marked) add(job::pod_images(job.marked->container));
+    if (const auto& other = job.release.alternative) add(job::pod_images(other->container));
+    if (job.spec) {
         add(job::pod_images(job.spec->container));
         add(images_before(cluster, *job.spec));
         // A rollback needs the last good image, and `resume` needs the one that has failed.
-        const auto* wish = cluster.view().wish(name);
+        const auto* wish = cluster.view().wish(job.spec->name);
         add(job::pod_images(wish->container));
         if (wish->before) add(job::pod_images(wish->before->container));
     }
@@ -274,9 +273,22 @@ std::set<std::string> images_of_jobs(const ClusterView& cluster) {
     return out;
 }
 
+std::set<std::string> images_of_jobs(const ClusterView& cluster) {
+    std::set<std::string> out;
+    for (const auto& [name, job] : cluster.view().jobs) {
+        out.merge(images_of_job(cluster, job));
+    }
+    return out;
+}
+
 std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster) {
+    return digests_in_use(cluster, images_of_jobs(cluster));
+}
+
+std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster,
+                                                  const std::set<std::string>& of_jobs) {
     std::set<std::string, std::less<>> out;
-    for (const auto& image : images_of_jobs(cluster)) {
+    for (const auto& image : of_jobs) {
         out.emplace(api::digest_in(image));
     }
     for (const auto& [id, promise] : cluster.ledger().all()) {

@@ -121,8 +121,12 @@ struct Holder {
 // The pinned images of all jobs, in their present version and in the one before the last change of
 // their containers.
 [[nodiscard]] std::set<std::string> images_of_jobs(const ClusterView& cluster);
+[[nodiscard]] std::set<std::string> images_of_job(const ClusterView& cluster,
+                                                  const placement::JobView& job);
 
 // The digests of these, and of the images that this node has promised to run.
 [[nodiscard]] std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster);
+[[nodiscard]] std::set<std::string, std::less<>> digests_in_use(
+    const ClusterView& cluster, const std::set<std::string>& of_jobs);
 
 }  // namespace shoal::host::images

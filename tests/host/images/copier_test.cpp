@@ -66,5 +66,16 @@ TEST_F(CopierTest, WaitsForRoomAndThenGoesOn) {
     EXPECT_THAT(images_.asked, ElementsAre(image_.names[0]));
 }
 
+TEST_F(CopierTest, JobImagesFollowTheJobs) {
+    JobImages images;
+    for (const char digit : std::string{"cdecff"}) {
+        auto spec = agent::job(0, "app:1@sha256:" + std::string(64, digit));
+        if (digit == 'e') spec.name = "other";
+        (void)lone_.submits(spec);
+        EXPECT_EQ(images.update(lone_.agent()), images_of_jobs(lone_.agent()));
+        EXPECT_TRUE(images.update(lone_.agent()).contains(spec.container.image));
+    }
+}
+
 }  // namespace
 }  // namespace shoal::host::images
