@@ -21,7 +21,7 @@ constexpr std::uint32_t kRoundsFirst = 8;
 // A resting job is asked for again after this time at the latest, should a message have been lost;
 // later if many jobs rest.
 constexpr Duration kRest = std::chrono::minutes{2};
-constexpr Duration kRestEach = std::chrono::milliseconds{50};
+constexpr Duration kRestEach = std::chrono::seconds{1};
 enum class Ends : std::uint8_t { ByItself, WithAnother, WhenTold };
 
 // What has to happen before a node stops giving that reason.
