@@ -51,9 +51,8 @@ std::string wrong_answer(const View& view, const std::string& job) {
         if (standing != Standing::Dead && standing != Standing::Left) continue;
         return "names a replica of " + job + " on " + view.name_of(*one.node) + ", which is gone";
     }
-    for (auto at = view.claims.lower_bound({job, 0});
-         at != view.claims.end() && at->first.job == job; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view.claims_of_job(job)) {
+        for (const auto& [owner, claim] : claims) {
             const auto peer = view.peers.find(owner.first);
             const bool is_there =
                 owner.first == view.self ||

@@ -64,11 +64,13 @@ Cluster::Cluster(const ClusterOptions& options, std::uint64_t seed)
 // ---- time
 
 void Cluster::schedule(Instant at, What what) {
-    events_.push({at, next_number_++, std::make_shared<What>(std::move(what))});
+    auto run = [this, what = std::move(what)]() mutable { dispatch(what); };
+    events_.push({at, next_number_++, std::make_shared<std::function<void()>>(std::move(run))});
 }
 
 void Cluster::at(Instant when, std::function<void()> what) {
-    schedule(std::max(when, now_), std::move(what));
+    events_.push({std::max(when, now_), next_number_++,
+                  std::make_shared<std::function<void()>>(std::move(what))});
 }
 
 void Cluster::run_for(Duration duration) {
@@ -77,7 +79,7 @@ void Cluster::run_for(Duration duration) {
         const Event event = events_.top();
         events_.pop();
         now_ = std::max(now_, event.at);
-        dispatch(*event.what);
+        (*event.what)();
     }
     now_ = end;
 }
@@ -252,7 +254,6 @@ void Cluster::dispatch(What& what) {
                    [&](Started& e) { started(e); },
                    [&](Checked& e) { checked(e); },
                    [&](Stopped& e) { stopped(e); },
-                   [&](std::function<void()>& call) { call(); },
                },
                what);
 }

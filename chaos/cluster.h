@@ -29,8 +29,8 @@ struct ClusterOptions {
     bool hostile = false;  // corrupted packets reach the decoder instead of being dropped as forged
     bool hash = true;      // keep the trace hash
     bool narrate = false;  // tell the run on standard output
-    // False saves memory: rows that nobody waits for are lost, as if the node crashed at once.
-    bool keeps_unsynced_rows = true;
+    // False saves memory: the disks stay empty, so no node may restart.
+    bool keeps_rows = true;
     Duration sync_min = std::chrono::microseconds{200};
     Duration sync_max = std::chrono::milliseconds{4};
     job::Resources capacity{4000, 8ULL << 30U};
@@ -158,12 +158,12 @@ private:
         placement::CheckContainer request{};
     };
 
-    using What = std::variant<ForNode, Synced, Started, Stopped, Checked, std::function<void()>>;
+    using What = std::variant<ForNode, Synced, Started, Stopped, Checked>;
 
     struct Event {
         Instant at{};
         std::uint64_t number = 0;
-        std::shared_ptr<What> what{};
+        std::shared_ptr<std::function<void()>> what{};
 
         friend bool operator>(const Event& a, const Event& b) {
             return a.at != b.at ? a.at > b.at : a.number > b.number;

@@ -186,8 +186,7 @@ void Everyday::what_is_gone_is_forgotten() {
         for (const auto& name : remembered_jobs(m)) {
             if (m.agent->store().find(job::key_of(name)) != nullptr) continue;
             // The log of a lost node may still say that a replica runs there.
-            const auto claimed = claims.lower_bound({name, 0});
-            if (claimed != claims.end() && claimed->first.job == name) continue;
+            if (!claims.of_job(name).empty()) continue;
             oracles_.fail("L10", m.facts.name + " remembers " + name + ", which is forgotten");
         }
     }

@@ -55,6 +55,7 @@ void Forger::log(const Machine& victim, const Machine& owner, const Machine& lia
     if (log == nullptr || log->empty()) return;
     store::Delta forged = log->delta_from(log->head().log_epoch, log->head().seq);
     forged.head.seq += 1 + random_.below(100);
+    forged.signature = forged.head.signature;
     if (random_.below(2) == 0) {
         forged.records.push_back(
             {.key = "forged", .seq = forged.head.seq, .value = to_blob("by somebody else")});

@@ -12,7 +12,7 @@ constexpr Duration kBacklogRetry = std::chrono::seconds{1};
 
 void Cluster::persist(Machine& m, const agent::Persist& effect) {
     if (!effect.sync) {
-        if (!options_.keeps_unsynced_rows) return;
+        if (!options_.keeps_rows) return;
         const bool owed = m.disk.owes();
         m.disk.write_or_owe(effect.batch);
         if (m.disk.owes() && !owed) write_backlog_later(m.host, m.instance);
@@ -28,7 +28,7 @@ void Cluster::persist(Machine& m, const agent::Persist& effect) {
         schedule(m.synced_until,
                  ForNode{m.host, m.instance, agent::PersistFailed{effect.token, "no space left"}});
     } else {
-        const auto number = m.disk.write(effect.batch);
+        const auto number = options_.keeps_rows ? m.disk.write(effect.batch) : m.disk.write({});
         schedule(m.synced_until, Synced{m.host, m.instance, number, effect.token});
     }
 }

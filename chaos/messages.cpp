@@ -89,6 +89,15 @@ void Cluster::send_stream(Machine& from, Host to, const agent::Message& message)
     auto arrived = through_the_wire(message, agent::Channel::Stream, false);
     Instant& last = target.last_arrival[from.host];
     last = std::max(now_ + network_.stream_delay(), last + Duration{1});
+    // An input takes 5 KB, and a large cluster has very many messages of the store under way.
+    if (auto* small = std::get_if<store::Message>(&arrived.value())) {
+        return at(last, [this, to, instance = target.instance, id = from.id, source = from.endpoint,
+                         sent = std::move(*small)]() mutable {
+            What what = ForNode{
+                to, instance, agent::Receive{id, source, agent::Channel::Stream, std::move(sent)}};
+            dispatch(what);
+        });
+    }
     schedule(last, ForNode{to, target.instance,
                            agent::Receive{from.id, from.endpoint, agent::Channel::Stream,
                                           std::move(*arrived)}});

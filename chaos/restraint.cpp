@@ -63,11 +63,12 @@ void Oracles::check_brake(const Machine& m, const agent::SlotDecided& e) {
         }
     }
     const auto& all = placement.view().claims;
-    const auto lost = static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](auto& of) {
-        return std::any_of(of.second.begin(), of.second.end(), [&](const auto& claim) {
-            return is_live(claim.second.state) && brake.is_lost(claim.first.first);
-        });
-    }));
+    const auto lost =
+        static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](const auto& of) {
+            return std::any_of(of.second.begin(), of.second.end(), [&](const auto& claim) {
+                return is_live(claim.second.state) && brake.is_lost(claim.first.first);
+            });
+        }));
     // Almost a minute touches two turns at most.
     if (lately.size() > 2 * placement::Brake::each_turn(lost)) {
         fail("S22", m.facts.name + " replaces " + to_string(e.slot) + " as number " +

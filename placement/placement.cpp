@@ -39,7 +39,7 @@ void forget_deleted_release(View& view, const std::string& name) {
 }  // namespace
 
 Placement::Placement(NodeId self, const Config& config, Random random, const Snapshot& rows)
-    : view_{.self = self},
+    : view_{.self = self, .share_spec = config.share_spec},
       executor_(view_, config.executor, random.fork(), rows),
       coordinator_(view_, config.coordinator, random.fork()),
       copies_(std::make_unique<CopyMachine>(view_, executor_, random.fork(), rows)),

@@ -32,6 +32,7 @@ struct Config {
     CoordinatorConfig coordinator{};
     Duration settle_max = std::chrono::seconds{60};          // without reaching anybody
     Duration restart_alone_after = std::chrono::seconds{3};  // own claims, nobody reachable
+    SpecSharer share_spec{};
 };
 
 class Placement {

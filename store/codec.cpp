@@ -54,6 +54,14 @@ Bytes signed_part(const Head& head) {
     return out;
 }
 
+Bytes signed_part(const Digest& base, const Delta& delta) {
+    Bytes out = to_bytes("shoal.delta.1:");
+    const Bytes body =
+        wire::encode(std::pair{base, Delta{delta.from, delta.reset, delta.records, delta.head}});
+    out.insert(out.end(), body.begin(), body.end());
+    return out;
+}
+
 Bytes hashed_part(const Record& record) {
     return wire::encode(HashedRecord{record.key, record.seq, record.tombstone, record.value});
 }

@@ -17,6 +17,8 @@ namespace shoal::store {
 // What an origin signs: its head without the signature, under a name that no other signed thing
 // has.
 [[nodiscard]] Bytes signed_part(const Head& head);
+// The same for a delta that changes a log whose content is `base`.
+[[nodiscard]] Bytes signed_part(const Digest& base, const Delta& delta);
 
 // What a record contributes to its log's content.
 [[nodiscard]] Bytes hashed_part(const Record& record);

@@ -6,7 +6,9 @@
 #include "node/base/id.h"
 #include "store/records.h"
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <variant>
@@ -17,15 +19,18 @@ namespace shoal::store {
 // Part of a log that leads from (log_epoch, from) exactly to `head`. from = 0 with `reset`: the
 // whole log, replacing what the receiver had.
 struct Delta {
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
     std::uint64_t from = 0;
     bool reset = false;
     std::vector<Record> records{};
     Head head{};
+    // The origin's, over the fields above and the content that they change. Older nodes ignore it.
+    std::optional<Signature> signature{};
     friend bool operator==(const Delta&, const Delta&) = default;
 };
 
 auto fields(Is<Delta> auto& v) {
-    return std::tie(v.from, v.reset, v.records, v.head);
+    return std::tie(v.from, v.reset, v.records, v.head, v.signature);
 }
 
 // "Send me this log from where I stand."

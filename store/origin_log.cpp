@@ -68,19 +68,19 @@ Digest content_of(const std::map<std::string, OriginLog::Stored>& records,
 }
 
 OriginLog::Applied OriginLog::apply(const Delta& delta, const Signer& signer,
-                                    std::vector<Change>& changes) {
+                                    std::vector<Change>& changes, Pool* pool) {
     const Head& to = delta.head;
     if (!names_a_place(to)) return Applied::Forged;
     const auto theirs = std::tie(to.log_epoch, to.seq);
-    const auto ours = std::tie(head_.log_epoch, head_.seq);
+    const auto ours = std::tie(head().log_epoch, head().seq);
     if (!empty() && theirs == ours) {
-        if (to.content == head_.content) return Applied::Old;
+        if (to.content == head().content) return Applied::Old;
         return verify(to, signer) ? Applied::Equivocation : Applied::Forged;
     }
     if (!empty() && theirs < ours) return Applied::Old;
     const bool bridges =
-        to.log_epoch == head_.log_epoch && delta.from <= head_.seq && head_.seq >= to.floor;
-    if (!delta.reset && !bridges && !(SHOAL_MUTANT(SkipFloorCheck) && delta.from <= head_.seq)) {
+        to.log_epoch == head().log_epoch && delta.from <= head().seq && head().seq >= to.floor;
+    if (!delta.reset && !bridges && !(SHOAL_MUTANT(SkipFloorCheck) && delta.from <= head().seq)) {
         return Applied::Gap;
     }
 
@@ -89,18 +89,30 @@ OriginLog::Applied OriginLog::apply(const Delta& delta, const Signer& signer,
         const bool sane = record.seq <= to.seq && record.key.size() <= kKeyBytesMax &&
                           record.value.size() <= kValueBytesMax;
         if (!sane) return Applied::Forged;
-        if (!delta.reset && record.seq <= head_.seq) continue;  // This or a newer version is held.
+        if (!delta.reset && record.seq <= head().seq) continue;  // This or a newer version is held.
         changed.insert_or_assign(record.key, Stored{record, signer.digest(hashed_part(record))});
     }
-    const std::map<std::string, Stored> nothing;
-    const auto& base = delta.reset ? nothing : records_;
-    if (!SHOAL_MUTANT(AcceptUnsignedHead)) {
-        if (!verify(to, signer)) return Applied::Forged;
-        if (content_of(base, changed, to.floor, signer) != to.content) return Applied::Diverged;
-    }
-
-    take(delta, std::move(changed), changes);
+    const Applied verdict =
+        SHOAL_MUTANT(AcceptUnsignedHead) ? Applied::Done : authenticate(delta, changed, signer);
+    if (verdict != Applied::Done) return verdict;
+    changes = changes_of(delta, changed);
+    take(delta, std::move(changed), changes, pool);
     return Applied::Done;
+}
+
+// A delta that the origin has signed for the content held here needs no digest of the whole log.
+OriginLog::Applied OriginLog::authenticate(const Delta& delta, const Records& changed,
+                                           const Signer& signer) const {
+    const Head& to = delta.head;
+    if (delta.signature && !empty() && delta.from == head().seq && to.key == head().key) {
+        if (SHOAL_MUTANT(AcceptUnsignedDelta)) return Applied::Done;
+        if (signer.verify(to.key, signed_part(head().content, delta), *delta.signature))
+            return Applied::Done;
+    }
+    if (!verify(to, signer)) return Applied::Forged;
+    const Records nothing;
+    const auto content = content_of(delta.reset ? nothing : records(), changed, to.floor, signer);
+    return content == to.content ? Applied::Done : Applied::Diverged;
 }
 
 void OriginLog::write(const Delta& delta, const Signer& signer, std::vector<Change>& changes) {
@@ -108,49 +120,69 @@ void OriginLog::write(const Delta& delta, const Signer& signer, std::vector<Chan
     for (const Record& record : delta.records) {
         changed.insert_or_assign(record.key, Stored{record, signer.digest(hashed_part(record))});
     }
-    take(delta, std::move(changed), changes);
+    changes = changes_of(delta, changed);
+    take(delta, std::move(changed), changes, nullptr);
 }
 
-void OriginLog::take(const Delta& delta, Records changed, std::vector<Change>& changes) {
+std::vector<OriginLog::Change> OriginLog::changes_of(const Delta& delta,
+                                                     const Records& changed) const {
+    std::vector<Change> out;
+    std::vector<std::string> expired;
     if (delta.reset) {
-        for (const auto& [key, stored] : records_) {
-            if (!changed.contains(key)) changes.push_back({key, true});
+        for (const auto& [key, stored] : records()) {
+            if (!changed.contains(key)) out.push_back({key, true});
         }
-        *this = {};
+    } else {
+        expired = tombstones_below(delta.head.floor);
+        std::erase_if(expired, [&](const std::string& key) { return changed.contains(key); });
     }
-    for (auto& [key, stored] : changed) {
-        changes.push_back({key, false});
-        put(key, std::move(stored));
+    for (const auto& [key, stored] : changed) {
+        out.push_back({key, false});
+        if (below_floor(stored.record, delta.head.floor)) expired.push_back(key);
     }
-    for (const auto& key : tombstones_below(delta.head.floor)) {
-        changes.push_back({key, true});
-        erase(key);
+    for (auto& key : expired) {
+        out.push_back({std::move(key), true});
     }
-    head_ = delta.head;
+    return out;
 }
 
-void OriginLog::put(const std::string& key, Stored stored) {
-    erase(key);
-    const Record& record = records_.emplace(key, std::move(stored)).first->second.record;
-    weight_ += weight(key, record.value);
+void OriginLog::take(const Delta& delta, Records changed, const std::vector<Change>& changes,
+                     Pool* pool) {
+    auto* pooled = pool == nullptr ? nullptr : &(*pool)[delta.head.signature];
+    if (pooled != nullptr && !pooled->expired()) {
+        state_ = pooled->lock();
+        return;
+    }
+    if (pooled != nullptr || state_.use_count() > 1) state_ = std::make_shared<State>(*state_);
+    for (const auto& [key, gone] : changes) {
+        state_->erase(key);
+        if (!gone) state_->put(key, std::move(changed.at(key)));
+    }
+    state_->head = delta.head;
+    if (pooled != nullptr) *pooled = state_;
+}
+
+void OriginLog::State::put(const std::string& key, Stored stored) {
+    const Record& record = records.emplace(key, std::move(stored)).first->second.record;
+    weight += store::weight(key, record.value);
     if (!record.tombstone) return;
-    tombstone_weight_ += weight(key, record.value);
-    tombstones_.emplace(record.seq, key);
+    tombstone_weight += store::weight(key, record.value);
+    tombstones.emplace(record.seq, key);
 }
 
-void OriginLog::erase(const std::string& key) {
-    const auto gone = records_.extract(key);
+void OriginLog::State::erase(const std::string& key) {
+    const auto gone = records.extract(key);
     if (!gone) return;
     const Record& record = gone.mapped().record;
-    weight_ -= weight(key, record.value);
+    weight -= store::weight(key, record.value);
     if (!record.tombstone) return;
-    tombstone_weight_ -= weight(key, record.value);
-    tombstones_.erase({record.seq, key});
+    tombstone_weight -= store::weight(key, record.value);
+    tombstones.erase({record.seq, key});
 }
 
 std::vector<std::string> OriginLog::tombstones_below(std::uint64_t floor) const {
     std::vector<std::string> out;
-    for (const auto& [seq, key] : tombstones_) {
+    for (const auto& [seq, key] : tombstones()) {
         if (seq > floor) break;
         out.push_back(key);
     }
@@ -159,11 +191,11 @@ std::vector<std::string> OriginLog::tombstones_below(std::uint64_t floor) const 
 }
 
 Delta OriginLog::delta_from(std::uint64_t log_epoch, std::uint64_t after) const {
-    Delta out{.head = head_};
+    Delta out{.head = head()};
     out.reset =
-        log_epoch != head_.log_epoch || (after < head_.floor && !SHOAL_MUTANT(SkipFloorCheck));
+        log_epoch != head().log_epoch || (after < head().floor && !SHOAL_MUTANT(SkipFloorCheck));
     out.from = out.reset ? 0 : after;
-    for (const auto& [key, stored] : records_) {
+    for (const auto& [key, stored] : records()) {
         if (out.reset || stored.record.seq > after) out.records.push_back(stored.record);
     }
     return out;
@@ -177,13 +209,13 @@ std::size_t OriginLog::weight_with(const Delta& delta) const {
     const auto add = [](std::size_t sum, const auto& one) { return sum + one.second; };
     const auto changed = std::accumulate(fresh.begin(), fresh.end(), delta.head.zone.size(), add);
     if (delta.reset) return changed;
-    std::size_t stays = weight_;
+    std::size_t stays = state_->weight;
     for (const auto& key : tombstones_below(delta.head.floor)) {
-        if (!fresh.contains(key)) stays -= weight(key, records_.at(key).record.value);
+        if (!fresh.contains(key)) stays -= weight(key, records().at(key).record.value);
     }
     for (const auto& [key, bytes] : fresh) {
-        const auto old = records_.find(std::string{key});
-        if (old != records_.end()) stays -= weight(old->first, old->second.record.value);
+        const auto old = records().find(std::string{key});
+        if (old != records().end()) stays -= weight(old->first, old->second.record.value);
     }
     return changed + stays;
 }
@@ -196,9 +228,9 @@ bool OriginLog::restore(const Head& head, std::map<std::string, Stored>& records
     }
     if (content_of(records, {}, head.floor, signer) != head.content) return false;
     *this = {};
-    head_ = head;
+    state_->head = head;
     for (auto& [key, stored] : std::exchange(records, {})) {
-        put(key, std::move(stored));
+        state_->put(key, std::move(stored));
     }
     return true;
 }

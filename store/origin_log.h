@@ -1,7 +1,7 @@
 // One node's log as everybody holds it: newest record per key, and the signed head it stands at.
 //
 // A replica stands always exactly at a signed head: `apply` either leads from where we are to the
-// delta's head, proven by signature and content, or changes nothing. Deleted facts stay as
+// delta's head, proven by its origin's signature, or changes nothing. Deleted facts stay as
 // tombstones until the floor passes them; who is below the floor gets the whole log anew.
 #pragma once
 
@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -43,28 +44,46 @@ public:
         bool gone = false;  // dropped altogether (reset, or a tombstone below the floor)
     };
 
-    // On Done, `changes` lists the keys whose record is new or gone.
-    Applied apply(const Delta& delta, const Signer& signer, std::vector<Change>& changes);
+    using Records = std::map<std::string, Stored>;
+    using Tombstones = std::set<std::pair<std::uint64_t, std::string>>;  // the seq and the key
+
+    // Copies of a log share this until one of them changes.
+    struct State {
+        Head head{};
+        Records records{};
+        Tombstones tombstones{};
+        std::size_t weight = 0;  // of all records
+        std::size_t tombstone_weight = 0;
+
+        void put(const std::string& key, Stored stored);  // The key must be absent.
+        void erase(const std::string& key);
+    };
+
+    // Lets simulated nodes hold one state for each head, by its signature. Each still verifies it.
+    using Pool = std::map<Signature, std::weak_ptr<State>>;
+
+    // On Done, `changes` lists the keys whose record is new or gone. All calls pass the same pool.
+    Applied apply(const Delta& delta, const Signer& signer, std::vector<Change>& changes,
+                  Pool* pool = nullptr);
 
     // From (log_epoch, after) to our head; a reset if that cannot be bridged.
     [[nodiscard]] Delta delta_from(std::uint64_t log_epoch, std::uint64_t after) const;
 
-    [[nodiscard]] const Head& head() const { return head_; }
+    [[nodiscard]] const Head& head() const { return state_->head; }
 
-    [[nodiscard]] bool empty() const { return head_.seq == 0 && head_.log_epoch == 0; }
+    [[nodiscard]] bool empty() const { return head().seq == 0 && head().log_epoch == 0; }
 
-    [[nodiscard]] const std::map<std::string, Stored>& records() const { return records_; }
+    [[nodiscard]] const Records& records() const { return state_->records; }
 
-    // The seq and the key of each tombstone among the records.
-    using Tombstones = std::set<std::pair<std::uint64_t, std::string>>;
+    [[nodiscard]] const Tombstones& tombstones() const { return state_->tombstones; }
 
-    [[nodiscard]] const Tombstones& tombstones() const { return tombstones_; }
+    [[nodiscard]] std::size_t weight_of_tombstones() const { return state_->tombstone_weight; }
 
-    [[nodiscard]] std::size_t weight_of_tombstones() const { return tombstone_weight_; }
+    [[nodiscard]] std::size_t live_keys() const { return records().size() - tombstones().size(); }
 
-    [[nodiscard]] std::size_t live_keys() const { return records_.size() - tombstones_.size(); }
-
-    [[nodiscard]] std::size_t live_weight() const { return weight_ - tombstone_weight_; }
+    [[nodiscard]] std::size_t live_weight() const {
+        return state_->weight - weight_of_tombstones();
+    }
 
     // Returns the keys of the tombstones at or below that floor, sorted.
     [[nodiscard]] std::vector<std::string> tombstones_below(std::uint64_t floor) const;
@@ -80,17 +99,12 @@ public:
     bool restore(const Head& head, std::map<std::string, Stored>& records, const Signer& signer);
 
 private:
-    using Records = std::map<std::string, Stored>;
+    [[nodiscard]] Applied authenticate(const Delta& delta, const Records& changed,
+                                       const Signer& signer) const;
+    [[nodiscard]] std::vector<Change> changes_of(const Delta& delta, const Records& changed) const;
+    void take(const Delta& delta, Records changed, const std::vector<Change>& changes, Pool* pool);
 
-    void take(const Delta& delta, Records changed, std::vector<Change>& changes);
-    void put(const std::string& key, Stored stored);
-    void erase(const std::string& key);
-
-    Head head_{};
-    std::map<std::string, Stored> records_;
-    Tombstones tombstones_;
-    std::size_t weight_ = 0;  // of all records
-    std::size_t tombstone_weight_ = 0;
+    std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
 [[nodiscard]] bool verify(const Head& head, const Signer& signer);

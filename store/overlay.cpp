@@ -16,6 +16,8 @@ constexpr Duration kAnnounceInterval = std::chrono::milliseconds{50};
 constexpr Duration kRepairInterval = std::chrono::milliseconds{5};
 // Anti-entropy repairs what is not announced.
 constexpr std::size_t kAnnouncedMax = 1024;
+constexpr Duration kHoldPerMember = std::chrono::milliseconds{10};
+constexpr Duration kHoldMax = std::chrono::seconds{2};  // A coordinator waits 5 s for a claim.
 
 }  // namespace
 
@@ -145,6 +147,16 @@ void Overlay::announce(Instant now, Effects& out) {
     if (announce_at_ > now) return;
     send(std::exchange(due_, std::exchange(arriving_, {})), false);
     announce_at_ = due_.size() == 0 ? kNever : now + kAnnounceInterval;
+}
+
+void Overlay::hold_facts(Instant now) {
+    if (SHOAL_MUTANT(NeverPace)) return;
+    held_until_ = now + std::min(kHoldPerMember * std::ssize(present_), kHoldMax);
+}
+
+bool Overlay::may_publish(Instant now) {
+    if (held_until_ <= now) release_facts();
+    return held_until_ == kNever;
 }
 
 }  // namespace shoal::store

@@ -1,4 +1,4 @@
-// To whom a node sends the changes of the store.
+// To whom, and when, a node sends the changes of the store.
 //
 // In a small cluster, the author of a change sends it to every member. In a large one, the change
 // travels down a tree. The members form a ring in the order of their IDs, and a node's children are
@@ -47,7 +47,18 @@ public:
     void note(Instant now, const Message& message);
     void announce(Instant now, Effects& out);
 
-    [[nodiscard]] Instant wakeup() const { return std::min(announce_at_, repaired_at_); }
+    // Every member receives, verifies and stores each head, however few records it has. So a node
+    // holds back the facts that can wait, for longer in a larger cluster, and signs them together.
+    void hold_facts(Instant now);
+
+    void release_facts() { held_until_ = kNever; }
+
+    // It ends a hold that has expired.
+    [[nodiscard]] bool may_publish(Instant now);
+
+    [[nodiscard]] Instant wakeup() const {
+        return std::min({announce_at_, repaired_at_, held_until_});
+    }
 
 private:
     struct Pending {
@@ -80,6 +91,7 @@ private:
     // Changes that have not come down the tree. All children may lack them.
     Pending repaired_;
     Instant repaired_at_ = kNever;
+    Instant held_until_ = kNever;
 };
 
 }  // namespace shoal::store

@@ -44,8 +44,10 @@ public:
     // fit. These wait for room, unless they are too large for any log or too many wait already.
     [[nodiscard]] std::vector<std::string> publish(const std::vector<Fact>& facts);
 
+    [[nodiscard]] bool has_changes() const { return touched_ || !queue_.empty(); }
+
     // Something waits and nothing is staged.
-    [[nodiscard]] bool ready() const { return !staged_ && (touched_ || !queue_.empty()); }
+    [[nodiscard]] bool ready() const { return !staged_ && has_changes(); }
 
     // What was published last of that fact is not in the log yet.
     [[nodiscard]] bool is_pending(const std::string& key) const;

@@ -15,6 +15,8 @@ namespace {
 // After so many broken exchanges in a row with one peer, the next waits for the usual round: a
 // firewall may let none through.
 constexpr std::uint32_t kCallsInVainMax = 3;
+// Signing a delta costs about as much as digesting this many records.
+constexpr std::size_t kRecordsPerSignature = 1000;
 
 }  // namespace
 
@@ -98,7 +100,7 @@ Effects Store::step(Instant now, const Input& input) {
                    [&](const WriteBatch& batch) { on(now, std::span{batch.writes}, out); },
                    [&](const auto& event) { on(now, event, out); }},
         input);
-    if (started_ && own_.ready()) stage_facts(now, out);
+    if (overlay_.may_publish(now) && started_ && own_.ready()) stage_facts(now, out);
     if (started_ && !writes_ && !write_queue_.empty()) stage_writes(now, out);
     answer_finished(now, out);
     if (handing_over_) hand_over(now, out);
@@ -235,7 +237,12 @@ void Store::on(Instant now, const Tick& tick, Effects& out) {
 
 // ---- own facts
 
-void Store::on(Instant /*now*/, const Publish& publish, Effects& out) {
+void Store::on(Instant now, const Publish& publish, Effects& out) {
+    if (!publish.can_wait && !SHOAL_MUTANT(DelayUrgentFacts)) {
+        overlay_.release_facts();
+    } else if (!own_.has_changes()) {
+        overlay_.hold_facts(now);
+    }
     for (const auto& key : own_.publish(publish.facts)) {
         out.push_back(Notice{NoticeKind::OverBudget, self_, key});
     }
@@ -248,7 +255,11 @@ void Store::stage_facts(Instant now, Effects& out) {
 
 void Store::commit_facts(Effects& out) {
     facts_token_ = 0;
-    const auto committed = own_.commit();
+    const Digest base = own_.log().head().content;
+    auto committed = own_.commit();
+    const std::size_t digested = own_.log().records().size() * overlay_.present().size();
+    if (digested > kRecordsPerSignature && !committed.delta.reset)
+        committed.delta.signature = signer_.sign(signed_part(base, committed.delta));
     show(self_, own_.log(), committed.changes, out);
     overlay_.broadcast(committed.delta, out);
 }

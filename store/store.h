@@ -25,6 +25,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -67,6 +68,7 @@ struct Config {
     // it on.
     std::size_t log_bytes_max = 1020 * 1024;
     OwnLog::Limits own{};
+    std::shared_ptr<OriginLog::Pool> log_pool{};  // only in the simulator
 };
 
 class Store {

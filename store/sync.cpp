@@ -188,7 +188,7 @@ void Store::hear(Instant /*now*/, NodeId from, const Delta& delta, Effects& out)
     }
     const Head before = log.head();
     std::vector<OriginLog::Change> changes;
-    switch (log.apply(delta, signer_, changes)) {
+    switch (log.apply(delta, signer_, changes, config_.log_pool.get())) {
         case OriginLog::Applied::Done:
             break;
         case OriginLog::Applied::Old:

@@ -48,10 +48,11 @@ auto fields(Is<Fact> auto& v) {
 
 struct Publish {
     std::vector<Fact> facts{};
+    bool can_wait = false;  // see overlay.h
 };
 
 auto fields(Is<Publish> auto& v) {
-    return std::tie(v.facts);
+    return std::tie(v.facts, v.can_wait);
 }
 
 // A client's write to the shared map.

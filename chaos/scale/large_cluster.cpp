@@ -19,14 +19,23 @@ agent::ClaimDecoder sharing_claim_decoder() {
     };
 }
 
+placement::SpecSharer spec_sharer() {
+    using Pointer = std::shared_ptr<const job::Spec>;
+    return [known = std::make_shared<std::map<std::string, Pointer>>()](Pointer& spec) {
+        Pointer& last = (*known)[spec->name];
+        if (!last || *last != *spec) last = spec;
+        spec = last;
+    };
+}
+
 }  // namespace
 
 ClusterOptions large_cluster_options(std::uint32_t nodes) {
-    return {.nodes = nodes,
-            .wire = false,
-            .hash = false,
-            .keeps_unsynced_rows = false,
-            .agent = {.decode_claim = sharing_claim_decoder()}};
+    ClusterOptions out{.nodes = nodes, .wire = false, .hash = false, .keeps_rows = false};
+    out.agent.decode_claim = sharing_claim_decoder();
+    out.agent.placement.share_spec = spec_sharer();
+    out.agent.store.log_pool = std::make_shared<store::OriginLog::Pool>();
+    return out;
 }
 
 bool form_cluster(Cluster& cluster) {

@@ -1,4 +1,4 @@
-// A cluster that is large enough for the broadcast tree and for sketches. It checks G1 to G3.
+// A cluster that is large enough for the broadcast tree and for sketches. It checks G1 to G4.
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
 #include "node/agent/facts.h"
@@ -26,6 +26,7 @@ public:
         expect("L2", "the stores differ", [&] { return !oracles().l2_stores_are_equal(); });
         spread_down_the_tree();
         catch_up_after_a_restart();
+        start_a_burst();
         spread_past_failed_nodes();
         return finish();
     }
@@ -96,6 +97,29 @@ private:
         expect("L1", "the node does not return", [&] { return !oracles().l1_views_are_true(); });
         expect("L2", "the stores differ",
                [&] { return !restarted_ && !oracles().l2_stores_are_equal(); });
+    }
+
+    void start_a_burst() {
+        constexpr std::uint32_t kJobs = 8;
+        constexpr std::uint32_t kReplicas = 20;
+        relays_ = 0;
+        for (std::uint32_t number = 0; number < kJobs; ++number) {
+            job::Spec spec{.name = "burst" + std::to_string(number), .replicas = kReplicas};
+            spec.container.image = "web";
+            workload().submit(any_host(), spec);
+            cluster().run_for(std::chrono::milliseconds{100});
+        }
+        const Machine& author = cluster().machine(any_host());
+        const std::string fact = std::string{agent::kLoginPrefix} + "urgent";
+        cluster().feed(author.host, agent::HostFacts{{{fact, to_blob("value")}}});
+        expect(
+            "G4", "an urgent fact waits", [&] { return !author.agent->store().is_pending(fact); },
+            std::chrono::milliseconds{100}, std::chrono::milliseconds{10});
+        cluster().run_for(std::chrono::seconds{3});
+        keys_ = author.agent->store().map().all().size();
+        const std::size_t heads = relays_ / (kTreeNodes - 1);
+        if (heads >= std::size_t{kJobs} * kReplicas)
+            oracles().fail("G4", "a burst takes " + std::to_string(heads) + " heads");
     }
 
     void spread_past_failed_nodes() {

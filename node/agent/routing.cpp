@@ -17,6 +17,7 @@
 #include "node/base/wire.h"
 #include "node/job/sealed.h"
 #include "placement/model/copy_records.h"
+#include "placement/model/routine_start.h"
 
 #include <algorithm>
 #include <optional>
@@ -139,6 +140,13 @@ void queue_refused_claim(auto& errands, const store::Notice& notice) {
 void queue_rollback(auto& errands, const store::Notice& notice) {
     if (notice.kind != store::NoticeKind::LogRaised) return;
     errands.push_back(placement::Input{CopyRequest{.action = placement::CopyAction::Distrust}});
+}
+
+store::Publish publication_of(const placement::PublishClaim& effect, const placement::View& view) {
+    std::optional<Blob> value;
+    if (effect.claim) value = Blob{placement::encode_claim(*effect.claim)};
+    return store::Publish{{{placement::claim_key(effect.slot, effect.epoch), value}},
+                          effect.claim && placement::is_routine_start(view, *effect.claim)};
 }
 
 store::Publish publication_of(const placement::PublishNote& effect) {
@@ -284,10 +292,7 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 out.push_back(Persist{agent_token(Owner::Placement, e.token), true, e.batch});
             },
             [&](const placement::PublishClaim& e) {
-                std::optional<Blob> value;
-                if (e.claim) value = Blob{placement::encode_claim(*e.claim)};
-                errands_.push_back(
-                    store::Input{store::Publish{{{placement::claim_key(e.slot, e.epoch), value}}}});
+                errands_.push_back(store::Input{publication_of(e, placement_.view())});
             },
             [&](const placement::PublishVolume& e) {
                 std::optional<Blob> value;

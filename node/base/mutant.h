@@ -47,6 +47,9 @@ enum class Mutant : std::uint8_t {
     NeverForward,           // a node does not pass changes down the tree
     NeverAnnounce,          // a branch of the tree that is cut off waits for anti-entropy
     TrustPartialSketch,     // the part of a difference that a sketch reveals is taken for all of it
+    NeverPace,              // a node of a large cluster signs a head for each change
+    DelayUrgentFacts,       // a node of a large cluster holds back all facts
+    AcceptUnsignedDelta,    // a delta is applied if it has any signature
     AcceptUnsignedHead,     // a head is applied without checking its signature
     KeepBuriedLogs,         // what a forgotten node had published stays
     ForgetRefusedRows,      // what a full disk refused and nobody waits for is never written

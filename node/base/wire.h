@@ -47,6 +47,9 @@ struct Limits {
 inline constexpr Limits kDatagram{1400, 1400, 12};
 inline constexpr Limits kStream{};
 
+// The allocator caches blocks of this size, unlike those of msgpack's default of 8 KiB.
+inline constexpr std::size_t kFirstBuffer = 1000;
+
 namespace detail {
 
 template <class T, template <class...> class Template>
@@ -304,7 +307,7 @@ void unpack(const msgpack::object& object, T& value) {
 
 template <class T>
 Bytes encode(const T& value) {
-    msgpack::sbuffer buffer;
+    msgpack::sbuffer buffer{kFirstBuffer};
     Packer packer{buffer};
     pack(packer, value);
     return {buffer.data(), buffer.data() + buffer.size()};
@@ -325,11 +328,13 @@ Result<T> decode(ByteView bytes, const Limits& limits = kStream) {
                                           limits.bytes, limits.bytes, limits.depth};
         const auto* data = reinterpret_cast<const char*>(bytes.data());
         std::size_t offset = 0;
-        const auto handle = msgpack::unpack(data, bytes.size(), offset, nullptr, nullptr, limit);
+        msgpack::zone zone{kFirstBuffer};
+        const auto object =
+            msgpack::unpack(zone, data, bytes.size(), offset, nullptr, nullptr, limit);
         if (offset != bytes.size())
             return fail(Errc::Malformed, "unexpected bytes after the message");
         T value{};
-        unpack(handle.get(), value);
+        unpack(object, value);
         return value;
     } catch (const msgpack::unpack_error& error) {
         return fail(Errc::Malformed, error.what());

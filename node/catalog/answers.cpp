@@ -59,13 +59,12 @@ bool needs_readiness(const View& view, const std::string& job) {
 
 std::vector<Candidate> candidates_for(const View& view, const std::string& job, Stage stage) {
     std::vector<Candidate> out;
-    for (auto at = view.claims.lower_bound({job, 0});
-         at != view.claims.end() && at->first.job == job; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view.claims_of_job(job)) {
+        for (const auto& [owner, claim] : claims) {
             const Trust trust = trust_in(view, owner.first);
             const bool waits = stage == Stage::Live && is_live(claim.state);
             if (trust == Trust::None || !(waits || may_run(claim.state))) continue;
-            if (trust != Trust::Full && is_taken_over(view, at->second, owner)) continue;
+            if (trust != Trust::Full && is_taken_over(view, claims, owner)) continue;
             out.push_back({&owner.first, &claim, trust});
         }
     }

@@ -14,7 +14,7 @@
 
 namespace shoal::catalog {
 
-// A plan reads the registrations of all nodes, so it is made only for a while after a change.
+// A plan is made only for a while after a change.
 class TakeoverSchedule {
 public:
     static constexpr Duration kInterval = std::chrono::seconds{3};

@@ -1,5 +1,6 @@
 #include "node/catalog/zone_index.h"
 
+#include <iterator>
 #include <utility>
 
 namespace shoal::catalog {
@@ -13,10 +14,11 @@ void append_to(std::vector<Item>& list, const std::vector<Item>& more) {
 }  // namespace
 
 void ZoneIndex::Entry::join() {
-    joined = filled.size() > 1 ? std::make_unique<Records>() : nullptr;
+    const auto end = filled.lower_bound(kRegisteredPart);
+    joined = std::distance(filled.begin(), end) > 1 ? std::make_unique<Records>() : nullptr;
     if (!joined) return;
-    for (const auto& [key, records] : filled) {
-        if (key == kRegisteredPart) continue;
+    for (auto at = filled.begin(); at != end; ++at) {
+        const Records* records = at->second;
         append_to(joined->addresses, records->addresses);
         append_to(joined->places, records->places);
         append_to(joined->hosts, records->hosts);

@@ -10,9 +10,9 @@
 
 namespace shoal::catalog {
 
-// The key of the part with the registered services. Anybody with a service token chooses its names,
-// so its records count only where no other part has any.
-inline constexpr const char* kRegisteredPart = " registered";
+// The keys of the parts with registered services begin with this, and so follow all others. Anybody
+// with a service token chooses their names, so such a part counts only where it is the first.
+inline constexpr const char* kRegisteredPart = "~";
 
 class ZoneIndex {
 public:

@@ -165,6 +165,9 @@ private:
              at != view_.highest.end() && at->first.job == spec_.name; ++at) {
             top = std::max(top, at->second);
         }
+        for (const auto& [slot, claims] : view_.claims_of_job(spec_.name)) {
+            top = std::max(top, view_.highest_epoch(slot));
+        }
         return std::min((top / kEpochsPerRun + 1) * kEpochsPerRun, kEpochMax - 1);
     }
 

@@ -1,6 +1,7 @@
 #include "placement/coordinator/coordinator.h"
 
 #include "node/base/mutant.h"
+#include "placement/model/routine_start.h"
 #include "placement/rules/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
@@ -10,6 +11,7 @@
 #include "placement/rules/waiting.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace shoal::placement {
@@ -21,6 +23,15 @@ void seal_late(const View& view, const std::string& name, const Rank& rank, Effe
     if (auto sealed = late_seal(view, name)) {
         out.push_back(WriteJob{name, view.jobs.at(name).gen, std::move(sealed)});
     }
+}
+
+// How many times the usual time a stand-in waits for an answer. In a large cluster, it may learn of
+// a job before the first node does, and of the claims only later (model/routine_start.h).
+int stand_in_patience(const View& view, const job::Spec& spec) {
+    constexpr int kForRun = 15;
+    constexpr int kInLargeCluster = 5;
+    if (spec.run.time_ms != 0) return kForRun;
+    return view.present_peers >= kLargeClusterPeers ? kInLargeCluster : 1;
 }
 
 }  // namespace
@@ -123,9 +134,7 @@ bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effect
     if (job.status_request != 0 && job.status_deadline <= now) return true;
     if (job.status_request == 0) {
         job.status_request = ++last_request_;
-        constexpr int kRunPatience = 15;
-        job.status_deadline =
-            now + config_.rank_answer * (spec.run.time_ms == 0 ? 1 : kRunPatience);
+        job.status_deadline = now + config_.rank_answer * stand_in_patience(view_, spec);
         for (const NodeId& above : job.rank.above()) {
             out.push_back(Send{above, StatusRequest{job.status_request, name}});
         }
@@ -153,11 +162,14 @@ void Coordinator::hear(Instant now, NodeId from, const Status& answer) {
 }
 
 // Until when this node leaves the job to one that ranks higher. The time doubles as long as nothing
-// changes: if the other node goes, this one hears of it.
+// changes: if the other node goes, this one hears of it. With many jobs it doubles more often, so
+// that the rate of questions stays about the same.
 Instant Coordinator::stands_down_until(const Job& job) const {
     constexpr std::uint32_t kDoublings = 5;
+    constexpr std::size_t kFewJobs = 128;
     if (job.stood_down == 0) return Instant{};
-    const auto times = std::uint32_t{1} << std::min(job.stood_down - 1, kDoublings);
+    const auto more = static_cast<std::uint32_t>(std::bit_width(jobs_.all().size() / kFewJobs));
+    const auto times = std::uint32_t{1} << std::min(job.stood_down - 1, kDoublings + more);
     return job.stood_down_at + config_.stand_down * times;
 }
 

@@ -50,9 +50,8 @@ bool stays_shared(const View& view, const Held& old, const job::Spec& spec) {
         });
     };
     if (!is_in_the_way(old.claim)) return false;
-    for (auto at = view.claims.lower_bound({spec.name, 0});
-         at != view.claims.end() && at->first.job == spec.name; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
             const bool beside = owner.first == old.node && claim.slot != old.claim.slot;
             if (beside && is_live(claim.state) && is_in_the_way(claim)) return true;
         }

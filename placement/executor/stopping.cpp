@@ -257,9 +257,8 @@ void Executor::set_facts(Instant now, const NodeFacts& facts, Effects& out) {
 void Executor::roster_changed(Instant now, Effects& out) {
     std::vector<ContainerId> contested;
     for (const auto& [id, run] : runs_.all()) {
-        const auto claims = view_.claims.find(id.slot);
         const Promise* promise = ledger_.find(id);
-        if ((claims != view_.claims.end() && claims->second.size() > 1) ||
+        if (view_.claims_at(id.slot).size() > 1 ||
             (promise != nullptr &&
              mounts_stale_copy(view_, volumes_, promise->spec, id.slot.index))) {
             contested.push_back(id);

@@ -1,5 +1,5 @@
-// The claims of one slot, ordered by node and epoch. It is read like a map. A slot nearly always
-// has one claim, so they are kept in a vector, and their values can be shared.
+// The claims of one slot, ordered by node and epoch. It is read like a map. It refers to a
+// ClaimTable, and is valid until a claim of its job changes.
 #pragma once
 
 #include "node/base/id.h"
@@ -8,16 +8,16 @@
 
 #include <cstddef>
 #include <iterator>
+#include <span>
 #include <utility>
-#include <vector>
 
 namespace shoal::placement {
 
 class SlotClaims {
 public:
     using Owner = std::pair<NodeId, Epoch>;
+    using Stored = std::pair<Owner, Shared<Claim>>;
 
-    // Its references are valid until the slot changes.
     struct Entry {
         const Owner& first;
         const Claim& second;
@@ -35,7 +35,7 @@ public:
 
         Iterator() = default;
 
-        explicit Iterator(const std::pair<Owner, Shared<Claim>>* at) : at_(at) {}
+        explicit Iterator(const Stored* at) : at_(at) {}
 
         Entry operator*() const { return {at_->first, *at_->second}; }
 
@@ -51,8 +51,12 @@ public:
         friend bool operator==(const Iterator&, const Iterator&) = default;
 
     private:
-        const std::pair<Owner, Shared<Claim>>* at_ = nullptr;
+        const Stored* at_ = nullptr;
     };
+
+    SlotClaims() = default;
+
+    explicit SlotClaims(std::span<const Stored> entries) : entries_(entries) {}
 
     [[nodiscard]] Iterator begin() const { return Iterator{entries_.data()}; }
 
@@ -67,13 +71,8 @@ public:
     [[nodiscard]] Iterator find(const Owner& owner) const;
     [[nodiscard]] Iterator lower_bound(const Owner& owner) const;
 
-    void set(const Owner& owner, Shared<Claim> claim);
-    void erase(const Owner& owner);
-
 private:
-    [[nodiscard]] std::ptrdiff_t position(const Owner& owner) const;
-
-    std::vector<std::pair<Owner, Shared<Claim>>> entries_{};
+    std::span<const Stored> entries_{};
 };
 
 }  // namespace shoal::placement

@@ -25,7 +25,7 @@ std::vector<std::string> rivals_of(const View& view, const std::string& name) {
 void put_in_force(JobView& known, const job::Spec& wish, const Note& note) {
     InForce current = in_force(wish, note);
     if (current.spec != wish) known.wish = std::make_shared<const job::Spec>(wish);
-    known.spec = std::move(current.spec);
+    known.spec = std::make_shared<const job::Spec>(std::move(current.spec));
     known.release = std::move(current.release);
 }
 
@@ -72,7 +72,7 @@ void View::see(const JobChanged& job) {
     secrets.see_job(job.job, job.spec);
     JobView& known = jobs[job.job];
     if (known.spec) remove_from_indexes(*this, job.job, *known.spec);
-    known = {job.gen, std::nullopt, job.sealed_at};
+    known = {job.gen, nullptr, job.sealed_at};
     routed.erase(job.job);
     if (!job.spec) return;
     if (job.spec->marks) {
@@ -81,6 +81,7 @@ void View::see(const JobChanged& job) {
         put_in_force(known, *job.spec, notes.joined(job.job));
     }
     if (!known.spec) return;
+    if (share_spec) share_spec(known.spec);
     add_to_image_group(*this, known, *known.spec);
     if (!known.spec->routes.empty()) routed.insert(job.job);
     for (const job::Spec* version : versions(job.job)) {
@@ -144,10 +145,7 @@ bool View::apply_note(const std::string& job) {
 }
 
 bool View::forget(const std::string& job) {
-    const auto claimed = claims.lower_bound({job, 0});
-    if (spec(job) != nullptr || (claimed != claims.end() && claimed->first.job == job)) {
-        return false;
-    }
+    if (spec(job) != nullptr || !claims.of_job(job).empty()) return false;
     changed_jobs.note(job);
     jobs.erase(job);
     begun.erase(job);
@@ -167,23 +165,32 @@ void View::see(const ClaimSeen& seen) {
     // No job has such a slot, or not for this node.
     if (seen.slot.index >= job::kReplicasMax && seen.slot.index != slot_of(seen.node)) return;
     changed_jobs.note(seen.slot.job);
-    auto& of_slot = claims[seen.slot];
-    if (const auto old = of_slot.find({seen.node, seen.epoch}); old != of_slot.end()) {
-        names.count(seen.slot.job, old->second, -1);
-    }
+    const auto of_slot = claims.at(seen.slot);
+    const auto old = of_slot.find({seen.node, seen.epoch});
+    if (old != of_slot.end()) names.count(seen.slot.job, old->second, -1);
+    // A claim of a job nobody knows costs its writer nothing: only so many are remembered.
+    const bool remembers = highest.size() < kSlotsRememberedMax || jobs.contains(seen.slot.job);
     if (seen.claim) {
         names.count(seen.slot.job, **seen.claim, 1);
-        of_slot.set({seen.node, seen.epoch}, *seen.claim);
-        // A claim of a job nobody knows costs its writer nothing: only so many are remembered.
-        if (highest.size() >= kSlotsRememberedMax && !jobs.contains(seen.slot.job)) return;
-        auto& top = highest[seen.slot];
-        if (seen.epoch > top && seen.epoch < kEpochMax) top = seen.epoch;
+        claims.set(seen.slot, {seen.node, seen.epoch}, *seen.claim);
+        if (!remembers) return;
         auto& newest = begun[seen.slot.job];
         newest = std::max(newest, (*seen.claim)->template_gen);
-    } else {
-        of_slot.erase({seen.node, seen.epoch});
-        if (of_slot.empty()) claims.erase(seen.slot);
+    } else if (old != of_slot.end()) {
+        claims.erase(seen.slot, {seen.node, seen.epoch});
+        if (!remembers) return;
+        auto& top = highest[seen.slot];
+        if (seen.epoch < kEpochMax) top = std::max(top, seen.epoch);
     }
+}
+
+Epoch View::highest_epoch(const SlotId& slot) const {
+    const auto gone = highest.find(slot);
+    Epoch out = gone == highest.end() ? 0 : gone->second;
+    for (const auto& [owner, claim] : claims.at(slot)) {
+        if (owner.second < kEpochMax) out = std::max(out, owner.second);
+    }
+    return out;
 }
 
 void View::see(const VolumeSeen& seen) {
@@ -232,9 +239,7 @@ void View::see(Instant now, const PeerChanged& changed) {
 
 std::vector<Held> View::claims_of(const SlotId& slot) const {
     std::vector<Held> out;
-    const auto found = claims.find(slot);
-    if (found == claims.end()) return out;
-    for (const auto& [owner, claim] : found->second) {
+    for (const auto& [owner, claim] : claims.at(slot)) {
         out.push_back({owner.first, claim});
     }
     return out;

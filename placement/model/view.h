@@ -8,16 +8,17 @@
 #include "node/job/plain_name.h"
 #include "placement/model/certificate.h"
 #include "placement/model/changed_jobs.h"
+#include "placement/model/claim_table.h"
 #include "placement/model/in_force.h"
 #include "placement/model/name_index.h"
 #include "placement/model/secret_index.h"
-#include "placement/model/slot_claims.h"
 #include "placement/model/types.h"
 #include "placement/model/unsynced.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
@@ -33,7 +34,7 @@ class CopyIndex;
 
 struct JobView {
     std::uint64_t gen = 0;
-    std::optional<job::Spec> spec{};          // in force; nothing: it was deleted or is retired
+    std::shared_ptr<const job::Spec> spec{};  // in force; null: it was deleted or is retired
     std::uint32_t sealed_at = 0;              // see JobChanged
     mutable std::uint32_t level = 0;          // a cache of older_nodes.cpp; 0: not computed yet
     std::shared_ptr<const job::Spec> wish{};  // as it was written, if that differs from `spec`
@@ -51,13 +52,16 @@ struct PeerView {
     std::optional<Instant> suspected_at{};  // if it has been a suspect since it was last alive
 };
 
+// May replace a job with an equal one, so that simulated nodes hold one copy.
+using SpecSharer = std::function<void(std::shared_ptr<const job::Spec>&)>;
+
 inline constexpr std::size_t kSlotsRememberedMax = 200'000;
 
 struct View {
     NodeId self{};
     std::map<std::string, JobView> jobs{};
-    std::map<SlotId, SlotClaims> claims{};
-    std::map<SlotId, Epoch> highest{};  // of all claims of a slot ever seen
+    ClaimTable claims{};
+    std::map<SlotId, Epoch> highest{};  // of the claims that have gone; see highest_epoch()
     std::map<VolumeId, std::map<NodeId, VolumeRecord>> volumes{};
     // The newest template of each job that was ever placed.
     std::map<std::string, std::uint64_t> begun{};
@@ -98,6 +102,7 @@ struct View {
     WallTime holds_runs_before{};
     FloatingAddresses addresses{};
     std::map<std::string, std::set<std::string>> image_groups{};  // -> their members
+    SpecSharer share_spec{};
 
     void see(const JobChanged& job);
 
@@ -144,26 +149,11 @@ struct View {
     [[nodiscard]] bool reaches_majority() const { return 2 * (1 + present_peers) > members(); }
 
     // Without a copy, for callers that look at all slots.
-    [[nodiscard]] const SlotClaims& claims_at(const SlotId& slot) const {
-        static const SlotClaims kNone{};
-        const auto found = claims.find(slot);
-        return found == claims.end() ? kNone : found->second;
-    }
+    [[nodiscard]] SlotClaims claims_at(const SlotId& slot) const { return claims.at(slot); }
 
     // The slots of one job with their claims, for a range-based loop.
-    struct OfJob {
-        using Iterator = std::map<SlotId, SlotClaims>::const_iterator;
-        Iterator from{};
-        Iterator to{};
-
-        [[nodiscard]] Iterator begin() const { return from; }
-
-        [[nodiscard]] Iterator end() const { return to; }
-    };
-
-    [[nodiscard]] OfJob claims_of_job(const std::string& job) const {
-        return {claims.lower_bound({job, 0}),
-                claims.upper_bound({job, std::numeric_limits<std::uint32_t>::max()})};
+    [[nodiscard]] ClaimTable::Range claims_of_job(const std::string& job) const {
+        return claims.of_job(job);
     }
 
     [[nodiscard]] std::vector<Held> claims_of(const SlotId& slot) const;
@@ -177,10 +167,8 @@ struct View {
     // The one node that everybody takes for the holder of a volume.
     [[nodiscard]] std::optional<NodeId> holder(const VolumeId& id) const;
 
-    [[nodiscard]] Epoch highest_epoch(const SlotId& slot) const {
-        const auto found = highest.find(slot);
-        return found == highest.end() ? 0 : found->second;
-    }
+    // Of all claims of the slot that this node has ever seen.
+    [[nodiscard]] Epoch highest_epoch(const SlotId& slot) const;
 
     // Of two replicas of a slot with a volume, the one on the node that holds the volume counts.
     void prefer_holder(const job::Spec& spec, std::uint32_t index,
@@ -243,7 +231,7 @@ struct View {
 
     [[nodiscard]] const job::Spec* spec(const std::string& job) const {
         const auto found = jobs.find(job);
-        return found == jobs.end() || !found->second.spec ? nullptr : &*found->second.spec;
+        return found == jobs.end() ? nullptr : found->second.spec.get();
     }
 
     // The job as it was written. spec() returns the job that is in force.

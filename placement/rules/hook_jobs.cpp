@@ -70,10 +70,8 @@ bool is_at_work(const Claim& claim) {
 
 std::optional<std::string> waits_for_earlier_hook(const View& view, const job::Spec& spec) {
     if (spec.hooks.kind != job::HookKind::PreStart) return std::nullopt;
-    const std::string prefix = job::service_of_hook(spec) + "/";
-    for (auto at = view.claims.lower_bound({prefix, 0});
-         at != view.claims.end() && at->first.job.starts_with(prefix); ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view.claims.below(job::service_of_hook(spec))) {
+        for (const auto& [owner, claim] : claims) {
             if (is_at_work(claim) && may_run_containers(view, owner.first) &&
                 is_of_earlier_hook(view, spec, claim)) {
                 return "waiting for the hook of an earlier release to finish on " +
@@ -118,12 +116,10 @@ bool is_other_revision(const View& view, const job::Spec& spec, const After& aft
 
 std::optional<Held> failed_hook(const View& view, const job::Spec& service) {
     if (service.hooks.revision == 0) return std::nullopt;
-    const std::string prefix = service.name + "/";
-    for (auto at = view.claims.lower_bound({prefix, 0});
-         at != view.claims.end() && at->first.job.starts_with(prefix); ++at) {
-        const job::Spec* hook = view.spec(at->first.job);
+    for (const auto& [slot, claims] : view.claims.below(service.name)) {
+        const job::Spec* hook = view.spec(slot.job);
         if (hook == nullptr || !is_current_hook(*hook, service)) continue;
-        if (auto failure = failure_in_slot(*hook, at->second)) return failure;
+        if (auto failure = failure_in_slot(*hook, claims)) return failure;
     }
     return std::nullopt;
 }

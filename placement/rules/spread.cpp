@@ -6,9 +6,8 @@ namespace shoal::placement {
 
 Spread::Spread(const View& view, const job::Spec& spec)
     : view_(view), attributes_(spec.spread), counts_(spec.spread.size()), group_(view) {
-    for (auto at = view_.claims.lower_bound({spec.name, 0});
-         at != view_.claims.end() && at->first.job == spec.name; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
             if (is_live(claim.state) && view_.is_present(owner.first)) took(owner.first);
         }
     }

@@ -58,7 +58,7 @@ TEST_F(TrustRouting, AMemberListDropsAwardsOfUnknownJobs) {
     (void)lone.synced(lone.step(trust::Request{request}));
     EXPECT_FALSE(is_answered());
     (void)lone.submits(job());
-    award.spec = lone.view().jobs.at("web").spec.value();
+    award.spec = *lone.view().spec("web");
     EXPECT_TRUE(is_answered());
     ++award.spec.template_gen;
     EXPECT_FALSE(is_answered());

@@ -1,5 +1,6 @@
 // `idle_minute JOBS [CRON]` runs that many jobs on three simulated nodes, and then has callgrind
 // count a minute in which nothing happens. With CRON, the jobs wait for that schedule instead.
+// With "unplaced" in its place, they fit on no node.
 #include "chaos/cluster.h"
 #include "node/base/check.h"
 
@@ -11,12 +12,15 @@ namespace shoal::chaos {
 namespace {
 
 constexpr std::uint32_t kNodes = 3;
+constexpr const char* kUnplaced = "unplaced";
 
 void submit(Cluster& cluster, std::uint32_t number, const std::string& cron) {
     job::Spec spec{.name = "p" + std::to_string(number / 4) + "/job" + std::to_string(number)};
     spec.container.image = "example/app";
     spec.container.need = {1, 1U << 20U};
-    if (!cron.empty()) {
+    if (cron == kUnplaced) {
+        spec.container.need.memory_bytes = 1ULL << 40U;
+    } else if (!cron.empty()) {
         spec.restart = job::RestartPolicy::Never;
         spec.schedule.push_back({.cron = cron});
     }
@@ -46,7 +50,7 @@ void idle_minute(std::uint32_t jobs, const std::string& cron) {
         submit(cluster, number, cron);
         cluster.run_for(std::chrono::milliseconds{10});
     }
-    cluster.run_for(2 * kMinute);
+    cluster.run_for((cron == kUnplaced ? 15 : 2) * kMinute);
     SHOAL_CHECK(cluster.machine(0).agent->placement().view().jobs.size() == jobs);
     SHOAL_CHECK(running(cluster) == (cron.empty() ? jobs : 0));
     CALLGRIND_START_INSTRUMENTATION;

@@ -36,9 +36,9 @@ def callgrind(profile):
             f"--callgrind-out-file={profile}"]
 
 
-def instructions(profile, dump, label):
-    """Returns what the first thread did before the dump with that number."""
-    path = f"{profile}.{dump}-01"
+def instructions(profile, dump, label, thread=1):
+    """Returns what that thread did before the dump with that number."""
+    path = f"{profile}.{dump}-{thread:02}"
     if os.environ.get("SHOAL_COST_KEEP"):
         shutil.copy(path, os.path.join(os.environ["SHOAL_COST_KEEP"], label.replace(" ", "-")))
     with open(path, encoding="utf-8") as file:
@@ -144,10 +144,22 @@ class Counts(ProcessTest):
         agent = Agent(self)
         self.assert_flat(agent.counts_at(FEW), agent.counts_at(MANY))
 
+    def one_change(self, size):
+        counts = {}
+        for part, thread in (("delta", 1), ("names", 1), ("images", 1), ("logs", 2)):
+            profile = os.path.join(self.root, f"{part}-{size}")
+            subprocess.run([*callgrind(profile), os.environ["SHOAL_ONE_CHANGE"], part, str(size), profile + "-files"],
+                           check=True)
+            counts[part] = instructions(profile, 1, f"{part} {size}", thread)
+        return counts
+
+    def test_one_change_in_parts_of_an_agent(self):
+        self.assert_flat(self.one_change(FEW), self.one_change(MANY))
+
     def idle_minute(self, jobs, *cron):
         profile = os.path.join(self.root, f"idle-{jobs}")
         subprocess.run([*callgrind(profile), os.environ["SHOAL_IDLE_MINUTE"], str(jobs), *cron], check=True)
-        name = "an idle minute of schedules" if cron else "an idle minute"
+        name = ", ".join(["an idle minute", *cron])
         return {name: instructions(profile, 1, f"{name} {jobs}")}
 
     def test_an_idle_minute_of_three_simulated_nodes(self):
@@ -155,6 +167,9 @@ class Counts(ProcessTest):
 
     def test_an_idle_minute_between_the_ticks_of_schedules(self):
         self.assert_flat(self.idle_minute(FEW, "0 2 * * *"), self.idle_minute(MANY, "0 2 * * *"))
+
+    def test_an_idle_minute_of_jobs_without_a_place(self):
+        self.assert_flat(self.idle_minute(FEW, "unplaced"), self.idle_minute(MANY, "unplaced"))
 
 
 if __name__ == "__main__":

@@ -97,7 +97,9 @@ TEST_F(RouteReleases, AJobThatARollbackStopsHandsOverItsRouteAtOnce) {
     submit("shop/pg", {shop_route()});
     run("shop/pg", 0, 1, ClaimState::Draining);
     view_.jobs.at("shop/pg").release.retires = true;
-    view_.jobs.at("shop/pg").spec->replicas = 0;
+    auto stopped = std::make_shared<job::Spec>(*view_.spec("shop/pg"));
+    stopped->replicas = 0;
+    view_.jobs.at("shop/pg").spec = stopped;
     submit("shop/db", {shop_route()});
     EXPECT_EQ(entry().job, "shop/db");
 }

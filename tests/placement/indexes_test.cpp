@@ -1,6 +1,7 @@
 // What the ledger and the view find by their indexes equals what a walk over everything finds.
 #include "node/base/random.h"
 #include "placement/model/ledger.h"
+#include "placement/model/routine_start.h"
 #include "placement/model/view.h"
 #include "placement/rules/publishing.h"
 #include "tests/support/seeds.h"
@@ -94,6 +95,69 @@ TEST(Indexes, OfTheViewKnowThePlainNamesOfJobs) {
             ASSERT_EQ(view.plain_names, plain_names_by_walk(view));
         }
     }
+}
+
+TEST(Indexes, OfClaimsAgreeWithAMap) {
+    using Owners = std::map<SlotId, std::set<SlotClaims::Owner>>;
+    const auto listed = [](const auto& slots) {
+        Owners out;
+        for (const auto& [slot, claims] : slots) {
+            EXPECT_TRUE(out.empty() || out.rbegin()->first < slot);
+            for (const auto& [owner, claim] : claims) {
+                out[slot].insert(owner);
+            }
+        }
+        return out;
+    };
+    const std::vector<std::string> jobs{"a", "a-b", "a/b", "a0"};
+    Random random{1};
+    ClaimTable table;
+    Owners expected;
+    for (int step = 0; step < 2000; ++step) {
+        const SlotId slot{jobs[random.below(4)], static_cast<std::uint32_t>(random.below(3))};
+        const SlotClaims::Owner owner{{0, random.below(2)}, random.below(2)};
+        if (random.below(4) == 0) {
+            table.set(slot, owner, Claim{});
+            expected[slot].insert(owner);
+        } else {
+            table.erase(slot, owner);
+            expected[slot].erase(owner);
+        }
+        ASSERT_EQ(table.at(slot).size(), expected[slot].size());
+        if (expected[slot].empty()) expected.erase(slot);
+        ASSERT_EQ(listed(table), expected);
+        ASSERT_EQ(listed(table.below("a")), listed(table.of_job("a/b")));
+    }
+}
+
+TEST(RoutineStart, IsNoneThatOtherNodesMustLearnAtOnce) {
+    View view{.present_peers = kLargeClusterPeers};
+    job::Spec spec{.name = "web", .replicas = 20};
+    view.see(JobChanged{"web", 1, spec});
+    const Claim healthy{.slot = {"web", 0}, .epoch = 1, .state = ClaimState::Healthy};
+    EXPECT_TRUE(is_routine_start(view, healthy));
+    std::vector<Claim> urgent(5, healthy);
+    urgent[0].state = ClaimState::Unhealthy;
+    urgent[1].state = ClaimState::Draining;
+    urgent[2].restarts = 1;
+    urgent[3].replaces = Replaces{};
+    urgent[4].run = 1;
+    for (const Claim& claim : urgent) {
+        EXPECT_FALSE(is_routine_start(view, claim));
+    }
+    View small_job = view;
+    small_job.see(JobChanged{"web", 2, job::Spec{.name = "web", .replicas = 9}});
+    EXPECT_FALSE(is_routine_start(small_job, healthy));
+    EXPECT_TRUE(is_routine_start(small_job, {.slot = healthy.slot, .state = ClaimState::Starting}));
+    View mixed = view;
+    mixed.older[{0, 1}] = kTreeLevel;
+    EXPECT_FALSE(is_routine_start(mixed, healthy));
+    View later = view;
+    later.see(ClaimSeen{view.self, healthy.slot, 1, healthy});
+    EXPECT_FALSE(is_routine_start(later, healthy));
+    spec.container.mounts.push_back({.kind = MountKind::Volume, .source = "data", .target = "/d"});
+    view.see(JobChanged{"web", 2, spec});
+    EXPECT_FALSE(is_routine_start(view, healthy));
 }
 
 }  // namespace

@@ -214,9 +214,8 @@ void ServedReplicas::add_parts(const job::Spec& spec, const NamedService& own,
 
 void ServedReplicas::add_addresses(const std::string& job,
                                    std::vector<std::uint32_t>& addresses) const {
-    const auto& claims = from_.view.claims;
-    for (auto at = claims.lower_bound({job, 0}); at != claims.end() && at->first.job == job; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : from_.view.claims_of_job(job)) {
+        for (const auto& [owner, claim] : claims) {
             const auto address = address_of(owner.first, claim);
             if (address != 0) addresses.push_back(address);
         }

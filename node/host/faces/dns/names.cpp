@@ -10,7 +10,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iterator>
+#include <functional>
 #include <utility>
 
 namespace shoal::host {
@@ -32,25 +32,6 @@ catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::So
         service.self_registered = own->second;
     }
     return catalog::zone_of_services(options, {&service, 1});
-}
-
-// A virtual address that is also the name of a registered service adds to that service.
-void add_virtual_services(const placement::View& view, const catalog::SelfRegistered& by_job,
-                          Services& services) {
-    const auto count = services.size();
-    for (const auto& [job, instances] : by_job) {
-        services.push_back({.name = job, .self_registered = instances});
-    }
-    auto more = virtual_services(view, services);
-    services.resize(count);
-    for (auto& service : more) {
-        const auto same = std::ranges::find(services, service.name, &catalog::Service::name);
-        if (same == services.end()) {
-            services.push_back(std::move(service));
-        } else {
-            std::ranges::move(service.instances, std::back_inserter(same->instances));
-        }
-    }
 }
 
 Result<void> listen_for_names(const Endpoint& at, const Node& node, const NameServer& names) {
@@ -79,55 +60,86 @@ Names::Names(asio::io_context& loop, Node& node, dns::Server& server)
       pause_(loop),
       options_{.domain = node.options().domain, .plain_name = plain_name},
       reader_(loop, "reading the registered names") {
-    server_.show(begin_zone());
+    server_.show(begin_zone({}));
     begin_update();
 }
 
 Names::Nodes Names::nodes_of(const ClusterView& cluster) {
-    Nodes out{.self = cluster.self()};
+    Nodes out;
     for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
-        out.addresses[member.claim.about] = member.claim.endpoint.ip;
-        out.names[member.claim.about] = display_name(cluster, member.claim.about);
+        out[member.claim.about] = {display_name(cluster, member.claim.about),
+                                   member.claim.endpoint.ip};
     }
     for (const auto& [node, peer] : cluster.view().peers) {
-        out.standings[node] = peer.standing;
+        out[node].standing = peer.standing;
+        out[node].announced = peer.announced;
+    }
+    for (const auto& [node, facts] : cluster.view().facts) {
+        out[node].departure = facts.availability.departure;
+        out[node].level = facts.level;
     }
     return out;
 }
 
-Names::Registered Names::read(const catalog::ZoneOptions& options, const placement::View& view,
-                              const catalog::ServiceFacts& all) {
-    const catalog::Sources sources{.view = view, .leases = catalog::leases_in_force(view, all)};
-    auto services = catalog::registered(sources);
-    drop_hidden_by_jobs(view, services);
-    auto by_job = catalog::self_registered(sources);
-    add_virtual_services(view, by_job, services);
-    auto limited = options;
-    limited.is_reserved = [&](const std::string& name) { return !jobs_named(view, name).empty(); };
-    return {catalog::zone_of_services(limited, services), std::move(by_job)};
+// Adds the jobs and the registrations of a node that has changed.
+void Names::add_node(const ClusterView& cluster, const Nodes::value_type& node, Update& update) {
+    update.parts.insert(kNodesPart);
+    registered_.node_name_changed(node.second.name);
+    add_registration_ids(cluster, node.first, update.ids);
+    const auto* log = cluster.store().log(node.first);
+    if (log == nullptr) return;
+    for (auto at = log->records().lower_bound(std::string{agent::kClaimPrefix});
+         at != log->records().end() && at->first.starts_with(agent::kClaimPrefix); ++at) {
+        if (const auto key = placement::parse_claim_key(at->first))
+            update.parts.insert(key->slot.job);
+    }
+}
+
+void Names::find_changes(const ClusterView& cluster, Update& update) {
+    const auto& view = cluster.view();
+    auto nodes = nodes_of(cluster);
+    if (!view.changed_jobs.read(jobs_read_, update.parts) || nodes[view.self] != nodes_[view.self])
+        registered_as_of_ = 0;
+    update.is_whole =
+        !add_changed_registration_ids(cluster, node_.changes(), registered_as_of_, update.ids);
+    if (update.is_whole) {
+        registered_ = {};
+        self_registered_.clear();
+        for (const auto& [name, job] : view.jobs) {
+            update.parts.insert(name);
+        }
+    }
+    for (const auto& job : update.parts) {
+        registered_.job_changed(view, job);
+    }
+    if (nodes == nodes_) return;
+    const auto add_changed = [&](const Nodes& these, const Nodes& others) {
+        for (const auto& node : these) {
+            const auto other = others.find(node.first);
+            if (other == others.end() || *other != node) add_node(cluster, node, update);
+        }
+    };
+    add_changed(nodes_, nodes);
+    add_changed(nodes, nodes_);
+    set_nodes(std::move(nodes));
 }
 
 void Names::begin_update() {
     Update update{.seen = node_.changes().last(service_prefixes())};
     if (node_.member() == nullptr) return finish_update(std::move(update));
     const auto& cluster = node_.member()->cluster();
-    const bool knows_changes = cluster.view().changed_jobs.read(jobs_read_, update.jobs);
-    auto nodes = nodes_of(cluster);
-    update.is_whole = !knows_changes || nodes != nodes_;
-    if (update.is_whole) set_nodes(std::move(nodes));
-    // A job hides what is registered under its name.
-    const auto as_of =
-        node_.changes().last({std::string{agent::kServicePrefix}, std::string{agent::kJobPrefix}});
-    if (std::exchange(registered_as_of_, as_of) == as_of && !update.is_whole) {
-        return finish_update(std::move(update));
+    find_changes(cluster, update);
+    registered_.registrations_changed(cluster, update.ids);
+    auto stale = registered_.take_stale();
+    update.parts.insert(stale.parts.begin(), stale.parts.end());
+    for (const auto& part : stale.parts) {
+        self_registered_.erase(part);
     }
+    if (stale.facts.empty()) return finish_update(std::move(update));
     reader_.read(
-        cluster,
-        [options = options_](const placement::View& view, const catalog::ServiceFacts& all) {
-            return read(options, view, all);
-        },
-        [this, update = std::move(update)](Result<Registered> registered) mutable {
+        cluster, std::move(stale.facts), std::bind_front(RegisteredNames::compute, options_),
+        [this, update = std::move(update)](Result<RegisteredNames::Computed> registered) mutable {
             if (registered) {
                 update.registered = std::move(*registered);
                 return finish_update(std::move(update));
@@ -143,7 +155,7 @@ void Names::finish_update(Update update) {
         show(member->cluster().view(), std::move(update));
     } else {
         set_nodes({});
-        server_.show(begin_zone());
+        server_.show(begin_zone({}));
     }
     pause_.set_in(kPause, [this, seen] {
         node_.changes().await(service_prefixes(), seen, kAnyway, [weak = std::weak_ptr{alive_}] {
@@ -153,53 +165,37 @@ void Names::finish_update(Update update) {
 }
 
 void Names::show(const placement::View& view, Update update) {
-    dns::Server::Parts parts;
-    if (update.registered) {
-        parts[catalog::kRegisteredPart] = std::move(update.registered->zone);
-        keep(std::move(update.registered->by_job), update.jobs);
-    }
-    if (update.is_whole) {
-        for (const auto& [name, job] : view.jobs) {
-            update.jobs.insert(name);
-        }
-    }
-    const catalog::Sources sources{view, nodes_.addresses};
-    for (const auto& job : update.jobs) {
-        parts[job] = zone_of_job(options_, sources, job, self_registered_);
+    self_registered_.merge(update.registered.by_job);
+    dns::Server::Parts parts = std::move(update.registered.zones);
+    if (update.parts.contains(kNodesPart)) parts[kNodesPart] = catalog::zone_of_nodes(options_);
+    const catalog::Sources sources{view, addresses_};
+    // A part of registered services that has none left is no job either, and so becomes empty.
+    for (const auto& key : update.parts) {
+        if (!parts.contains(key))
+            parts[key] = zone_of_job(options_, sources, key, self_registered_);
     }
     if (!update.is_whole) return server_.change(std::move(parts));
-    auto whole = begin_zone();
+    auto whole = begin_zone(view.self);
     for (auto& [key, part] : parts) {
         whole.zone.replace(key, std::move(part));
     }
     server_.show(std::move(whole));
 }
 
-void Names::keep(catalog::SelfRegistered by_job, std::set<std::string>& jobs) {
-    auto before = std::exchange(self_registered_, std::move(by_job));
-    for (const auto& [job, instances] : self_registered_) {
-        const auto old = before.extract(job);
-        if (!old || old.mapped() != instances) jobs.insert(job);
-    }
-    for (const auto& [job, instances] : before) {
-        jobs.insert(job);
-    }
-}
-
-dns::Known Names::begin_zone() const {
-    dns::Known out{.domain = options_.domain, .has_cluster = !nodes_.names.empty()};
-    if (const auto own = nodes_.names.find(nodes_.self); own != nodes_.names.end()) {
-        out.node = lower(own->second);
-    }
+dns::Known Names::begin_zone(const NodeId& self) const {
+    dns::Known out{.domain = options_.domain, .has_cluster = !addresses_.empty()};
+    if (nodes_.contains(self)) out.node = lower(nodes_.at(self).name);
     out.zone.replace(kNodesPart, catalog::zone_of_nodes(options_));
     return out;
 }
 
 void Names::set_nodes(Nodes nodes) {
     nodes_ = std::move(nodes);
+    addresses_.clear();
     options_.nodes.clear();
-    for (const auto& [node, name] : nodes_.names) {
-        options_.nodes[lower(name)] = nodes_.addresses.at(node);
+    for (const auto& [node, state] : nodes_) {
+        if (!state.address.empty())
+            addresses_[node] = options_.nodes[lower(state.name)] = state.address;
     }
 }
 

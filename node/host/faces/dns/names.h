@@ -3,6 +3,7 @@
 
 #include "node/host/core/node.h"
 #include "node/host/dns/server.h"
+#include "node/host/faces/dns/registered_names.h"
 #include "node/host/faces/face.h"
 #include "node/host/features/services/registrations.h"
 #include "node/host/sys/alarm.h"
@@ -10,7 +11,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -25,40 +25,36 @@ public:
 
 private:
     // What the zone depends on besides jobs, claims and registrations.
-    struct Nodes {
-        NodeId self{};
-        std::map<NodeId, std::string> addresses{};
-        std::map<NodeId, std::string> names{};
-        std::map<NodeId, Standing> standings{};
-        friend bool operator==(const Nodes&, const Nodes&) = default;
+    struct NodeState {
+        std::string name{};
+        std::string address{};  // empty: it is no member
+        Standing standing = Standing::Alive;
+        bool announced = false;
+        placement::Departure departure{};
+        std::uint32_t level = 0;
+        friend bool operator==(const NodeState&, const NodeState&) = default;
     };
 
-    // What the registrations contribute to the zone.
-    struct Registered {
-        catalog::Zone zone{};
-        catalog::SelfRegistered by_job{};
-    };
+    using Nodes = std::map<NodeId, NodeState>;
 
     // One update of the zone. It may have to wait for the registrations to be read.
     struct Update {
         std::uint64_t seen = 0;  // the last change before it began
         bool is_whole = false;
-        std::set<std::string> jobs{};
-        std::optional<Registered> registered{};
+        std::set<std::string> parts{};  // the stale ones; that of a job has the job's name
+        std::set<std::string> ids{};    // of the registrations that may have changed
+        RegisteredNames::Computed registered{};
     };
 
     [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
-    [[nodiscard]] static Registered read(const catalog::ZoneOptions& options,
-                                         const placement::View& view,
-                                         const catalog::ServiceFacts& all);
 
     void begin_update();
+    void find_changes(const ClusterView& cluster, Update& update);
+    void add_node(const ClusterView& cluster, const Nodes::value_type& node, Update& update);
     void finish_update(Update update);
     void show(const placement::View& view, Update update);
-    // Keeps what replicas have registered, and adds the jobs for which that has changed to `jobs`.
-    void keep(catalog::SelfRegistered by_job, std::set<std::string>& jobs);
     // Starts a zone that has the nodes alone.
-    [[nodiscard]] dns::Known begin_zone() const;
+    [[nodiscard]] dns::Known begin_zone(const NodeId& self) const;
     void set_nodes(Nodes nodes);
 
     Node& node_;
@@ -66,9 +62,11 @@ private:
     Alarm pause_;
     catalog::ZoneOptions options_;
     Nodes nodes_;
+    std::map<NodeId, std::string> addresses_;
+    RegisteredNames registered_;
     catalog::SelfRegistered self_registered_;
     std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs
-    std::uint64_t registered_as_of_ = 0;  // the last change that the registered part follows
+    std::uint64_t registered_as_of_ = 0;  // the last change that the registered parts follow
     RegistrationReader reader_;
     std::shared_ptr<Names*> alive_ = std::make_shared<Names*>(this);
 };

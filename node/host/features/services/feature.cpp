@@ -65,10 +65,11 @@ api::Warnings ServicesFeature::warnings(const Member& member) const {
     if (!is_reading_ && std::exchange(read_at_, change) != change) {
         is_reading_ = true;
         const auto read = [](const auto& /*view*/, const auto& all) { return names_in(all); };
-        reader_.read(member.cluster(), read, [this](Result<Names> names) {
-            is_reading_ = false;
-            if (names && read_at_) registered_ = std::move(*names);
-        });
+        reader_.read(member.cluster(), registrations_in(member.cluster()), read,
+                     [this](Result<Names> names) {
+                         is_reading_ = false;
+                         if (names && read_at_) registered_ = std::move(*names);
+                     });
     }
     api::Warnings out;
     for (const auto& [name, own_job] : registered_) {

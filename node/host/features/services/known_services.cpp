@@ -12,9 +12,7 @@
 #include <utility>
 
 namespace shoal::host {
-namespace {
 
-// Returns an empty string if the registration has no virtual address besides its name.
 std::string first_virtual_address(const catalog::Registration& what) {
     if (what.eureka.find("\"vipAddress\"") == std::string::npos) return {};
     const auto list = stored_fields(what.eureka).value("vipAddress", nlohmann::json{});
@@ -22,8 +20,6 @@ std::string first_virtual_address(const catalog::Registration& what) {
     auto first = lower(std::string{trim(std::string_view{text}.substr(0, text.find(',')))});
     return first == lower(what.client_name()) ? std::string{} : first;
 }
-
-}  // namespace
 
 std::vector<catalog::Lease> leases_in(const ClusterView& cluster, const std::string& id) {
     return catalog::leases_in(agent::facts_below(cluster.store(), cluster.self(),

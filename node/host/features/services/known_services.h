@@ -25,6 +25,9 @@ using Services = std::vector<catalog::Service>;
 // Removes the registered services that have the name of a job.
 void drop_hidden_by_jobs(const placement::View& view, Services& services);
 
+// Returns an empty string if the registration has no virtual address besides its name.
+[[nodiscard]] std::string first_virtual_address(const catalog::Registration& what);
+
 // The instances of Eureka's clients under their first virtual address, where that is neither the
 // name of their application nor that of a job. A request by name finds these, and lists omit them.
 [[nodiscard]] Services virtual_services(const placement::View& view, const Services& services);

@@ -297,7 +297,7 @@ void Leases::share() {
     if (!takeover_.is_due(now, settled, number)) return;
     is_planning_ = true;
     reader_.read(
-        member->cluster(),
+        member->cluster(), candidates_.select(member->cluster(), node_.changes()),
         [now, settled](const placement::View& view, const catalog::ServiceFacts& all) {
             return ids_to_share(now, settled, view, all);
         },

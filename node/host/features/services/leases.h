@@ -8,6 +8,7 @@
 #include "node/host/core/node.h"
 #include "node/host/features/services/checker.h"
 #include "node/host/features/services/registrations.h"
+#include "node/host/features/services/takeover_candidates.h"
 #include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
@@ -119,6 +120,7 @@ private:
     Checker checker_;
     Alarm alarm_;
     catalog::TakeoverSchedule takeover_;
+    TakeoverCandidates candidates_;
     std::map<std::string, Lease> all_;
     bool is_planning_ = false;
     RegistrationReader reader_;

@@ -1,14 +1,18 @@
-// Reads the registrations of all nodes. Decoding thousands of them takes too long for the event
-// loop, so that is done on a thread.
+// Reads the registrations in the logs of all nodes. Decoding thousands of them takes too long for
+// the event loop, so that is done on a thread.
 #pragma once
 
 #include "node/catalog/revocations.h"
+#include "node/host/core/changes.h"
 #include "node/host/sys/disks.h"
 #include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -19,6 +23,19 @@ inline constexpr std::size_t kInstancesOnLoopMax = 200;
 
 // The records of all registrations, not yet decoded.
 [[nodiscard]] catalog::ServiceFacts registrations_in(const ClusterView& cluster);
+
+// Adds the IDs of the registrations and revocations in that node's log.
+void add_registration_ids(const ClusterView& cluster, const NodeId& node,
+                          std::set<std::string>& ids);
+
+// Adds the IDs that have changed after `seen`, which begins at 0, and moves that on. If the changes
+// are forgotten, it adds all IDs that still exist, and returns false.
+bool add_changed_registration_ids(const ClusterView& cluster, const Changes& changes,
+                                  std::uint64_t& seen, std::set<std::string>& ids);
+
+// The records of these IDs. An ID without any is left out.
+[[nodiscard]] std::map<std::string, catalog::ServiceFacts> registrations_by_id(
+    const ClusterView& cluster, const std::set<std::string>& ids);
 
 // A copy of what interprets registrations, for another thread: the nodes, and the names of the
 // jobs.
@@ -35,8 +52,7 @@ public:
     // it returned. With few registrations, both are called at once. `read` must own all that it
     // uses. `done` is not called after the reader has been destroyed.
     template <class Read, class Done>
-    void read(const ClusterView& cluster, Read read, Done done) {
-        auto all = registrations_in(cluster);
+    void read(const ClusterView& cluster, catalog::ServiceFacts all, Read read, Done done) {
         using Out = Result<decltype(read(cluster.view(), all))>;
         if (all.size() <= kInstancesOnLoopMax) return done(Out{read(cluster.view(), all)});
         auto view = view_for(all, cluster.view());

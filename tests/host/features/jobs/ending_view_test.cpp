@@ -14,7 +14,7 @@ TEST(UnknownJobs, GetAWarningUnlessTheirReplicasAreNewOrAboutToStop) {
     for (const std::uint32_t index : {0U, 1U}) {
         const placement::Claim claim{
             .template_gen = 5, .state = placement::ClaimState::Healthy, .since = kStarted};
-        view.claims[placement::SlotId{"hidden", index}].set({view.self, 1}, claim);
+        view.claims.set({"hidden", index}, {view.self, 1}, claim);
     }
     EXPECT_THAT(unknown_job_warnings(view, kStarted), testing::IsEmpty());
     EXPECT_THAT(
@@ -26,7 +26,7 @@ TEST(UnknownJobs, GetAWarningUnlessTheirReplicasAreNewOrAboutToStop) {
     view.jobs["hidden"].gen = 5;
     EXPECT_THAT(unknown_job_warnings(view, kLater), testing::IsEmpty());
     view.jobs["hidden"].gen = 1;
-    view.jobs["hidden"].spec = job::Spec{};
+    view.jobs["hidden"].spec = std::make_shared<job::Spec>();
     EXPECT_THAT(unknown_job_warnings(view, kLater), testing::IsEmpty());
 }
 
