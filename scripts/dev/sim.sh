@@ -18,7 +18,9 @@ sim() {
     if [ "${1:-}" = scale ]; then
         shift
         compile release shoal-scale >&2
-        "$root/build/release/chaos/shoal-scale" "$@"
+        # The run mostly waits for memory, so it gets huge pages and a larger cache of free blocks.
+        GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.mxfast=0:glibc.malloc.tcache_count=200 \
+            "$root/build/release/chaos/shoal-scale" "$@"
         return
     fi
     if [ "${1:-}" = year ]; then
@@ -35,7 +37,7 @@ sim() {
 bench() {
     case ${1:-} in
         address | build | data | docker | first-light | gateway | membership | images | large | network | page | \
-            nacos | registry | release | schedulers | schedules)
+            nacos | registry | release | schedulers | schedules | waiting)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -171,6 +173,9 @@ bench_nacos() {
     service_clients
     bench_with_fake_runtime nacos_rounds.py "$@"
 }
+
+# Jobs that fit on no node.
+bench_waiting() { bench_with_fake_runtime waiting_rounds.py "$@"; }
 
 # A release of 100 services.
 bench_release() { bench_with_fake_runtime release_rounds.py "$@"; }

@@ -3,6 +3,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(bare_start bare_start.cpp)
 target_link_libraries(bare_start PRIVATE shoal::containerd)
+target_compile_options(bare_start PRIVATE $<$<CONFIG:Release>:-O2>) # as the agent that it is compared with
 add_dependencies(bare_start containerd_test_image)
 add_dependencies(test_programs bare_start)
 

@@ -15,6 +15,8 @@
 
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
+#include <asio/thread_pool.hpp>
+#include <asio/use_awaitable.hpp>
 
 #include <csignal>
 #include <cstdio>
@@ -121,13 +123,19 @@ private:
         }
     }
 
+    Awaitable<network::Attachment> attach(std::string id) {
+        co_return checked(network_->attach(id, {{.container_port = 8000}}), "attach");
+    }
+
     // node/host/containerd/launch.cpp, without its questions.
     Awaitable<void> start_one(placement::ContainerId slot) {
         const host::ctrd::Identity identity{node_, slot};
         const auto id = host::ctrd::containerd_id(identity);
         const auto logs = host::ctrd::log_files(folder_ + "/logs", slot);
         checked(host::ctrd::make_log_files(logs), "log files");
-        const auto place = checked(network_->attach(id, {{.container_port = 8000}}), "attach");
+        auto attaching = attach(id);
+        const auto place =
+            co_await asio::co_spawn(network_thread_, std::move(attaching), asio::use_awaitable);
         host::ctrd::ContainerRecord record{.id = id,
                                            .image = image_.name,
                                            .labels = host::ctrd::make_labels(identity, {}),
@@ -183,6 +191,7 @@ private:
     std::unique_ptr<network::Network> network_;
     host::ctrd::Image image_;
     std::vector<std::string> running_;
+    asio::thread_pool network_thread_{1};  // As in an agent, the loop goes on meanwhile.
 };
 
 void serve(Bare& bare) {

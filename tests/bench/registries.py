@@ -63,6 +63,10 @@ class Registry:
         except (OSError, http.client.HTTPException, ValueError):
             return False
 
+    def fastest_node(self) -> int:
+        """The node that a single client should write to."""
+        return 0
+
     def until_all_write(self):
         for number in range(len(self.addresses)):
             self.until_written(number)
@@ -134,6 +138,11 @@ class Etcd(Registry):
         for number in range(len(self.addresses)):
             self.bring_up(number)
         self.until_all_write()
+
+    def fastest_node(self) -> int:
+        """A follower would forward each write to the leader."""
+        states = [self.ask(number, "POST", "/v3/maintenance/status", {})[1] for number in range(len(self.addresses))]
+        return [state["header"]["member_id"] for state in states].index(states[0]["leader"])
 
     def bring_up(self, number):
         address = self.addresses[number]

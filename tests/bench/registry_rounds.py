@@ -65,11 +65,12 @@ def writes(registry: Registry, callers, seconds):
             _, path, body = registry.put(f"k{number}", VALUE)
             file.write(f"{path} {json.dumps(body)}\n")
     loads = []
+    first = registry.fastest_node()
     for number in range(min(callers, NODES)):
         share = callers // NODES + (number < callers % NODES)
         loads.append(subprocess.Popen(
             [os.environ["WRK"], "-t1", f"-c{share}", f"-d{seconds}s", "-s", script,
-             f"http://{registry.addresses[number]}:{registry.port}", "--", str(number), wanted],
+             f"http://{registry.addresses[(first + number) % NODES]}:{registry.port}", "--", str(number), wanted],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, preexec_fn=_end_with_parent))
     total = 0.0
     for load in loads:
