@@ -52,7 +52,7 @@ class Members:
         for name, state in self.fleet.recorded("members"):
             down = down | {name} if state == "down" else down - {name}
             if len(down) > 1:
-                raise Violation("Members", f"{sorted(down)} were down at the same time")
+                raise Violation("Turns", f"{sorted(down)} were down at the same time")
 
     def choose(self, number, draw):
         name = self.script[number - 1] if self.script else draw.choice(ACTIONS)
