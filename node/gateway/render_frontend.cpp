@@ -99,7 +99,7 @@ void add_listeners(const Settings& settings, const NodeSetup& setup, Lines& out)
 void find_client(const Settings& settings, Lines& out) {
     out.add("acl relayed so_name -m str relay");
     out.add("acl trusted so_name -m str relay");
-    if (!settings.trusted.empty()) out.add("acl trusted src -f trusted.acl");
+    out.add("acl trusted src -f trusted.acl");
     out.request("set-var(txn.client) src");
     std::string condition = "trusted";
     for (std::uint64_t hop = 1; hop <= (settings.trusted.empty() ? 1 : kProxiesMax); ++hop) {

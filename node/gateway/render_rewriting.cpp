@@ -1,5 +1,6 @@
 #include "node/gateway/render_rewriting.h"
 
+#include "node/base/ascii.h"
 #include "node/gateway/text.h"
 
 #include <algorithm>
@@ -47,13 +48,19 @@ private:
                  " { res.fhdr(location),field(3,/),field(1,:),lower,strcmp(txn.host) eq 0 }");
     }
 
+    // It refuses a spelling in which the prefix ends elsewhere than in txn.path. Otherwise
+    // "/api%2Fx/admin" would reach the replica as "/admin", without the guards of "/api/admin".
     void strip_path() {
         out_.request("normalize-uri path-strip-dot", when_);
         if (route_.prefix) {
+            out_.request("deny deny_status 400", when_, " !{ path,regsub(^/+,/),lower,hex -m beg ",
+                         hex(lower(escaped_prefix())), " }");
             out_.request("set-path /%[path,regsub(^/+,/),bytes(", escaped_prefix().size(),
                          "),ltrim(/)]", when_);
         } else {
             const auto segments = static_cast<std::uint64_t>(std::ranges::count(prefix_, '/'));
+            out_.request("deny deny_status 400", when_, " { path -i -m reg '^(/+[^/]+){0,",
+                         segments - 1, "}/+(;|[^/]*%2f)' }");
             out_.request("set-path '/%[path,regsub(\"^(/+[^/]+){", segments, "}/*\",)]'", when_);
         }
         out_.request("set-header x-forwarded-prefix ", literal(prefix_), when_);

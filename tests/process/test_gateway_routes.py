@@ -174,6 +174,14 @@ class Routes(GatewayTest):
         self.assertIn('shoal_gateway_requests_total{route="other.test",code="200"} 1\n', metrics)
         self.assertEqual(promtool("check", "metrics", stdin=metrics.encode()).count("shoal_gateway"), 0)
 
+    def test_a_stripped_prefix_ends_where_the_route_has_matched(self):
+        self.route({"host": "shop.test", "path": "/v1", "strip_path": True},
+                   {"host": "shop.test", "path": "/a/b", "prefix": True, "strip_path": True})
+        for path in ("/v1%2fb", "/v1%2Fx/admin", "/;x/v1/b", "/a;xadmin/b", "/a%2Fb/c"):
+            self.assertEqual(self.status("shop.test", path), 400, path)
+        for path in ("/v1/a%2Fb", "//v1;x/b", "/%761/b", "/a/b%2Fc", "//a/bc"):
+            self.assertEqual(self.status("shop.test", path), 200, path)
+
     def test_requests_are_counted_while_the_agent_is_busy(self):
         self.route({"host": "shop.test"})
         self.route({"host": "shop.test"}, {"host": "fixed.test", "respond": {"status": 204}})  # HAProxy is reloaded.
