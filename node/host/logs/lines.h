@@ -44,8 +44,8 @@ private:
 };
 
 // Where the last `count` lines begin, in order; fewer if there are fewer, or if they would reach
-// further back than kTailBytesMax.
-inline constexpr std::uint64_t kTailBytesMax = 8U << 20U;
+// further back than kTailBytesMax, which is more than a rotated stream keeps.
+inline constexpr std::uint64_t kTailBytesMax = 64U << 20U;
 [[nodiscard]] std::vector<std::uint64_t> last_lines(const LogStream& stream, std::size_t count);
 
 // The beginning of the line that begins at or behind `offset`.

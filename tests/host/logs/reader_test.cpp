@@ -180,6 +180,11 @@ TEST_F(LogPages, TheTailIsTheLatestOfAllTogether) {
                 ElementsAre("b1", "a4", "b2"));
 }
 
+TEST_F(LogPages, TheTailReachesBackOverManyMegabytes) {
+    folder_.write(container(0), "skipped\nfirst\n" + std::string(9U << 20U, 'x') + "\n");
+    EXPECT_EQ(texts(read({.job = "web", .tail = 2})).at(0), "first");
+}
+
 TEST_F(LogPages, TheTailMayBeThatOfEachReplica) {
     folder_.says(container(1), "b1\n", kNow - 9'000);
     folder_.says(container(0, 1), "a1\na2\n", kNow - 8'000);
