@@ -146,6 +146,15 @@ class Registered(FacesTest):
         b.signal(signal.SIGCONT)
         until(lambda: self.services(a), "its node still holds it", a, b)
 
+    def test_a_service_at_the_name_of_a_dead_node_is_critical(self):
+        self.without_stall_grace()
+        a, b, _ = self.cluster("a", "b", "c")
+        self.assertEqual(a.api("PUT", "/v1/services/api", {"name": "api", "address": "b", "port": 80})[0], 200)
+        b.signal(signal.SIGSTOP)
+        until(lambda: self.services(a) == {("api", "api"): "critical"}, "it is critical", a)
+        b.signal(signal.SIGCONT)
+        until(lambda: self.services(a) == {("api", "api"): "passing"}, "it has recovered", a)
+
     def test_the_node_option_selects_among_services_with_one_id(self):
         a, b = self.cluster("a", "b")
 

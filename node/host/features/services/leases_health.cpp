@@ -1,4 +1,5 @@
 // The part of Leases that runs the checks and takes their results.
+#include "node/base/ascii.h"
 #include "node/host/features/services/leases.h"
 #include "node/host/sys/period.h"
 
@@ -16,13 +17,16 @@ using catalog::Health;
 constexpr std::chrono::seconds kTendEvery{1};
 constexpr const char* kHostDownOutput = "the node at its address does not respond";
 
-// Whether the hosts of the members respond, by address. A host may have several members.
+// Whether the hosts of the members respond, by address and by the node's name in lower case. A host
+// may have several members.
 std::map<std::string, bool> responding_hosts(const ClusterView& cluster) {
     std::map<std::string, bool> out;
     for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
-        bool& responds = out[member.claim.endpoint.ip];
-        responds = responds || present(member.standing) || member.standing == Standing::AgentDown;
+        for (const auto& host :
+             {member.claim.endpoint.ip, lower(cluster.view().name_of(member.claim.about))}) {
+            out[host] |= present(member.standing) || member.standing == Standing::AgentDown;
+        }
     }
     return out;
 }
@@ -96,7 +100,7 @@ void Leases::judge_by_hosts() {
     if (all_.empty() || member == nullptr || !member->cluster().settled()) return;
     const auto hosts = responding_hosts(member->cluster());
     for (auto& [id, lease] : all_) {
-        const auto host = hosts.find(lease.what.address);
+        const auto host = hosts.find(lower(lease.what.address));
         if (lease.what.check.kind != Check::Kind::None || host == hosts.end()) continue;
         if (!host->second && lease.what.health != Health::Critical) {
             judge(lease, 0, {Health::Critical, kHostDownOutput});
