@@ -60,6 +60,13 @@ bool may_have_place(const View& view, const NodeId& node, const job::Spec& spec)
            need.memory_bytes <= has.memory_bytes && is_meant(spec, facts->second);
 }
 
+// If so, the explanation of the job is out of date when the node returns.
+bool was_absent(const std::map<NodeId, Verdict>& verdicts, const NodeId& node) {
+    const auto found = verdicts.find(node);
+    return found != verdicts.end() &&
+           std::ranges::count(found->second.reasons, Filter::Unreachable, &Reason::filter) != 0;
+}
+
 }  // namespace
 
 // Whether the node has declined for a reason whose end this node will hear of.
@@ -142,7 +149,9 @@ void Coordinator::tell_of_room(Instant now) {
         const job::Spec* spec = view_.spec(name);
         std::set<NodeId> places;
         for (const NodeId& node : nodes) {
-            if (spec != nullptr && may_have_place(view_, node, *spec)) places.insert(node);
+            if (spec != nullptr && (may_have_place(view_, node, *spec) ||
+                                    was_absent(jobs_.find(name)->verdicts, node)))
+                places.insert(node);
         }
         if (places.empty()) return false;
         Job& job = jobs_.change(name);

@@ -73,6 +73,18 @@ TEST_F(Unplaced, AreNotOfferedToWhoCannotHaveThem) {
     EXPECT_EQ(asked_of(lone.meets(kCarol, facts_of("carol", {8000, kGiB}))), std::vector{kCarol});
 }
 
+TEST_F(Unplaced, AreExplainedAnewWhenANodeReturns) {
+    auto large = job(1, 1, name);
+    large.container.need = {8000, kGiB};
+    (void)lone.meets(kBob, "bob");
+    (void)lone.stands(kBob, Standing::Dead);
+    (void)lone.waits(seconds{10});
+    EXPECT_LT(declined(lone.learns(large), kFull), 15);
+    EXPECT_NE(lone.machine().sentence(name).find("dead"), std::string::npos);
+    (void)declined(lone.stands(kBob, Standing::Alive), kFull);
+    EXPECT_EQ(lone.machine().sentence(name).find("dead"), std::string::npos);
+}
+
 TEST_F(Unplaced, AreAskedForAnewWhenTheyChange) {
     rests();
     EXPECT_EQ(asked_of(lone.learns(job(2, 1, name), 2)), (std::vector{kAnn, kSelf}));
