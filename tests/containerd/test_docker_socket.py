@@ -83,8 +83,10 @@ class DockerSocket(ProcessTest):
                       == [("healthy", restarts)], "it runs", agent)
                 if restarts < 2:
                     os.kill(*containerd.pids().values(), signal.SIGKILL)
+            # Events come from snapshots, so the job must exist until one has shown its last start.
+            self.assertEqual([next_action() for _ in range(4)], ["die", "start", "die", "start"])
             self.assertEqual(agent.cli("rm", "-y", "web").code, 0)
-            self.assertEqual(list(iter(next_action, "destroy")), ["die", "start", "die", "start", "die"])
+            self.assertEqual(list(iter(next_action, "destroy")), ["die"])
         for name, script, killed in (("hungry", "x=aaaaaaaa; while :; do x=$x$x; done", True),
                                      ("plain", "exit 137", False)):
             self.apply(agent, name=name, image=IMAGE, memory="16MiB", restart="never", command=["sh", "-c", script])

@@ -113,7 +113,8 @@ void check_logs(std::uint32_t size, const std::string& root) {
          .sweep_every = std::chrono::hours{1}}};
     const auto write_and_look = [&] {
         std::ofstream{last_file, std::ios::app} << "more\n";
-        for (looks = 0; looks < 5;) {
+        looks = 0;
+        while (looks < 5) {
             loop.run_one();
         }
     };

@@ -36,9 +36,9 @@ def callgrind(profile):
             f"--callgrind-out-file={profile}"]
 
 
-def instructions(profile, dump, label, thread=1):
-    """Returns what that thread did before the dump with that number."""
-    path = f"{profile}.{dump}-{thread:02}"
+def instructions(profile, dump, label, thread="-01"):
+    """Returns what the first thread did before the dump with that number, or what all did if they are not separated."""
+    path = f"{profile}.{dump}{thread}"
     if os.environ.get("SHOAL_COST_KEEP"):
         shutil.copy(path, os.path.join(os.environ["SHOAL_COST_KEEP"], label.replace(" ", "-")))
     with open(path, encoding="utf-8") as file:
@@ -146,11 +146,11 @@ class Counts(ProcessTest):
 
     def one_change(self, size):
         counts = {}
-        for part, thread in (("delta", 1), ("names", 1), ("images", 1), ("logs", 2)):
+        for part in ("delta", "names", "images", "logs"):
             profile = os.path.join(self.root, f"{part}-{size}")
-            subprocess.run([*callgrind(profile), os.environ["SHOAL_ONE_CHANGE"], part, str(size), profile + "-files"],
-                           check=True)
-            counts[part] = instructions(profile, 1, f"{part} {size}", thread)
+            subprocess.run([*callgrind(profile), "--separate-threads=no", os.environ["SHOAL_ONE_CHANGE"], part,
+                            str(size), profile + "-files"], check=True)
+            counts[part] = instructions(profile, 1, f"{part} {size}", thread="")
         return counts
 
     def test_one_change_in_parts_of_an_agent(self):
