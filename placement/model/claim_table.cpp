@@ -64,8 +64,8 @@ void ClaimTable::set(const SlotId& slot, const SlotClaims::Owner& owner, Shared<
         return;
     }
     const auto position = at - claims.begin();
-    // Doubling would leave a quarter of the memory unused.
-    if (claims.size() == claims.capacity()) claims.reserve(claims.size() * 9 / 8 + 1);
+    // Doubling would leave much memory unused, and smaller steps fragment the heap.
+    if (claims.size() == claims.capacity()) claims.reserve(claims.size() * 5 / 4 + 1);
     claims.emplace(claims.begin() + position, owner, std::move(claim));
     ++size_;
 }
