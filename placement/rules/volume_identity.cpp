@@ -11,9 +11,11 @@ namespace shoal::placement {
 namespace {
 
 // Provisional versions lie below every time in milliseconds, and above the counters of 0.2.0.
-// They fall by one each second, so that the older of two provisional volumes is current.
-constexpr std::uint64_t kProvisionalMax = std::uint64_t{1} << 36U;
-constexpr std::uint64_t kProvisionalMin = kProvisionalMax / 2;
+// They fall by one every 10 ms, so that the older of two provisional volumes is current. That is
+// shorter than any container's start, and the range lasts until the year 2133.
+constexpr std::uint64_t kProvisionalMax = std::uint64_t{1} << 39U;
+constexpr std::uint64_t kProvisionalMin = std::uint64_t{1} << 35U;
+constexpr std::uint64_t kProvisionalStepMs = 10;
 constexpr std::int64_t kPartitionNoticedMs = 30'000;
 // Of many nodes that appear together, the store synchronizes with only a few at once.
 constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
@@ -108,7 +110,8 @@ std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime 
     std::uint64_t version = version_at(now);
     if (!has_rival(view, id)) {
         if (view.members() == 1 || SHOAL_MUTANT(MinorityVolumeWins)) return version;
-        return kProvisionalMax - std::min(version / 1000, kProvisionalMin);
+        return kProvisionalMax -
+               std::min(version / kProvisionalStepMs, kProvisionalMax - kProvisionalMin);
     }
     for (const auto& [node, other] : view.volumes.at(id)) {
         if (node == view.self || other.version >= kVersionMax) continue;
@@ -119,7 +122,7 @@ std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime 
 
 std::uint64_t confirmed_version(const VolumeRecord& record) {
     if (record.version < kProvisionalMin || record.version > kProvisionalMax) return record.version;
-    return std::max(record.version, (kProvisionalMax - record.version) * 1000);
+    return std::max(record.version, (kProvisionalMax - record.version) * kProvisionalStepMs);
 }
 
 VolumeRecord inherit_record(VolumeRecord record, const NodeId& self) {

@@ -87,6 +87,15 @@ TEST_F(VolumeIdentity, WithoutAMajorityTheOlderVolumeWinsUntilOneIsConfirmed) {
     EXPECT_EQ(record.version, version_at(kCreated));
 }
 
+TEST_F(VolumeIdentity, TheOlderOfTwoVolumesFromTheSameSecondWinsOnEitherNode) {
+    view.see(kMorning, PeerChanged{kAnn, Standing::Alive});
+    record.version = new_volume_version(view, kData, kCreated);
+    auto later = record;
+    later.version = new_volume_version(view, kData, WallTime{kCreated.ms + 50});
+    EXPECT_TRUE(holds_before(kSelf, record, kAnn, later));
+    EXPECT_TRUE(holds_before(kAnn, record, kSelf, later));
+}
+
 TEST_F(VolumeIdentity, TheSuccessorOfAForgottenVolumeIsNotProvisional) {
     LoneExecutor lone;
     (void)lone.starts();
