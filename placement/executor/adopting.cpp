@@ -15,11 +15,16 @@
 namespace shoal::placement {
 namespace {
 
-bool healthy_elsewhere(const View& view, const SlotId& slot) {
-    const auto claims = view.claims_of(slot);
-    return std::any_of(claims.begin(), claims.end(), [&](const Held& held) {
+// A replica that the promise is to replace does not count. The previous agent may have begun the
+// start, and then a container would appear for which no capacity is reserved.
+bool healthy_elsewhere(const View& view, const Promise& promise) {
+    const job::Spec* wanted = view.spec(promise.slot.job);
+    const bool is_wanted = wanted != nullptr && wanted->template_gen == promise.spec.template_gen;
+    return std::ranges::any_of(view.claims_of(promise.slot), [&](const Held& held) {
+        const bool is_predecessor =
+            is_wanted && has_moved(promise.replaces, held.node, held.claim.epoch);
         return held.node != view.self && held.claim.state == ClaimState::Healthy &&
-               view.is_present(held.node);
+               view.is_present(held.node) && !is_predecessor;
     });
 }
 
@@ -205,7 +210,7 @@ void Executor::may_restart(Instant now, Effects& out) {
         }
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_slot_done(view_, id.slot, *wanted);
-        if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
+        if (done || later_runs(id) || healthy_elsewhere(view_, *ledger_.find(id)) ||
             must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec) ||
             is_run_taken_over(view_, *ledger_.find(id))) {
             set_state(now, id, ClaimState::Lost,

@@ -17,6 +17,11 @@ TEST(ScenarioRuns, KeepAllInvariants) {
     }
 }
 
+TEST(ScenarioRuns, AnAgentThatCrashesWhileItStartsANewVersionDoesNotOverbookItsNode) {
+    const auto violation = find_scenario("callers")->run({.seed = 33});
+    EXPECT_FALSE(violation) << violation->what;
+}
+
 TEST(ScenarioRuns, AreFoundByTheirNames) {
     for (const NamedScenario& scenario : all_scenarios()) {
         EXPECT_EQ(find_scenario(scenario.name), &scenario);
