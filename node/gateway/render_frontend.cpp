@@ -32,12 +32,14 @@ constexpr const char* kForwardingRules = R"(
 // These rules give each path one spelling in txn.path. Otherwise "/x/../admin" or "/admin;x" would
 // pass the guards of "/admin". The replica gets the query and "/./" unchanged, because they may be
 // signed. HAProxy would decode the query too, so it is taken off meanwhile. Most paths have
-// only one spelling, and skip these rules.
+// only one spelling, and skip these rules. A backslash is escaped, because the URL parsers of some
+// servers read it as a slash.
 constexpr const char* kNormalizingRules = R"cfg(
     acl unusual var(req.unusual) -m found
     acl encoded var(req.encoded) -m found
     http-request set-var-fmt(req.query) ?%[query] if { query -m found }
-    http-request set-var(req.unusual) bool(1) if { path -m sub % ; /. // }
+    http-request set-var(req.unusual) bool(1) if { path -m sub % ; /. // '\' }
+    http-request set-path '%[path,regsub(\x5c,%5C,g)]' if unusual { path -m sub '\' }
     http-request set-var(txn.path) path,bytes(0,1024) if !unusual
     http-request set-var(req.encoded) bool(1) if unusual { path -i -m reg '%(2[de]|[3-7])' }
     http-request set-pathq %[path] if encoded

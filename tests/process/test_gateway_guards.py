@@ -40,6 +40,7 @@ class Guards(GatewayTest):
                      "/admin/" + "x" * 9000, "/x%2F..%2Fadmin", "/admin/%zz"]
         self.assertEqual([self.status("shop.test", path) for path in spellings], [401] * 8 + [400] * 2)
         self.assertEqual(self.get("shop.test", "/?q=50%off%7E").echo["url"], "/?q=50%off%7E")
+        self.assertEqual(self.get("shop.test", r"/x\..\admin?q=a\b").echo["url"], r"/x%5C..%5Cadmin?q=a\b")
         logins = [("a", "wrong"), ("a", "right"), ("a", "wrong"), ("s", "right"), ("b", "U*U"), ("x", "right")]
         self.assertEqual([self.status("shop.test", "/admin", basic(*login)) for login in logins],
                          [401, 200, 401, 200, 200, 401])
