@@ -6,7 +6,7 @@ endif()
 add_executable(idle_minute idle_minute.cpp)
 target_link_libraries(idle_minute PRIVATE shoal::chaos)
 add_executable(one_change one_change.cpp)
-target_link_libraries(one_change PRIVATE shoal::host)
+target_link_libraries(one_change PRIVATE shoal::host shoal::network)
 add_dependencies(test_programs idle_minute one_change)
 add_test(NAME cost.counts COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_counts.py)
 set_tests_properties(cost.counts PROPERTIES LABELS cost TIMEOUT 900

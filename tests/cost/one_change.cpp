@@ -7,6 +7,8 @@
 #include "node/host/images/job_images.h"
 #include "node/host/logs/keeper.h"
 #include "node/host/logs/layout.h"
+#include "node/host/network/rules/service_rules.h"
+#include "node/host/network/rules/table_patch.h"
 #include "tests/agent/lone.h"
 #include "tests/store/lone.h"
 
@@ -122,6 +124,35 @@ void check_logs(std::uint32_t size, const std::string& root) {
     count(write_and_look);
 }
 
+void add_replica(network::Routing& routing, std::size_t project) {
+    const auto number = static_cast<std::uint16_t>(routing.isolation.fallback.size());
+    const auto address = routing.subnet.at(2U + number);
+    const network::Answerer port{.at = {.port = static_cast<std::uint16_t>(20'000 + number)}};
+    routing.projects[project].insert(address);
+    routing.translations[project].any.push_back({address});
+    routing.isolation.siblings[project].containers.insert(address);
+    routing.isolation.siblings[project].ports.insert(port);
+    routing.isolation.fallback.insert(port);
+}
+
+// One of `size` projects gets another replica. The transaction for nft is written to `path`.
+void patch_rules(std::uint32_t size, const std::string& path) {
+    const auto names = network::names_of({1, 1});
+    network::Routing routing{.subnet = {{0x0a010000}, 16}, .services = {{0x0a020000}, 16}};
+    routing.projects.resize(size);
+    routing.isolation.siblings.resize(size);
+    for (std::uint32_t project = 0; project < size; ++project) {
+        routing.translations.push_back({routing.services.at(2 + project), project});
+        add_replica(routing, project);
+    }
+    const auto before = services_text(names, routing);
+    add_replica(routing, size / 2);
+    std::ofstream file{path};
+    count([&] {
+        file << network::table_patch(names.services, before, services_text(names, routing));
+    });
+}
+
 }  // namespace
 }  // namespace shoal::host
 
@@ -132,5 +163,6 @@ int main(int count, char** words) {
     if (part == "delta") shoal::host::receive_delta(size);
     if (part == "names") shoal::host::change_registration(size);
     if (part == "images") shoal::host::find_images(size);
+    if (part == "rules") shoal::host::patch_rules(size, words[3]);
     if (part == "logs") shoal::host::check_logs(size, words[3]);
 }

@@ -144,9 +144,9 @@ class Counts(ProcessTest):
         agent = Agent(self)
         self.assert_flat(agent.counts_at(FEW), agent.counts_at(MANY))
 
-    def one_change(self, size):
+    def one_change(self, size, parts=("delta", "names", "images", "logs")):
         counts = {}
-        for part in ("delta", "names", "images", "logs"):
+        for part in parts:
             profile = os.path.join(self.root, f"{part}-{size}")
             subprocess.run([*callgrind(profile), "--separate-threads=no", os.environ["SHOAL_ONE_CHANGE"], part,
                             str(size), profile + "-files"], check=True)
@@ -155,6 +155,13 @@ class Counts(ProcessTest):
 
     def test_one_change_in_parts_of_an_agent(self):
         self.assert_flat(self.one_change(FEW), self.one_change(MANY))
+
+    def test_the_rules_for_a_new_replica(self):
+        """Their text is computed for all projects of the node, but only the difference goes to nft."""
+        self.assert_flat(*({"rules, per project": self.one_change(size, ["rules"])["rules"] // size}
+                           for size in (FEW, MANY)))
+        few, many = (os.path.getsize(f"{self.root}/rules-{size}-files") for size in (FEW, MANY))
+        self.assertLess(many, GROWTH_MAX * few, "bytes of the transaction")
 
     def idle_minute(self, jobs, *cron):
         profile = os.path.join(self.root, f"idle-{jobs}")

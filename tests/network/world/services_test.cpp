@@ -235,7 +235,12 @@ TEST_F(Services, PatchesLeadToTheSameTableAsAReplacement) {
     for (const auto& projects : steps) {
         EXPECT_THAT(network_->watch().restored, IsEmpty());
         const auto handle = table_handle();
-        ASSERT_TRUE(network_->serve(projects, {}, {.floating = {Ipv4{floating++}}}));
+        const HostPortSet ports{{Protocol::Udp, {ip(kNeighbourAddress), 53}},
+                                {Protocol::Tcp, {Ipv4{floating}, 80}}};
+        ASSERT_TRUE(network_->serve(projects, {},
+                                    {.fallback = ports,
+                                     .fallback_by_project = {{"shop", ports}},
+                                     .floating = {Ipv4{floating++}}}));
         EXPECT_EQ(table_handle(), handle) << "the table was replaced";
         // Another program's change makes the watch compare the table with a replacement.
         nft("add table ip other" + std::to_string(floating));

@@ -49,6 +49,7 @@ Change::Change(const std::vector<Translation>& before, const std::vector<Transla
     for (const Translation& old : before) {
         const auto fresh = std::ranges::find(after, old.address, &Translation::address);
         const bool gone = fresh == after.end();
+        if (!gone && *fresh == old) continue;
         const auto serving = gone ? std::set<Answerer>{} : answerers_of(*fresh);
         Lost lost;
         const auto sort = [&](const Answerer& one, bool served) {

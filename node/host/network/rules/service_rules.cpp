@@ -160,21 +160,23 @@ std::string fallback_text(const Routing& routing, const PortSide& side) {
     const std::string suffix = side.suffix;
     const std::string key = side.key;
     Lines rules{"ip saddr @allowed return"};
-    for (const Siblings& group : isolation.siblings) {
-        Lines callers;
-        for (const Ipv4 container : group.containers) {
-            if (routing.subnet.contains(container)) callers.push_back(to_string(container));
-        }
-        const Lines ports = port_elements(group.ports, side);
+    std::string sets;  // They have names, so that a new replica changes no rule.
+    for (std::size_t number = 0; number < isolation.siblings.size(); ++number) {
+        std::set<Ipv4> callers = isolation.siblings[number].containers;
+        std::erase_if(callers, [&](Ipv4 one) { return !routing.subnet.contains(one); });
+        const Lines ports = port_elements(isolation.siblings[number].ports, side);
         if (callers.empty() || ports.empty()) continue;
-        std::string& rule = rules.emplace_back("ip saddr { " + join(callers, ", "));
-        rule.append(" } ").append(key).append(" { ").append(join(ports, ", ")).append(" } return");
+        const auto name = std::to_string(number) + suffix;
+        sets += address_set("callers_" + name, callers);
+        sets += set_block("set ports_" + name, side.type, ports);
+        std::string& rule = rules.emplace_back("ip saddr @callers_" + name);
+        rule.append(" ").append(key).append(" @ports_").append(name).append(" return");
     }
     rules.insert(rules.end(),
                  {key + " @guarded" + suffix + " drop", "ip saddr @legacy return", "drop"});
     HostPortSet closed = isolation.fallback;
     closed.insert(isolation.guarded.begin(), isolation.guarded.end());
-    return set_block("set closed" + suffix, side.type, port_elements(closed, side)) +
+    return sets + set_block("set closed" + suffix, side.type, port_elements(closed, side)) +
            set_block("set guarded" + suffix, side.type, port_elements(isolation.guarded, side)) +
            block("chain fallback" + suffix, rules);
 }

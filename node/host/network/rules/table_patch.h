@@ -6,7 +6,7 @@
 
 namespace shoal::network {
 
-// Returns one transaction with the sets, maps and chains that differ between two results of
+// Returns one transaction with the set elements, maps and chains that differ between two results of
 // services_text().
 [[nodiscard]] std::string table_patch(const std::string& table, std::string_view before,
                                       std::string_view after);
