@@ -10,6 +10,7 @@ import usage
 from harness import Node, ProcessTest, until
 
 REPLICAS_OF_JOB, REPLICAS_OF_NODE, ROUNDS, WRITES, IDLE_SECONDS = 100, 10, 3, 20, 20
+REPLICAS_OF_SIMULATED_NODE, STATE_WORKERS = 20, 16
 
 
 def seconds_until(condition: Callable[[], bool], what: str) -> float:
@@ -86,18 +87,36 @@ class LargeCluster(ProcessTest):
         spreads = [self.spread(f"key{number}") for number in range(WRITES)]
         print(f"a write is read from all agents after {statistics.median(spreads):.2f} s, at most {max(spreads):.2f} s")
 
+    def measure_state(self, size: int) -> None:
+        """A few agents run as many replicas as a simulated cluster of that size, and another one only holds them."""
+        observer, *workers = self.joined(
+            self.node("observer", flags=["--runtime", "none"]),
+            *(self.node(f"n{number}", flags=["--capacity", "cpus=64,memory=64GiB"]) for number in range(STATE_WORKERS)))
+        jobs = [f"job{number}" for number in range(size * REPLICAS_OF_SIMULATED_NODE // REPLICAS_OF_JOB)]
+        for job in jobs:
+            self.apply(random.choice(workers), name=job, image="example/web", replicas=REPLICAS_OF_JOB,
+                       memory_reservation="1MiB", cpu_reservation=0.001)
+            until(lambda: len(self.healthy_on(observer, job)) == REPLICAS_OF_JOB, f"{job} runs", observer)
+        print(f"an agent that knows {len(jobs) * REPLICAS_OF_JOB} replicas of {STATE_WORKERS} nodes takes "
+              f"{usage.memory_mib(observer.process.pid, 'Rss'):.0f} MiB")
+
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="bench large", allow_abbrev=False)
     parser.add_argument("nodes", nargs="?", type=int, default=200, help="default: %(default)s")
-    size = parser.parse_args().nodes
-    if not 10 <= size <= 1000:
-        parser.error("nodes: 10 to 1000")
+    parser.add_argument("--state", action="store_true",
+                        help="measure only the memory of an agent that knows the replicas of `sim scale NODES`")
+    options = parser.parse_args()
+    if not 10 <= options.nodes <= (2500 if options.state else 1000):
+        parser.error("nodes: 10 to 1000, or to 2500 with --state")
     cluster = LargeCluster()
     cluster.setUp()
     try:
-        cluster.start_nodes(size)
-        cluster.measure()
+        if options.state:
+            cluster.measure_state(options.nodes)
+        else:
+            cluster.start_nodes(options.nodes)
+            cluster.measure()
     finally:
         cluster.tearDown()
 
