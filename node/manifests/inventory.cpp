@@ -97,7 +97,8 @@ void read_data(const Object& object, Inventory& out) {
     } else {
         add_data(root["data"], true, out.secrets[object.name]);
         add_data(root["stringData"], false, out.secrets[object.name]);
-        const Value& labels = root["metadata"]["labels"].value();
+        const Field field = root["metadata"]["labels"];
+        const Value& labels = field.value();
         // Older charts use the second label.
         if (at(labels, "app.kubernetes.io/managed-by").text == "Helm" ||
             at(labels, "heritage").text == "Helm") {

@@ -45,7 +45,8 @@ Link link_of(ByteView payload) {
     out.master = static_cast<int>(attributes.u32(IFLA_MASTER).value_or(0));
     out.has_carrier = (info.ifi_flags & IFF_LOWER_UP) != 0;
     if (info.ifi_type != ARPHRD_ETHER || (info.ifi_flags & IFF_NOARP) != 0) return out;
-    for (const std::uint8_t byte : attributes.find(IFLA_ADDRESS).value_or(ByteView{})) {
+    const ByteView hardware_address = attributes.find(IFLA_ADDRESS).value_or(ByteView{});
+    for (const std::uint8_t byte : hardware_address) {
         out.mac = out.mac << 8U | byte;
     }
     return out;
