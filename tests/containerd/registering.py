@@ -65,13 +65,14 @@ class Registering(TwoNodes):
     def setUp(self):
         self.outside = Client(os.getpid(), self.first.host.address)
 
-    def deploy(self, project="shop", replicas=1, node="n1", wait=False, name="api", **settings):
+    def deploy(self, project="shop", replicas=1, node="n1", wait=False, name="api", flags=(), **settings):
         api = {"image": "test/busybox:1", "command": ["sh", "-c", SERVER], "restart": "always",
                "stop_grace_period": "0s", "ports": ["8080:9000"] if project == "shop" else [], **settings,
                "deploy": {"replicas": replicas, "placement": {"constraints": [f"node.name=={node}"]},
                           "update_config": {"delay": "0s", "monitor": "0s"}}}
-        self.first.shoal("up", "-y", *([] if wait else ["-d"]), "-",
-                         stdin=json.dumps({"name": project, "services": {name: api}}).encode())
+        networks = {network: {"external": True} for network in settings.get("networks", [])}
+        self.first.shoal("up", "-y", *([] if wait else ["-d"]), *flags, "-",
+                         stdin=json.dumps({"name": project, "services": {name: api}, "networks": networks}).encode())
         self.addCleanup(self.first.agent.cli, "down", "-y", "-p", project)
 
     def eventually(self, condition, what):

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Registrations with Consul, Eureka and Nacos follow the replicas that have made them."""
 import os
+import re
 import signal
 import unittest
 
@@ -93,6 +94,48 @@ class Registrations(Registering):
             self.assertEqual(stranger.consul("service/register", {"ID": listed_id, "Name": "by-consul"}), 409)
         self.assertEqual(near.nacos("DELETE"), 409)
         self.lists(*owners)
+
+    def test_a_preview_with_the_same_names_gets_no_calls_of_production(self):
+        def lists_for(client, *wanted):
+            for port, path in ((8500, "/v1/health/service/by-consul"), (8761, "/eureka/apps"),
+                               (8848, "/nacos/v1/ns/instance/list?serviceName=by-consul")):
+                text = client.send("GET", port, path)[1]
+                self.assertEqual(tuple(one for one in (shop, preview) if f'"{one.address}"' in text), wanted, path)
+
+        self.deploy()
+        self.deploy("pr-7")
+        shop, preview = *self.clients(1), *self.clients(1, "pr-7")
+        for client in (preview, shop):
+            client.register()
+        self.eventually(lambda: len(self.instances("by-eureka")) == 2, "both are listed")
+        lists_for(self.outside, shop, preview)
+        for client in (shop, preview):
+            lists_for(client, client)
+            connection = client.connect_to_nacos()
+            self.addCleanup(connection.close)
+            connection.ok("SubscribeServiceRequest", serviceName="by-consul", subscribe=True)
+            self.eventually(lambda: connection.pushed("NotifySubscriberRequest"), "the list is pushed")
+            push = connection.pushed("NotifySubscriberRequest")[-1]
+            self.assertEqual([host["ip"] for host in push["serviceInfo"]["hosts"]], [client.address])
+        self.deploy("front", networks=["shop_default"])
+        lists_for(*self.clients(1, "front"), shop)
+        self.first.shoal("isolation", "allow", "pr-7")
+        lists_for(preview, shop, preview)
+
+    def test_a_canary_is_listed_at_its_address_and_not_at_the_name_of_its_slot(self):
+        def hosts():
+            text = self.outside.send("GET", 8761, "/eureka/apps/NAMED")[1]
+            return sorted(re.findall('"hostName":"(.*?)"', text))
+
+        self.deploy(wait=True)
+        old, = self.clients(1)
+        self.deploy(environment={"EDITION": "2"}, flags=["--canary", "1"])
+        canary, = set(self.clients(2)) - {old}
+        for client in (old, canary):
+            client.consul("service/register", {"Name": "named", "Address": "shop-api-0"})
+            client.send("POST", 8761, "/eureka/apps/NAMED",
+                        {"instance": {"hostName": "shop-api-0", "ipAddr": client.address}})
+        self.eventually(lambda: hosts() == [canary.address] * 2 + ["shop-api-0"] * 2, "both replicas get calls")
 
     def test_a_renamed_service_is_replaced_in_the_same_order(self):
         settings = {"ports": [], "x-shoal": {"linger": "1h"}}

@@ -53,6 +53,11 @@ catalog::Requester requester_of(const FaceCall& call) {
                 std::ranges::any_of(call.cluster().membership().members(), has_address)};
 }
 
+ReachedProjects projects_reached_by(const FaceCall& call) {
+    const auto replica = replica_at(call.node, caller_ip(call));
+    return replica ? projects_reached_by(call.cluster(), replica->slot.job) : ReachedProjects{};
+}
+
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
     const auto caller = replica_at(call.node, caller_ip(call));
     if (caller && !wish.binding) bind_if_own(call.node, *caller, call.caller.face, wish);

@@ -14,6 +14,8 @@ namespace shoal::host {
 
 [[nodiscard]] catalog::Requester requester_of(const FaceCall& call);
 
+[[nodiscard]] ReachedProjects projects_reached_by(const FaceCall& call);
+
 // Sets `wish.job` if the service has the name of a job, and the caller is a replica of that job. If
 // the caller registers its own container, this also binds the registration and changes `wish.id`.
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish);

@@ -1,6 +1,7 @@
 #include "node/host/faces/consul/consul_reads.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/faces/callers.h"
 #include "node/host/faces/consul/consul_catalog.h"
 #include "node/host/faces/consul/consul_nodes.h"
 #include "node/host/faces/consul/consul_parameters.h"
@@ -214,12 +215,13 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
         return found.is_discarded() ? plain(404, "unknown service ID: " + name)
                                     : to_response(found);
     };
-    answer_when_new(call, service_prefixes(),
-                    [&node = call.node, &directory = call.directory(), of_cluster = read.of_cluster,
-                     key, render](const Directory::Respond& respond) {
-                        if (of_cluster == nullptr) return directory.answer(key, render, respond);
-                        respond(to_response(of_cluster(node.member()->cluster())));
-                    });
+    answer_when_new(
+        call, service_prefixes(),
+        [&node = call.node, &directory = call.directory(), of_cluster = read.of_cluster,
+         reached = projects_reached_by(call), key, render](const Directory::Respond& respond) {
+            if (of_cluster == nullptr) return directory.answer(reached, key, render, respond);
+            respond(to_response(of_cluster(node.member()->cluster())));
+        });
 }
 
 http::Response health_response(bool as_text, const std::string& health, const json& body) {

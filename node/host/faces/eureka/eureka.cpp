@@ -89,7 +89,7 @@ json eureka_document(const Services& services, const std::string& root, std::str
 void read_eureka(const FaceCall& call, const std::string& root, const std::string& rest) {
     const bool as_json = wants_json(call);
     call.directory().answer(
-        (as_json ? "eureka.json " : "eureka.xml ") + root + "/" + rest,
+        projects_reached_by(call), (as_json ? "eureka.json " : "eureka.xml ") + root + "/" + rest,
         [as_json, root, rest](const Listing& listing) {
             auto document = eureka_document(listing.services(), root, rest);
             if (document.is_null())

@@ -315,7 +315,7 @@ void list_instances(const FaceCall& call) {
     for (const auto& node : query.restarting) {
         key.push_back(to_hex(node));
     }
-    call.directory().answer("nacos.instances " + key.dump(), render,
+    call.directory().answer(projects_reached_by(call), "nacos.instances " + key.dump(), render,
                             [start, respond = call.respond](http::Response response) {
                                 if (response.status == 200) response.body.replace(0, 1, start);
                                 respond(std::move(response));

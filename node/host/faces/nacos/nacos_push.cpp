@@ -59,8 +59,8 @@ json service_info(const http::Fields& names, std::int64_t list_time) {
             {"lastRefTime", list_time}};
 }
 
-Watch Subjects::watch_service(const ServiceName& name) {
-    auto& subject = services_[name];
+Watch Subjects::watch_service(const WatchedService& service) {
+    auto& subject = services_[service];
     if (!subject) subject = std::make_shared<Subject>();
     listed_ = {};
     return {.subject = subject,
@@ -86,11 +86,15 @@ void Subjects::refresh_services(Directory& directory) {
     const auto lists = std::make_shared<Lists>();
     listing_ = lists;
     ++round_;
-    for (const auto& [name, subject] : services_) {
-        (*lists)[name].round = round_;
+    for (const auto& [service, subject] : services_) {
+        (*lists)[service.first][service.second].round = round_;
     }
     const auto render = [lists, restarting = state.second](const Listing& listing) {
-        fill_lists(listing, restarting, *lists);
+        for (auto& group : *lists) {
+            listing.seen_with(group.first, [&](const Listing& seen) {
+                fill_lists(seen, restarting, group.second);
+            });
+        }
         return http::Response{};
     };
     const auto adopt = [this, lists](const http::Response& rendered) {
@@ -98,8 +102,9 @@ void Subjects::refresh_services(Directory& directory) {
             listed_ = {};
             return;
         }
-        for (auto& [name, list] : *lists) {
-            if (services_.contains(name)) *services_.at(name) = std::move(list);
+        for (auto& [service, subject] : services_) {
+            auto list = (*lists)[service.first].extract(service.second);
+            if (list) *subject = std::move(list.mapped());
         }
         ++version_;
     };

@@ -23,6 +23,8 @@ struct Subject {
     std::vector<std::pair<std::string, std::string>> hosts{};  // the cluster and the JSON of each
 };
 
+using WatchedService = std::pair<ReachedProjects, ServiceName>;
+
 struct Watch {
     std::shared_ptr<const Subject> subject{};
     std::string key{};        // of a configuration; empty for a service
@@ -40,7 +42,7 @@ class Subjects {
 public:
     explicit Subjects(Node& node) : node_(node) {}
 
-    [[nodiscard]] Watch watch_service(const ServiceName& name);
+    [[nodiscard]] Watch watch_service(const WatchedService& service);
     [[nodiscard]] Watch watch_configuration(const std::string& key);
 
     // These two do nothing unless the cluster has changed. The first may finish later.
@@ -52,10 +54,10 @@ public:
     [[nodiscard]] std::uint64_t version() const { return version_; }
 
 private:
-    using Lists = std::map<ServiceName, Subject>;
+    using Lists = std::map<ReachedProjects, std::map<ServiceName, Subject>>;
 
     Node& node_;
-    std::map<ServiceName, std::shared_ptr<Subject>> services_;
+    std::map<WatchedService, std::shared_ptr<Subject>> services_;
     std::map<std::string, std::shared_ptr<Subject>> configurations_;
     std::pair<std::uint64_t, std::set<NodeId>> listed_;  // the change, and the restarting nodes
     std::weak_ptr<Lists> listing_;                       // expired unless a round is running

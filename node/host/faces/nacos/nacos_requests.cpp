@@ -1,5 +1,6 @@
 #include "node/host/faces/nacos/nacos_requests.h"
 
+#include "node/host/faces/callers.h"
 #include "node/host/faces/nacos/nacos.h"
 #include "node/host/faces/nacos/nacos_configuration.h"
 #include "node/host/router/answers.h"
@@ -94,11 +95,12 @@ void on_service(const FaceCall& call, const json& body, Client& client) {
     if (member_of(body, "subscribe") == false) client.watches.remove(names);
     const bool subscribes = member_of(body, "subscribe") == true;
     const auto weak = client.weak_from_this();
-    answer_nacos(converting(call, [weak, service, names, subscribes](const std::string& list) {
+    const WatchedService watched{projects_reached_by(call), service};
+    answer_nacos(converting(call, [weak, watched, names, subscribes](const std::string& list) {
         const auto self = weak.lock();
         if (!self) return http::Response{};
         if (subscribes) {
-            const auto added = self->watches.add(names, self->all.subjects.watch_service(service));
+            const auto added = self->watches.add(names, self->all.subjects.watch_service(watched));
             if (!added) return error(added.error());
         }
         auto info = service_info(names, self->next_list_time());

@@ -44,6 +44,18 @@ Listing::Listing(const ClusterView& cluster)
     is_large_ = registrations_.size() + view.claims.size() > kInstancesOnLoopMax;
 }
 
+Listing::Listing(const Listing& whole, const ReachedProjects& reached)
+    : view_(whole.view_), nodes_(whole.nodes_), services_(whole.services()) {
+    for (auto& service : services_) {
+        if (!spans_projects(service)) continue;
+        std::erase_if(service.instances, [&](const catalog::Instance& instance) {
+            return !is_reached(reached, instance, nodes_.at(instance.node).address);
+        });
+    }
+    std::call_once(decoded_,
+                   [this] { virtual_services_ = host::virtual_services(view_, services_); });
+}
+
 const Services& Listing::services() const {
     std::call_once(decoded_, [this] {
         catalog::add_registered(
@@ -99,6 +111,16 @@ void Directory::answer(const std::string& key, Render render, Respond respond) {
     request.render = std::move(render);
     request.clients.push_back(std::move(respond));
     render_waiting();
+}
+
+void Directory::answer(const ReachedProjects& reached, const std::string& key, Render render,
+                       Respond respond) {
+    answer(
+        nlohmann::json(reached).dump() + key,
+        [reached, render = std::move(render)](const Listing& listing) {
+            return listing.seen_with(reached, render);
+        },
+        std::move(respond));
 }
 
 void Directory::remember(const std::string& key, http::Response response) {

@@ -3,10 +3,12 @@
 #pragma once
 
 #include "node/host/features/services/known_services.h"
+#include "node/host/features/services/reached_projects.h"
 #include "node/host/features/services/registrations.h"
 #include "node/host/http/message.h"
 #include "node/host/sys/alarm.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -33,6 +35,12 @@ class Listing {
 public:
     explicit Listing(const ClusterView& cluster);
 
+    // Calls `use` with what a caller sees that reaches these projects.
+    auto seen_with(const ReachedProjects& reached, const auto& use) const {
+        if (reached.empty() || std::ranges::none_of(services(), spans_projects)) return use(*this);
+        return use(Listing{*this, reached});
+    }
+
     // The first call decodes the registrations.
     [[nodiscard]] const Services& services() const;
     // The further names that a request by name finds: see host::virtual_services().
@@ -45,6 +53,8 @@ public:
     [[nodiscard]] bool is_large() const { return is_large_; }
 
 private:
+    Listing(const Listing& whole, const ReachedProjects& reached);
+
     catalog::ServiceFacts registrations_;
     placement::View view_;  // only the nodes, and the names of the jobs
     std::map<NodeId, ListedNode> nodes_;
@@ -72,6 +82,8 @@ public:
 
     // Responds with a state that is no older than the call. Equal keys must mean equal renderings.
     void answer(const std::string& key, Render render, Respond respond);
+    void answer(const ReachedProjects& reached, const std::string& key, Render render,
+                Respond respond);
 
     // Forgets the services of a cluster that the node has left.
     void clear() { listing_.reset(); }

@@ -1,6 +1,7 @@
 #include "node/host/features/services/own_replicas.h"
 
 #include "node/base/ascii.h"
+#include "node/host/router/field_reader.h"
 #include "node/host/runtime/host_name.h"
 #include "node/host/runtime/network_news.h"
 #include "node/job/templates.h"
@@ -38,6 +39,27 @@ std::string own_host_name(const Node& node, const placement::Promise& promise) {
     return lower(filled.process.hostname);
 }
 
+bool routes_container_addresses(const Node& node) {
+    const NetworkNews* network = node.member()->sight().network;
+    const auto uses_tunnel = [](const auto& peer) { return peer.second.empty(); };
+    return node.member()->cluster().view().members() == 1 ||
+           (network != nullptr && network->tunnel != "off" &&
+            std::ranges::all_of(network->detours, uses_tunnel));
+}
+
+// A canary has the host name of the replica beside which it runs, and that name leads to the
+// latter.
+void replace_host_name(const ReplicaHost& host, catalog::Registration& what) {
+    const auto is_own = [&](const std::string& name) {
+        return std::ranges::count(host.names, lower(name)) != 0;
+    };
+    if (is_own(what.address)) what.address = host.address;
+    auto fields = stored_fields(what.eureka);
+    if (!is_own(fields.value("hostName", ""))) return;
+    fields["hostName"] = host.address;
+    what.eureka = fields.dump();
+}
+
 }  // namespace
 
 std::optional<placement::ContainerId> replica_at(const Node& node, const std::string& ip) {
@@ -72,7 +94,9 @@ void bind_if_own(const Node& node, const placement::ContainerId& id, std::string
     const bool is_own = what.address == host.address ||
                         std::ranges::count(host.names, lower(what.address)) != 0 ||
                         (what.address == node.advertised().ip && publishes(*claim, what.port));
-    if (is_own) catalog::bind_to(cluster.self(), *claim, api, what);
+    if (!is_own) return;
+    if (claim->canary && routes_container_addresses(node)) replace_host_name(host, what);
+    catalog::bind_to(cluster.self(), *claim, api, what);
 }
 
 void bind_if_from_older_release(const Node& node, catalog::Registration& what) {
