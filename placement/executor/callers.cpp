@@ -153,6 +153,14 @@ bool Executor::Callers::is_registered_as_failing() const {
     });
 }
 
+// Whether a release that undoes its failures has produced a replica which no caller can find.
+bool Executor::Callers::has_lost_its_client() const {
+    const job::Spec* wanted = view_.spec(id_.slot.job);
+    const job::Spec* member = view_.marked(id_.slot.job);
+    return state_.registered.names.empty() && run_.handover->is_new && wanted != nullptr &&
+           wanted->linger_ms != 0 && member != nullptr && member->marks->reverts;
+}
+
 bool Executor::Callers::has_registered() const {
     const auto& own = state_.registered.names;
     return std::ranges::all_of(state_.expected, [&](const auto& expected) {
@@ -178,10 +186,14 @@ void Executor::Callers::registered(const SelfRegistration& what) {
 
 void Executor::Callers::end_trial_if_due() {
     if (state_.trial_ends > now_) return;
-    if (is_registered_as_failing()) {
+    if (is_registered_as_failing() || has_lost_its_client()) {
         state_.trial_ends = now_ + kRegistrationPatience;
-        run_.detail = own_words("waits until its registration is healthy; see 'shoal service ls'",
-                                Cause::Registering);
+        run_.detail =
+            own_words(state_.registered.names.empty()
+                          ? "has not registered like the previous replica; see its log, or set "
+                            "x-shoal.linger to 0s if it has no registry client"
+                          : "waits until its registration is healthy; see 'shoal service ls'",
+                      Cause::Registering);
         return executor_.say(id_, out_);
     }
     state_.trial_ends = kNever;

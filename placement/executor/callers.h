@@ -41,6 +41,7 @@ private:
     void read_predecessor();
     [[nodiscard]] bool has_registered() const;
     [[nodiscard]] bool is_registered_as_failing() const;
+    [[nodiscard]] bool has_lost_its_client() const;
     [[nodiscard]] std::uint32_t linger_ms(StopReason reason) const;
     [[nodiscard]] bool must_stop_now(StopReason reason) const;
     [[nodiscard]] bool is_listed_by_another_job() const;

@@ -31,6 +31,17 @@ struct ReplicaCallers : testing::Test {
         return node.sees(kAnn, successor);
     }
 
+    Claim stays_unregistered_in_a_release_with_rollback() {
+        const job::Spec good = std::exchange(spec, job(1, 2, "shop/web"));
+        spec.linger_ms = good.linger_ms;
+        spec.before = job::Before{.container = good.container,
+                                  .template_gen = good.template_gen,
+                                  .template_hash = good.template_hash};
+        spec.marks = job::ReleaseMarks{.reverts = true};
+        (void)replaces_registered();
+        return last_claim(node.waits(minutes{10}), next);
+    }
+
     bool stops_within(int limit) { return has<StopContainer>(node.waits(seconds{limit})); }
 
     LoneExecutor node;
@@ -58,6 +69,15 @@ TEST_F(ReplicaCallers, AVersionWithoutAClientGoesOnWithARemark) {
     const Claim late = last_claim(node.waits(minutes{2}), next);
     EXPECT_TRUE(stands(late));
     EXPECT_EQ(late.detail_code.cause, Cause::Unregistered);
+}
+
+TEST_F(ReplicaCallers, AReleaseWithRollbackDoesNotAcceptAVersionWithoutAClient) {
+    EXPECT_FALSE(stands(stays_unregistered_in_a_release_with_rollback()));
+}
+
+TEST_F(ReplicaCallers, AJobWithoutLingerMayDropItsClient) {
+    spec.linger_ms = 0;
+    EXPECT_TRUE(stands(stays_unregistered_in_a_release_with_rollback()));
 }
 
 TEST_F(ReplicaCallers, OneThatRegistersAsFailingReplacesNothing) {
