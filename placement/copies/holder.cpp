@@ -234,7 +234,9 @@ void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& 
         const auto serving = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
         progress.drain_at = std::max(progress.drain_at, serving);
     }
-    if (step.now < progress.drain_at) return;
+    const bool has_run_ended =
+        group.move.cause == Cause::RunInProgress && run_in_group(step, group) == nullptr;
+    if (step.now < progress.drain_at && (has_time || !has_run_ended)) return;
     const auto& groups = step.ledger.groups();
     const bool is_busy = std::any_of(groups.begin(), groups.end(), [&](const auto& item) {
         return item.second.move.active && view.is_present(item.second.move.to);

@@ -18,13 +18,9 @@ constexpr std::uint32_t kLongPauseMs = 1'000;
 // Why the replicas must not be stopped now; empty if they may.
 StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
                             const Companions& companions) {
-    for (const GroupVolume& volume : group.volumes) {
-        for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
-            if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) {
-                return own_words(promise->slot.job + " is running, and would be interrupted",
-                                 Cause::RunInProgress);
-            }
-        }
+    if (const Promise* run = run_in_group(step, group)) {
+        return own_words(run->slot.job + " is running, and would be interrupted",
+                         Cause::RunInProgress);
     }
     const auto obstacle = obstacle_for_group(
         step.view, group.move.to, volumes_arriving(group.move.to, group, companions.groups));
@@ -39,6 +35,15 @@ bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups)
 }
 
 }  // namespace
+
+const Promise* run_in_group(const CopyStep& step, const GroupRecord& group) {
+    for (const GroupVolume& volume : group.volumes) {
+        for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
+            if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) return promise;
+        }
+    }
+    return nullptr;
+}
 
 void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch) {
     *this = {};

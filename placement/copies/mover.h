@@ -49,4 +49,7 @@ private:
     std::uint64_t last_round_ = 0;
 };
 
+// A batch or a hook that mounts a volume of the group, and so prevents its move; or null.
+[[nodiscard]] const Promise* run_in_group(const CopyStep& step, const GroupRecord& group);
+
 }  // namespace shoal::placement

@@ -18,9 +18,9 @@ class DrainVolumes(ProcessTest):
     def volume(self, node):
         return next((one for one in node.api("GET", "/v1/volumes?sizes=false")[1] if one["holder"]), {})
 
-    def start_on_first(self, **job):
+    def start_on_first(self, shutdown_limit="0", **job):
         """Returns two nodes. The job runs on the first, and may move to the second."""
-        a, b = self.joined(self.node("a", flags=["--drain-on-shutdown", "0"]), self.node("b"))
+        a, b = self.joined(self.node("a", flags=["--drain-on-shutdown", shutdown_limit]), self.node("b"))
         self.ok(a, "node", "cordon", "b")
         until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
         self.apply(a, name="work", image="example/work", **job)
@@ -57,6 +57,17 @@ class DrainVolumes(ProcessTest):
             self.ok(a, "stop", "work")
             ran = drain.result()
         self.assertEqual((ran.code, self.volume(a)["node"]), (0, "b"), ran)
+
+    def test_a_shutdown_moves_a_database_as_soon_as_its_dump_has_ended(self):
+        a, b = self.start_on_first("1h", mounts=MOUNTS, restart="always", standby={"copies": 1},
+                                   on_volume_node_loss="standby")
+        self.apply(a, name="dump", image="example/dump", mounts=MOUNTS, schedule=RARELY, restart="never")
+        self.ok(a, "job", "run", "dump", "-d")
+        until(lambda: self.healthy_on(a, "dump") and self.volume(a).get("standbys"), "the dump runs", a, b)
+        self.assertEqual(a.api("POST", "/v1/shutdown/drain", {})[0], 202)
+        until(lambda: "would be interrupted" in str(self.volume(a)), "the first move is refused", a, b)
+        self.ok(a, "stop", "dump")
+        until(lambda: self.healthy_on(b, "work") == ["b"], "the database has moved", a, b)
 
     def test_a_deadline_loses_a_run_that_must_not_be_repeated(self):
         a, b = self.start_on_first(schedule=RARELY, restart="never", on_partition="keep")
