@@ -247,7 +247,9 @@ Failure release_failure(Context& context, const Job& job) {
                             log_arguments(name, replica), name);
     if (!failure.hook.empty())
         hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", failure.hook);
-    if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
+    // A failed restart has made no release, so a rollback would leave the good one.
+    if (is_paused && good != release.number)
+        hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
     // The container of a failed reload keeps running, and its log says nothing about the failure.
     const auto log =
         failure.reason.code.cause != Cause::ReloadFailed

@@ -220,6 +220,20 @@ std::set<std::uint64_t> needed_by_project(store::StoreView store, const placemen
     return out;
 }
 
+// Each failed `up --rollback` adds two records. Returns the number of the good version before the
+// one that they restore, or 0.
+std::uint64_t good_before_restored(const job::Spec& spec,
+                                   const std::vector<StoredRecord>& records) {
+    auto restored = spec.release.restores;
+    if (restored == 0 && spec.before) restored = spec.before->release.restores;
+    for (const StoredRecord& stored : records) {
+        if (stored.number >= restored) continue;
+        const auto record = placement::decode_release_record(stored.version->body.view());
+        if (record && record->outcome == placement::RecordedOutcome::Good) return stored.number;
+    }
+    return 0;
+}
+
 }  // namespace
 
 job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish) {
@@ -341,6 +355,7 @@ std::vector<store::Write> surplus_records(store::StoreView store, const placemen
         const auto spec = job::decode(version->body.view());
         last_good = needed_by_project(store, view, name, records);
         if (spec && spec->before) last_good.insert(spec->before->release.number);
+        if (spec) last_good.insert(good_before_restored(*spec, records));
     }
     for (std::size_t i = 0; i < records.size(); ++i) {
         const bool is_wanted = i < kRecordsKept || last_good.contains(records[i].number);

@@ -4,7 +4,7 @@ import os
 import subprocess
 
 import releases
-from harness import AGENT, SHOAL, ProcessTest, main
+from harness import AGENT, SHOAL, ProcessTest, main, until
 
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/examples/deploy.sh")
 QUICK = {"parallelism": 0, "delay": "0s", "monitor": "1s"}
@@ -49,6 +49,9 @@ class History(ProcessTest):
         self.assertIn("it has 2, 1", b.cli("rollback", "shop", "--to", "9").err)
         self.assertEqual(a.cli("rollback", "shop").code, 2, "it asks first")
 
+        self.apply(a, name="shop/web/run-0123abcd", image="example/web")
+        self.succeeds(a, "rm", "-y", "shop/web/run-0123abcd")
+        self.assertEqual(a.api("GET", "/v1/rollbacks/shop")[1]["removed"], [], "a one-off job is no service")
         secrets = self.job(a, "shop%2Fweb")["files"]
         self.assertIn("remove shop/cache", self.succeeds(a, "rollback", "-y", "shop").err)
         web = self.job(a, "shop%2Fweb")
@@ -63,6 +66,28 @@ class History(ProcessTest):
         self.succeeds(a, "up", "-y", "-", stdin=project(web=("example/web", "1")))
         self.assertEqual(a.cli("up", "-y", "-", stdin=project(web=("fake/exit:3", "1"))).code, 4)
         self.assertEqual(self.states(a), [("2", "failed"), ("1", "current")])
+
+    def test_failed_pipelines_leave_the_previous_good_version(self):
+        a, = self.cluster("a")
+        for value in "12":
+            self.succeeds(a, "up", "-y", "-", stdin=project(web=("example/web", value)))
+        for value in "3456":
+            self.assertEqual(a.cli("up", "-y", "--rollback", "-", stdin=project(web=("fake/exit:3", value))).code, 4)
+        self.succeeds(a, "rollback", "-y", "shop")
+        self.assertEqual(self.job(a, "shop%2Fweb")["environment"], {"V": "1"})
+
+    def test_a_failed_restart_does_not_advise_leaving_the_good_release(self):
+        a, = self.cluster("a")
+        ready = os.path.join(self.root, "ready")
+        os.mkdir(ready)
+        self.apply(a, name="web", image="example/web", restart="always",
+                   health={"test": ["CMD", "test", "-e", ready], "interval_ms": 200, "retries": 1})
+        until(lambda: self.healthy_on(a, "web"), "it runs", a)
+        self.succeeds(a, "restart", "web")
+        until(lambda: self.job(a, "web")["release"]["state"] == "current", "the version has proved good", a)
+        os.rmdir(ready)
+        ran = a.cli("restart", "web")
+        self.assertEqual((ran.code, "shoal resume" in ran.err, "rollback" in ran.err), (4, True, False), ran)
 
     def test_the_example_script_takes_back_all_services_when_one_fails(self):
         a, = self.cluster("a")

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/release_routes.h"
 #include "node/host/sys/clock.h"
+#include "node/job/one_off.h"
 #include "placement/rules/release_report.h"
 
 #include <algorithm>
@@ -195,7 +196,8 @@ std::vector<std::string> jobs_removed_since(const ClusterView& cluster, const st
         if (version.submission == since.id)
             continue;  // That release is a rollback that removed it.
         if (is_hook_job_name(std::string_view{at->first}.substr(prefix.size()))) continue;
-        out.push_back(at->first.substr(agent::kJobPrefix.size()));
+        auto name = at->first.substr(agent::kJobPrefix.size());
+        if (!job::is_one_off(name)) out.push_back(std::move(name));
         if (out.size() == kRemovedListedMax) break;
     }
     return out;
