@@ -53,14 +53,52 @@ Outcome<Exit> run_volume_accept(Context& context, const std::string& argument) {
     return wait_until_settled(context, restarts, Ending::Remarks);
 }
 
+// After a power cut that only this node has survived, all its protected volumes wait together.
+Outcome<View> accept_isolated(Context& context) {
+    const std::string wanted = "accept the isolated volumes";
+    auto volumes = main_volume_rows(context, wanted);
+    if (!volumes) return failed(volumes.error());
+    std::erase_if(*volumes, [](const Volume& one) { return one.condition != "isolated"; });
+    if (volumes->empty()) {
+        return failed(
+            {Exit::Failed, wanted, "no volume of this node is isolated", "shoal volume ls"});
+    }
+    View out{Json::array(), {}, {}, {}};
+    for (const auto& volume : *volumes) {
+        out.names.push_back(volume.name);
+    }
+    const auto effect = printable(fmt::format("these continue with the data that is on {}: {}",
+                                              volumes->front().node, join(out.names, ", ")));
+    const auto sure =
+        confirm(context, wanted, effect + "; a standby that has taken over has newer data");
+    if (!sure) return failed(sure.error());
+    for (const auto& volume : *volumes) {
+        auto done = ask_volume_holder(context, wanted, volume, "accept");
+        if (!done) return failed(done.error());
+        out.document.push_back(std::move(*done));
+    }
+    out.text = effect + "\n";
+    return out;
+}
+
 }  // namespace
 
 void add_volume_accept_command(Program& program, CLI::App& group) {
     auto name = std::make_shared<std::string>();
+    auto isolated = std::make_shared<bool>(false);
     auto accept = program.command(
-        group, "accept", "continue a lost or changed volume with the directory that it has now",
-        [name](Context& context) { return run_volume_accept(context, *name); });
-    accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
+        group, "accept",
+        "continue a lost, changed or isolated volume with the directory that it has now",
+        [name, isolated](Context& context) -> Outcome<Exit> {
+            if (name->empty() != *isolated) {
+                return failed(
+                    {Exit::Usage, "accept a volume", "expected either VOLUME or --isolated", {}});
+            }
+            return *isolated ? show(context, accept_isolated) : run_volume_accept(context, *name);
+        });
+    accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0");
+    accept.add_flag("--isolated", *isolated,
+                    "all volumes that wait because this node has started alone");
 }
 
 }  // namespace shoal::cli

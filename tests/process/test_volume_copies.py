@@ -127,6 +127,25 @@ class VolumeCopies(ProcessTest):
         until(lambda: a.cli("volume", "mv", "log", "b").code == 0, "it has moved", a, b)
         self.assertEqual([row(a, one)["node"] for one in ("data.0", "log.0")], ["a", "b"])
 
+    def test_a_node_that_returns_alone_accepts_all_its_intact_volumes(self):
+        a, b = self.cluster("a", "b")
+        for name, volumes in (("db", ["data", "log"]), ("files", ["photos"])):
+            self.start_on(a, name, *volumes, standby={"copies": 1, "unwitnessed": True}, on_volume_node_loss="standby")
+            self.has_standby(b, volumes[0] + ".0")
+        self.says(a, "volume accept", 2, "either VOLUME or --isolated")
+        self.says(a, "volume accept --isolated -y", 1, "no volume of this node")
+        b.kill()
+        a.kill()
+        photos = file_of(a, "photos").parent
+        shutil.copytree(photos.rename(pathlib.Path(self.root, "photos")), photos)
+        a.start()
+        until(lambda: row(a, "photos.0").get("condition") == "changed", "a has examined its volumes", a)
+        self.says(a, "status", 0, "shoal volume accept --isolated")
+        self.says(a, "volume accept --isolated", 2, "on a: data.0, log.0;")
+        self.says(a, "volume accept --isolated -y")
+        self.assertEqual([row(a, one)["condition"] for one in ("data.0", "log.0", "photos.0")],
+                         ["sound", "sound", "changed"])
+
     def test_a_host_directory_stays_behind(self):
         a, b = self.cluster("a", "b")
         directory = pathlib.Path(self.root, "photos")

@@ -62,7 +62,7 @@ std::string volume_decision(const placement::View& view, const NodeId& node,
     if (node == view.self && view.unconfirmed_volumes.contains(id)) {
         return fmt::format(
             "a standby may have taken over while {} was away; start the other nodes, or continue "
-            "with the data here: {}",
+            "with the data here: {}, or for all such volumes: shoal volume accept --isolated",
             where, accept);
     }
     if (record.condition == placement::VolumeCondition::Changed) {

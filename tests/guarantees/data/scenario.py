@@ -17,7 +17,8 @@ from harness import DEADLINE, SHOAL
 from violations import Violation
 
 TRY_AGAIN = (6, 7)  # the exit codes for a conflict and for an unavailable node
-REMEDY = re.compile(r"shoal ((?:volume use|volume accept|backup restore) [\w.-]*\w(?: --(?:node|copy) \w+| --force)*)")
+REMEDY = re.compile(r"shoal ((?:volume use|volume accept|backup restore) \w[\w.-]*\w"
+                    r"(?: --(?:node|copy) \w+| --force)*)")
 
 
 class Data:
