@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 
 namespace shoal::cli {
@@ -17,8 +18,16 @@ constexpr std::size_t kEditsInFailure = 5;
 constexpr std::chrono::milliseconds kOriginalPatience{30'000};
 constexpr std::chrono::milliseconds kOriginalPollEvery{100};
 
+struct Original {
+    std::string node{};
+    std::string node_id{};
+    std::string path{};
+    std::uint64_t count = 0;  // of all edits, of which the answer lists only the first ones
+    Json answer{};
+};
+
 struct Originals {
-    std::vector<Json> found{};  // the answers, with "node" and "node_id"
+    std::vector<Original> found{};
     std::optional<Failure> failure{};
 };
 
@@ -33,28 +42,30 @@ Originals find_originals(Context& context, const std::string& wanted, const std:
         auto answer = context.client.call_at(node.id, request);
         if (!answer && naming_older_agent(answer.error()) == answer.error())
             out.failure = answer.error();
-        if (!answer || text_at(answer->body, "path").empty()) continue;
+        const auto path = answer ? text_at(answer->body, "path") : std::string{};
+        if (path.empty()) continue;
         answer->body["node"] = node.name;
         answer->body["node_id"] = node.id;
-        out.found.push_back(std::move(answer->body));
+        out.found.push_back(
+            {node.name, node.id, path, count_at(answer->body, "count"), answer->body});
     }
     return out;
 }
 
-std::string original_label(const Json& original) {
-    return printable(text_at(original, "path") + " on " + text_at(original, "node"));
+std::string original_label(const Original& original) {
+    return printable(original.path + " on " + original.node);
 }
 
 // Each line begins with a line break.
-std::string edit_lines(const Json& original, std::size_t limit) {
-    const auto& edits = items_at(original, "edits");
+std::string edit_lines(const Original& original, std::size_t limit) {
+    const auto& edits = items_at(original.answer, "edits");
     const auto shown = std::min(limit, edits.size());
     std::string out;
     for (std::size_t i = 0; i < shown; ++i) {
         out += fmt::format("\n  {} {}", text_at(edits[i], "change"),
                            printable(text_at(edits[i], "path")));
     }
-    const auto count = count_at(original, "count");
+    const auto count = original.count;
     return count > shown ? fmt::format("{}\n  and {} more", out, count - shown) : out;
 }
 
@@ -66,38 +77,59 @@ struct VolumeEditsArguments {
     bool forget = false;
 };
 
+Request original_request(const std::string& wanted, const Volume& volume, const char* verb,
+                         Json body) {
+    Request out{.wanted = wanted,
+                .method = "POST",
+                .path = "/v1/originals/" + url_escaped(volume.name) + verb};
+    out.body.emplace(std::move(body));
+    return out;
+}
+
+// Each applied patch is dismissed, so a command that is repeated continues with the remaining
+// files.
+Outcome<void> transfer_edits(Context& context, const std::string& wanted, const Volume& volume,
+                             const std::string& source, bool force) {
+    for (std::uint64_t piece = 0;;) {
+        const auto exported = context.client.call_at(
+            source, original_request(wanted, volume, "/export", {{"piece", piece}}));
+        if (!exported) return failed(exported.error());
+        const auto patch = text_at(exported->body, "patch");
+        const auto applied = ask_volume_holder(context, wanted, volume, "patch",
+                                               {{"patch", patch}, {"force", force}});
+        if (!applied) return failed(applied.error());
+        piece = count_at(exported->body, "next_piece");
+        if (piece != 0) continue;
+        const auto dismissed = context.client.call_at(
+            source, original_request(wanted, volume, "/dismiss", {{"patch", patch}}));
+        if (!dismissed) return failed(dismissed.error());
+        if (!is_set(exported->body, "more")) return {};
+    }
+}
+
 // Returns what has happened, as the end of a sentence about the original.
 Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
                                    const VolumeEditsArguments& arguments, const Volume& volume,
-                                   const Json& original) {
-    const auto ask = [&](const std::string& verb, Json body) {
-        Request request{.wanted = wanted,
-                        .method = "POST",
-                        .path = "/v1/originals/" + url_escaped(volume.name) + verb};
-        request.body.emplace(std::move(body));
-        return context.client.call_at(text_at(original, "node_id"), request);
-    };
+                                   const Original& original) {
     const auto dismiss = [&](Json body, const std::string& text) {
-        return ask("/dismiss", std::move(body)).map([&](const Answer&) { return text; });
+        return context.client
+            .call_at(original.node_id,
+                     original_request(wanted, volume, "/dismiss", std::move(body)))
+            .map([&](const Answer&) { return text; });
     };
     if (arguments.forget) return dismiss({{"forget", true}}, "is no longer checked for edits");
-    if (count_at(original, "count") == 0) return "has no edits";
-    const auto lines = edit_lines(original, items_at(original, "edits").size());
+    if (original.count == 0) return "has no edits, or no longer exists";
+    const auto lines = edit_lines(original, items_at(original.answer, "edits").size());
     if (arguments.dismiss)
         return dismiss(Json::object(), "has edits that are now dismissed:" + lines);
     if (!arguments.apply)
         return fmt::format("has edits that volume {} lacks:{}", volume.name, lines);
-    const auto exported = ask("/export", Json::object());
-    if (!exported) return failed(exported.error());
-    const auto patch = text_at(exported->body, "patch");
-    const auto applied = ask_volume_holder(context, wanted, volume, "patch",
-                                           {{"patch", patch}, {"force", arguments.force}});
+    const auto applied = transfer_edits(context, wanted, volume, original.node_id, arguments.force);
     if (!applied) return failed(applied.error());
-    return dismiss(
-        {{"patch", patch}},
-        fmt::format("has edits that are now in volume {}:{}\nuse 'shoal restart' to make "
-                    "its services read them",
-                    volume.name, lines));
+    return fmt::format(
+        "has edits that are now in volume {}:{}\nuse 'shoal restart' to make "
+        "its services read them",
+        volume.name, lines);
 }
 
 Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arguments) {
@@ -112,18 +144,33 @@ Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arg
         return failed(originals.failure.value_or(
             Failure{Exit::Failed, wanted,
                     "no available node has recorded a host directory that became this volume",
-                    "shoal node ls"}));
+                    "shoal node ls; a restored volume has no such record, so use 'shoal cp'"}));
     }
     std::string text;
     std::vector<std::string> paths;
+    Json answers = Json::array();
     for (const auto& original : originals.found) {
         const auto done = resolve_edits(context, wanted, arguments, *volume, original);
         if (!done) return failed(done.error());
         text += fmt::format("{} {}\n", original_label(original), *done);
-        const auto edited = texts_of(items_at(original, "edits"), "path");
+        const auto edited = texts_of(items_at(original.answer, "edits"), "path");
         paths.insert(paths.end(), edited.begin(), edited.end());
+        answers.push_back(original.answer);
     }
-    return View{Json(originals.found), paths, text, {}};
+    return View{answers, paths, text, {}};
+}
+
+// The project's directory was moved, or the command runs in another checkout.
+void warn_if_not_original(Context& context, const HostFolder& folder, const Originals& originals) {
+    const auto is_folder = [&](const Original& original) {
+        const auto& path = original.path;
+        std::error_code ignored;
+        return path == folder.path || std::filesystem::equivalent(path, folder.path, ignored);
+    };
+    if (originals.found.empty() || std::ranges::any_of(originals.found, is_folder)) return;
+    warn(context, fmt::format("the files in {} are not used, because the data has moved from {} "
+                              "into volume {}.0; change them with 'shoal cp'",
+                              folder.path, original_label(originals.found.front()), folder.volume));
 }
 
 }  // namespace
@@ -137,8 +184,9 @@ Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
             warn(context, fmt::format("cannot check {} for edits: {}", folder.path,
                                       originals.failure->happened));
         }
+        warn_if_not_original(context, folder, originals);
         for (const auto& original : originals.found) {
-            if (count_at(original, "count") == 0) continue;
+            if (original.count == 0) continue;
             return failed(
                 {Exit::Conflict, wanted,
                  fmt::format("{} was edited after its data moved into volume {}.0:{}",
@@ -146,15 +194,18 @@ Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
                              edit_lines(original, kEditsInFailure)),
                  fmt::format("run 'shoal volume edits {} --apply' on {} to copy the edits into the "
                              "volume, or use --dismiss instead to continue without them",
-                             folder.volume, text_at(original, "node"))});
+                             folder.volume, original.node)});
         }
     }
     return {};
 }
 
 std::vector<std::string> original_paths(Context& context, const std::string& volume) {
-    return texts_of(Json(find_originals(context, "find the original", volume + ".0").found),
-                    "path");
+    std::vector<std::string> out;
+    for (auto& original : find_originals(context, "find the original", volume + ".0").found) {
+        out.push_back(std::move(original.path));
+    }
+    return out;
 }
 
 std::string await_original(Context& context, const Volume& old) {

@@ -83,11 +83,34 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
         if (!may_have_data(volume)) continue;
         auto text = fmt::format("the data in volume {} stays on disk, and is no longer mounted",
                                 volume_with_size(volume));
-        if (volume.path.empty()) {
+        if (volume.path.empty() && volume.volume.find('.') != std::string::npos) {
+            text += fmt::format(
+                "; its original host directory is stale, so mount a volume with "
+                "'{{name: {}, external: true}}' instead",
+                volume.volume);
+        } else if (volume.path.empty()) {
             text += fmt::format(
                 "; to carry it over afterwards: shoal volume restore {} --as VOLUME", volume.name);
         }
         warn(context, text);
+    }
+}
+
+void warn_of_outgrown_files(Context& context, const std::vector<Step>& steps) {
+    for (const auto& step : steps) {
+        for (const auto& mount : step.job.mounts) {
+            // A copied directory is a read-only tmpfs with the job's files in it.
+            const auto was_copied = [&](const api::JobMount& old) {
+                return old.target == mount.target && old.type == "tmpfs" && old.read_only;
+            };
+            if (mount.type != "volume" || std::ranges::none_of(step.there.mounts, was_copied))
+                continue;
+            warn(context,
+                 fmt::format(
+                     "{}: the files at {} are no longer copied with the job, so its replicas "
+                     "need the node of volume {}; see 'shoal doctor --failover'",
+                     step.name, mount.target, mount.source));
+        }
     }
 }
 

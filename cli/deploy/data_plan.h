@@ -11,6 +11,10 @@ namespace shoal::cli {
 // Names each volume with data that the steps delete or stop mounting, with its size.
 void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps);
 
+// A read-only directory that outgrows its job becomes a volume, which ties the replicas to one
+// node.
+void warn_of_outgrown_files(Context& context, const std::vector<Step>& steps);
+
 // The same for the plan of a rollback, which says only that the mounts of a job change.
 void warn_of_rolled_back_data(Context& context, const api::RollbackPlan& plan);
 

@@ -59,6 +59,7 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
     warn_of_missing_secrets(context, steps);
     warn_of_abandoned_data(context, steps);
+    warn_of_outgrown_files(context, steps);
     std::vector<Job> jobs;
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Remove) jobs.push_back(step.job);

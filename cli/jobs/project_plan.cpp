@@ -218,10 +218,10 @@ Outcome<void> check_folder(const std::vector<Job>& existing, const std::string& 
     for (const auto& job : existing) {
         const auto other = label_of(job, compose::kFolderLabel);
         if (!belongs_to(job, project) || other.empty() || other == folder) continue;
-        return failed(
-            {Exit::Conflict, "change project '" + project + "'",
-             "it was brought up from another directory with the same name, " + other,
-             "-p NAME for a separate project; -p " + project + " if it is the same project"});
+        return failed({Exit::Conflict, "change project '" + project + "'",
+                       "it was brought up from another directory with the same name, " + other,
+                       "-p NAME for a separate project; -p " + project +
+                           " if it is the same project, or 'name: " + project + "' in its file"});
     }
     return {};
 }

@@ -53,7 +53,7 @@ class DataRouteExamples:
         self.assertEqual(home.cli("volume", "mv", name, "away").code, 0)
         os.mkdir(os.path.join(path, "new"))
         self.ask(home, "GET /v1/originals/{name}", name)
-        patch = self.ask(home, "POST /v1/originals/{name}/export", name, body={})
+        patch = {"patch": self.ask(home, "POST /v1/originals/{name}/export", name, body={"piece": 0})["patch"]}
         self.ask(away, "POST /v1/volumes/{name}/patch", name, body={**patch, "force": True})
         self.ask(home, "POST /v1/originals/{name}/dismiss", name, body={**patch, "forget": True})
         home.kill()

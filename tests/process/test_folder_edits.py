@@ -1,5 +1,6 @@
 """Edits of a host directory after its data has moved into a volume."""
 import base64
+import os
 import shutil
 from pathlib import Path
 
@@ -82,6 +83,7 @@ class FolderEdits(ProcessTest):
         self.shoal("volume", "use", "-y", "--force", "mq.data", "--node", "b", node=self.b)
         self.a.start()
         until(lambda: volume(self.a, "mq.data.0").get("kept"), "the original is set aside", *self.nodes)
+        self.assertIn("together with mq.data.0, mq.users.0", self.shoal("status"))
         self.up()
         rows = self.moved("data") / "rows"
         rows.write_text("newer")
@@ -99,7 +101,21 @@ class FolderEdits(ProcessTest):
         shutil.rmtree(self.project / "config")
         self.up()
 
-    def test_edits_stay_within_the_volume_and_the_size_of_a_request(self):
+    def test_up_warns_after_the_project_or_a_directory_was_renamed(self):
+        self.shoal("volume", "mv", "mq.data", "b")
+        self.assertNotIn("are not used", self.up())
+        Path(self.root, "srv").mkdir()
+        self.project = self.project.rename(Path(self.root, "srv/mq"))
+        self.assertIn("'name: mq' in its file", self.up(code=6))
+        self.write("name: mq" + PROJECT, "compose.yaml")
+        self.assertIn(f"the files in {self.project}/config are not used", self.up())
+        self.write("name: mq" + PROJECT.replace("./data", "./rows"), "compose.yaml")
+        self.assertIn("{name: mq.data, external: true}", self.up("--dry-run"))
+        external = "volumes: {rows: {name: mq.data, external: true}}"
+        self.write("name: mq" + PROJECT.replace("./data", "rows") + external, "compose.yaml")
+        self.assertNotIn("no longer mounted", self.up())
+
+    def test_edits_stay_within_the_volume(self):
         self.shoal("volume", "mv", "mq.data", "b")
         self.write("second", "config/old/acl")
         patch = base64.b64decode(self.a.api("POST", "/v1/originals/mq.config.0/export", {})[1]["patch"])
@@ -110,11 +126,38 @@ class FolderEdits(ProcessTest):
         (self.moved("config") / "old").symlink_to(outside)
         self.assertIn("there is no directory", self.edits("config", "--apply", "--force", code=1))
         self.assertEqual((outside / "acl").read_text(), "first")
-        self.write("x" * 701 * 1024, "data/large")
-        self.assertIn("shoal cp", self.edits("data", "--apply", code=1))
-        self.write("x" * 699 * 1024, "data/large")
-        self.edits("data", "--apply")
-        self.assertEqual((self.moved("data") / "large").stat().st_size, 699 * 1024)
+
+    def test_edits_that_exceed_a_request_are_applied_in_pieces(self):
+        def export(piece):
+            return self.a.api("POST", "/v1/originals/mq.config.0/export", {"piece": piece})[1]
+
+        def apply(piece):
+            return self.b.api("POST", "/v1/volumes/mq.config.0/patch", {"patch": piece["patch"]})
+
+        self.shoal("volume", "mv", "mq.data", "b")
+        self.write("x" * 800_000, "config/main.conf")
+        first = export(0)
+        self.assertEqual(apply(first)[0], 200)
+        os.utime(self.project / "config/main.conf", (1, 1))
+        self.assertIn("has changed during its transfer", str(apply(export(first["next_piece"]))))
+        self.assertEqual((self.moved("config") / "main.conf").read_text(), "first")
+
+        shutil.rmtree(self.project / "config/old")
+        sizes = {"a": 400_000, "b": 400_000, "empty": 0, "main.conf": 700 * 1024, "old": 2_000_000, "z": 1400 * 1024}
+        files = {name: os.urandom(size) for name, size in sizes.items()}
+        for name, content in files.items():
+            (self.project / "config" / name).write_bytes(content)
+        self.edits("config", "--apply")
+        self.assertEqual([name for name in files if (self.moved("config") / name).read_bytes() != files[name]], [])
+        self.assertEqual(list(self.moved("config").glob(".*")), [])
+        self.up()
+
+    def test_a_read_only_directory_that_outgrows_its_job_is_reported(self):
+        self.write(PROJECT + '  web: {image: example/web, volumes: ["./html:/www:ro"]}', "compose.yaml")
+        self.write("small", "html/index")
+        self.assertNotIn("no longer copied", self.up())
+        self.write("x" * 900_000, "html/photo")
+        self.assertIn("mq/web: the files at /www are no longer copied", self.up("--dry-run"))
 
 
 if __name__ == "__main__":

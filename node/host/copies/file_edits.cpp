@@ -69,12 +69,14 @@ void read_edited_file(const std::string& path, FileEdit& edit) {
     const auto handle = find_without_links(path);
     const auto mode = stamp_of(handle).mode;
     auto& content = edit.content;
-    content.resize(static_cast<std::size_t>(edit.after.size));
+    content.resize(
+        std::min(static_cast<std::size_t>(edit.after.size - edit.offset), kEditBytesMax));
     if (S_ISLNK(mode)) {
         auto* text = reinterpret_cast<char*>(content.data());
         must(::readlinkat(handle.get(), "", text, content.size()) >= 0, "read", path);
     } else if (S_ISREG(mode)) {
-        content.resize(copier::read_at(copier::reopen(handle.get(), O_RDONLY).get(), content, 0));
+        content.resize(copier::read_at(copier::reopen(handle.get(), O_RDONLY).get(), content,
+                                       static_cast<std::uint64_t>(edit.offset)));
     }
     if (stamp_of(handle) != edit.after) throw copier::Failure{path + " is still being edited"};
 }
@@ -103,25 +105,40 @@ void set_owner_and_mode(const os::Descriptor& file, const FileStamp& stamp, cons
          "write", path);
 }
 
+// Each piece gives the unfinished file its final time, so pieces of two versions are never mixed.
+os::Descriptor open_unfinished_file(int parent, const fs::path& path, const FileEdit& edit) {
+    if (edit.offset == 0) {
+        return os::Descriptor{
+            ::openat(parent, kUnfinishedEdit, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+    }
+    const auto handle = copier::find_in(parent, kUnfinishedEdit);
+    FileStamp expected = edit.after;
+    expected.size = edit.offset;
+    if (!is_same_version(stamp_of(handle), expected))
+        throw copier::Failure{path.filename().string() + " has changed during its transfer"};
+    return copier::reopen(handle.get(), O_WRONLY);
+}
+
 void replace_edited_file(int parent, const fs::path& path, const FileEdit& edit) {
     const auto& stamp = edit.after;
-    ::unlinkat(parent, kUnfinishedEdit, 0);
+    if (edit.offset == 0) ::unlinkat(parent, kUnfinishedEdit, 0);
     if (S_ISLNK(stamp.mode)) {
         must(
             ::symlinkat(to_text(edit.content).c_str(), parent, kUnfinishedEdit) == 0 &&
                 ::fchownat(parent, kUnfinishedEdit, stamp.uid, stamp.gid, AT_SYMLINK_NOFOLLOW) == 0,
             "create", path);
     } else {
-        const os::Descriptor file{
-            ::openat(parent, kUnfinishedEdit, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+        const auto file = open_unfinished_file(parent, path, edit);
         must(file.open(), "create", path);
-        copier::write_at(file.get(), edit.content, 0);
+        copier::write_at(file.get(), edit.content, static_cast<std::uint64_t>(edit.offset));
         set_owner_and_mode(file, stamp, path);
     }
     const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {stamp.seconds, stamp.nanoseconds}}};
-    must(::utimensat(parent, kUnfinishedEdit, times.data(), AT_SYMLINK_NOFOLLOW) == 0 &&
-             ::renameat(parent, kUnfinishedEdit, parent, path.filename().c_str()) == 0,
-         "replace", path);
+    must(::utimensat(parent, kUnfinishedEdit, times.data(), AT_SYMLINK_NOFOLLOW) == 0, "write",
+         path);
+    if (edit.is_unfinished()) return;
+    must(::renameat(parent, kUnfinishedEdit, parent, path.filename().c_str()) == 0, "replace",
+         path);
 }
 
 void write_edit(const fs::path& path, const FileEdit& edit) {
@@ -146,6 +163,7 @@ std::string conflicting_files(const std::string& tree, const FileEdits& edits) {
         if (edit.file.empty() && (found.mode & S_IFMT) != (edit.after.mode & S_IFMT))
             throw copier::Failure{"the original and the volume are different types of file"};
         if (is_same_version(found, edit.before) || is_same_version(found, edit.after)) continue;
+        if (edit.offset != 0 && found.mode == 0) continue;  // The first piece removed another type.
         out.append(out.empty() ? "" : ", ")
             .append(edit.file.empty() ? "the file" : edit.file.substr(1));
     }
@@ -174,23 +192,31 @@ FileEdits edits_between(const FileStamps& before, const FileStamps& after) {
     return out;
 }
 
-Result<FileEdits> with_contents(const std::string& tree, FileEdits edits) {
+Result<FileEdits> first_patch(const std::string& tree, FileEdits edits, std::uint32_t piece) {
+    // Removals come first, and that of a directory follows those of its files.
+    std::ranges::sort(edits, [](const FileEdit& a, const FileEdit& b) {
+        const bool removes = a.after.mode == 0;
+        if (removes != (b.after.mode == 0)) return removes;
+        return removes ? a.file > b.file : a.file < b.file;
+    });
+    FileEdits out;
     std::size_t size = 0;
     for (auto& edit : edits) {
         size += kEditOverhead + edit.file.size() + static_cast<std::size_t>(edit.after.size);
-        if (size > kEditBytesMax) {
-            return fail(Errc::TooLarge,
-                        "the edited files exceed 700 KiB; copy them with 'shoal cp', and then "
-                        "dismiss the edits");
-        }
+        if (size > kEditBytesMax && !out.empty()) break;
+        if (size > kEditBytesMax)
+            edit.offset = std::min(piece * std::int64_t{kEditBytesMax}, edit.after.size);
         const auto read = copier::attempt([&] { read_edited_file(tree + edit.file, edit); });
         if (!read) return fail(read.error());
+        out.push_back(std::move(edit));
     }
-    return edits;
+    std::ranges::sort(out, {}, &FileEdit::file);
+    return out;
 }
 
 bool is_valid_edit(const FileEdit& edit) {
     if (edit.after.mode != 0 && !is_stamped_type(edit.after.mode)) return false;
+    if (edit.offset != 0 && !S_ISREG(edit.after.mode)) return false;
     const auto& file = edit.file;
     return file.empty() ||
            (file.starts_with('/') && !file.ends_with('/') && file.find('\0') == std::string::npos &&

@@ -37,11 +37,14 @@ struct FileEdit {
     std::string file{};  // a key of FileStamps
     FileStamp before{};
     FileStamp after{};
-    Bytes content{};  // or the target of a link
+    Bytes content{};          // or the target of a link
+    std::int64_t offset = 0;  // of the content, because a large file takes several requests
+
+    [[nodiscard]] bool is_unfinished() const { return offset + std::ssize(content) < after.size; }
 };
 
 auto fields(Is<FileEdit> auto& v) {
-    return std::tie(v.file, v.before, v.after, v.content);
+    return std::tie(v.file, v.before, v.after, v.content, v.offset);
 }
 
 using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
@@ -51,8 +54,10 @@ using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
 
 [[nodiscard]] FileEdits edits_between(const FileStamps& before, const FileStamps& after);
 
-// Fails if the result would not fit into a request.
-[[nodiscard]] Result<FileEdits> with_contents(const std::string& tree, FileEdits edits);
+// As many edits as fit into a request, with their contents. If the first one does not fit, this is
+// its piece with that number.
+[[nodiscard]] Result<FileEdits> first_patch(const std::string& tree, FileEdits edits,
+                                            std::uint32_t piece);
 
 // Whether the edit stays inside its tree, and makes a regular file, a directory, a link or nothing.
 [[nodiscard]] bool is_valid_edit(const FileEdit& edit);

@@ -1,8 +1,11 @@
+#include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
 #include "placement/rules/copy_rules.h"
 
 #include <fmt/format.h>
+
+#include <set>
 
 namespace shoal::host {
 namespace {
@@ -56,21 +59,33 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
 
 using KeptCopies = std::vector<std::pair<std::string, const placement::CopyRecord*>>;  // by node
 
+// Removing a copy removes all of its volumes.
+std::string other_volumes_of(const KeptCopies& copies, const std::string& volume) {
+    std::set<std::string> names;
+    for (const auto& [node, copy] : copies) {
+        for (const auto& one : copy->volumes) {
+            names.insert(to_string(one.id));
+        }
+    }
+    names.erase(volume);
+    return names.empty() ? "" : ", together with " + join({names.begin(), names.end()}, ", ");
+}
+
 std::string describe_kept_copies(const std::string& volume, const KeptCopies& copies) {
     if (copies.size() > 1) {
         return fmt::format(
-            "volume {0}: {1} copies of earlier data are kept; if you need none of their "
+            "volume {0}: {1} copies of earlier data are kept{2}; if you need none of their "
             "writes: shoal volume rm {0} --kept --all",
-            volume, copies.size());
+            volume, copies.size(), other_volumes_of(copies, volume));
     }
     const auto& [node, copy] = copies.front();
     const auto origin = kept_copy_origin(*copy);
     const char* past = origin == "standby" ? "a standby" : "once current there";
     return fmt::format(
-        "volume {0}: {1} keeps a copy that was {2}; if you need none of its writes: "
+        "volume {0}: {1} keeps a copy that was {2}{4}; if you need none of its writes: "
         "shoal volume rm {0} --node {1} --kept --copy {3}",
         volume, node, origin == "found" ? "found or restored" : past,
-        placement::show_copy_id(copy->id));
+        placement::show_copy_id(copy->id), other_volumes_of(copies, volume));
 }
 
 void warn_of_copy(const ClusterView& cluster, const NodeId& owner,

@@ -74,7 +74,12 @@ void list_original_edits(const Call& call) {
 
 // Only a caller who could mount the directory may read its files.
 void export_original_edits(const Call& call) {
-    const auto work = [trusted = call.caller.is_trusted(),
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto piece = body.number("piece", UINT32_MAX);
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto work = [piece, trusted = call.caller.is_trusted(),
                        allowed = call.node.options().allow_bind](
                           const std::string& root, const VolumeId& id) -> Result<json> {
         const auto found = copies::edits_of_original(root, id);
@@ -86,9 +91,12 @@ void export_original_edits(const Call& call) {
             return fail(Errc::Denied, "remote callers may not read " + found->path +
                                           "; run the command on the node that has it");
         }
-        const auto edits = copies::with_contents(found->path, found->edits);
+        const auto edits = copies::first_patch(found->path, found->edits, piece);
         if (!edits) return fail(edits.error());
-        return json{{"patch", api::to_base64(to_text(wire::encode(*edits)))}};
+        const auto next = !edits->empty() && edits->front().is_unfinished() ? piece + 1 : 0;
+        return json{{"patch", api::to_base64(to_text(wire::encode(*edits)))},
+                    {"next_piece", next},
+                    {"more", next != 0 || edits->size() < found->edits.size()}};
     };
     answer_from_original(call, work);
 }

@@ -28,7 +28,7 @@ constexpr auto kVolumeRoutes = std::to_array<Route>({
     {"POST", "/v1/volumes/{name}/restore", Who::Member, "", "as?:text", "name:text copy:text", "makes a deleted or unused volume of this node current", restore_volume},
     {"POST", "/v1/volumes/{name}/patch", Who::Member, "", "patch:text force?:flag", "name:text", "repeats the exported edits of a host directory in a volume of this node", import_original_edits},
     {"GET", "/v1/originals/{name}", Who::Member, "", "", "path:text count:number edits:[FileEdit]", "lists the edits of a directory of this node since it moved into the volume", list_original_edits},
-    {"POST", "/v1/originals/{name}/export", Who::Member, "", "", "patch:text", "returns the edits of a moved host directory with their contents", export_original_edits},
+    {"POST", "/v1/originals/{name}/export", Who::Member, "", "piece?:number", "patch:text next_piece:number more:flag", "returns up to 700 KiB of the edits of a moved host directory; dismiss the applied patch unless next_piece continues its file", export_original_edits},
     {"POST", "/v1/originals/{name}/dismiss", Who::Member, "", "patch?:text forget?:flag", "name:text", "stops listing the edits of a moved host directory", dismiss_original_edits},
     {"GET", "/v1/deleted-volumes", Who::Member, "", "", "[DeletedVolume]", "lists the deleted volumes that can be restored", list_deleted_volumes},
     {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "uses a directory of this node as a volume", link_volume},
