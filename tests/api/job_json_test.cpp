@@ -288,7 +288,9 @@ TEST(Manual, HasTheMembersOfAJob) {
                              cell_of<job::RouteAuth>(),      cell_of<job::FixedResponse>(),
                              cell_of<job::Probe>(),          cell_of<job::PodContainer>(),
                              cell_of<job::ServiceName>(),    cell_of<job::ServicePort>()}) {
-        EXPECT_THAT(manual, HasSubstr(cell)) << "docs/reference/api.md lacks this cell:\n" << cell;
+        EXPECT_NE(manual.find(cell), std::string::npos)
+            << "docs/reference/api.md lacks this cell:\n"
+            << cell;
     }
 }
 

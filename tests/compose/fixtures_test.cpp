@@ -29,8 +29,8 @@ void expect_file(const std::filesystem::path& path, const std::string& text) {
         std::ofstream{path, std::ios::binary} << text;
         return;
     }
-    EXPECT_EQ(read_whole(path), text) << path << " is stale; after a look at the difference: "
-                                      << "SHOAL_REWRITE=1 compose_tests";
+    EXPECT_TRUE(read_whole(path) == text)
+        << path << " differs; run 'SHOAL_REWRITE=1 ./dev check compose', and review 'git diff'";
 }
 
 // Leaves out the newer fields that have their default, so that a new field changes no fixture.

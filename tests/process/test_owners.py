@@ -50,7 +50,7 @@ class Owners(TeamTest):
                       in routes.texts(routes.schema(operation), operation) if kind != "confidential"}
         declared = {(kind, shape, field) for kind, shapes in tomllib.loads(DECLARATIONS.read_text()).items()
                     for shape, fields in shapes.items() for field in fields.split() or [""]}
-        self.assertEqual(found, declared, f"see {DECLARATIONS.name}")
+        self.assertEqual(found, declared, f"mark these texts as confidential, or list them in {DECLARATIONS}")
 
     def test_a_marker_in_each_confidential_field_stays_in_its_team(self):
         self.start()
