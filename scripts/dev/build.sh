@@ -78,7 +78,8 @@ check() {
     else
         check_format
         compile dev test_programs shoal-sim
-        run_tests dev 'unit|house'
+        # Unoptimised, the scenarios take longer than all other tests. The gate runs them.
+        GTEST_FILTER=-ScenarioRuns.KeepAllInvariants run_tests dev 'unit|house'
         "$root/build/dev/chaos/shoal-sim" --nodes 5 --seed 1
     fi
     say "check: all good after $((SECONDS - started)) s"
