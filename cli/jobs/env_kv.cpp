@@ -58,7 +58,8 @@ Outcome<void> add_kv_variables(Context& context, const std::string& prefix, Envi
     }
     if (found) return {};
     // A mistyped prefix must not deploy the project with empty variables.
-    return failed({Exit::Failed, request.wanted, "the key-value store has no variable there",
+    return failed({Exit::Failed, request.wanted,
+                   "the key-value store has no variable there that you may read",
                    "shoal kv ls; shoal kv put " + prefix + "NAME VALUE"});
 }
 

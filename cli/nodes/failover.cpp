@@ -60,8 +60,9 @@ std::string weakness_list(const char* kind, const std::vector<api::Weakness>& we
     std::string out;
     for (const auto& [weakness, jobs] : grouped) {
         const auto& [code, detail, fix] = weakness;
-        out += fmt::format("\n{} {}{}{}: {}\n  fix: {}\n", kind, code, jobs.empty() ? "" : " of ",
-                           shoal::join(jobs, ", "), printable(detail), printable(fix));
+        const char* place = fix.starts_with("x-shoal") ? " (in each service)" : "";
+        out += fmt::format("\n{} {}{}{}: {}\n  fix{}: {}\n", kind, code, jobs.empty() ? "" : " of ",
+                           shoal::join(jobs, ", "), printable(detail), place, printable(fix));
     }
     return out;
 }

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Deploys a Compose file from a CI job. If a service fails, the whole project is rolled back.
 #
-#     SHOAL_ADDR=ssh://deploy@node1 sh deploy.sh shop compose.yaml "$(git log -1 --format='%h %<(60,trunc)%s')"
+#     export SHOAL_ADDR=https://shoal.example.com SHOAL_API_TOKEN_FILE=ci.token
+#     sh deploy.sh shop compose.yaml "$(git log -1 --format='%h %<(60,trunc)%s')"
 set -eu
 project=$1 file=$2 message=$3
 

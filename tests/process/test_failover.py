@@ -49,7 +49,7 @@ class Failover(ProcessTest):
         fixes = self.forecast(holder, {"shop/db": "waits", "shop/web": "blocked"}, "no-standby", "no-witness")
         text = self.shoal("doctor", "--failover", code=4).out
         for fix in (*fixes, "shoal address add IP"):
-            self.assertIn(f"  fix: {fix}\n", text)
+            self.assertIn(f"  fix{' (in each service)' if fix in fixes else ''}: {fix}\n", text)
         self.assertEqual(self.shoal("doctor", "--failover", holder, "-q", code=4).out, holder + "\n")
         for project in ("shop", "blog"):
             token = self.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()

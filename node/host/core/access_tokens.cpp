@@ -175,8 +175,9 @@ OperationResult<void> check_new_access_token(const Member& member, const access:
     }
     if (!supported) return supported;
     if (find_access_token(member, name)) {
-        return reject(Errc::Conflict, "the access token '" + name + "' exists already",
-                      "to replace it, remove it first: shoal access rm " + name);
+        return reject(
+            Errc::Conflict, "the access token '" + name + "' exists already",
+            "choose another name, and when no client uses this one: shoal access rm " + name);
     }
     if (count_access_tokens(member) < access_token_limit()) return {};
     return reject(Errc::Conflict, "a cluster has at most 1000 access tokens",

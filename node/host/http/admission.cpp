@@ -110,8 +110,8 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
     if (token_is_right(bearer, *door.token)) return std::nullopt;
     if (door.is_access_token && door.is_access_token(bearer)) return std::nullopt;
     return Refusal{401, "unauthorized", "the bearer token is missing, wrong or expired",
-                   "use a token from 'shoal access add', or the file api-token of the data "
-                   "directory"};
+                   "set SHOAL_API_TOKEN to a token from 'shoal access add'; on a node, "
+                   "'shoal access ls' shows which have expired"};
 }
 
 void take_credentials(Request& request, const Secret* api_token, bool is_compatible_api) {
