@@ -12,6 +12,8 @@
 #include "node/api/stopped.h"
 #include "node/compose/render.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -220,8 +222,9 @@ Outcome<void> check_folder(const std::vector<Job>& existing, const std::string& 
         if (!belongs_to(job, project) || other.empty() || other == folder) continue;
         return failed({Exit::Conflict, "change project '" + project + "'",
                        "it was brought up from another directory with the same name, " + other,
-                       "-p NAME for a separate project; -p " + project +
-                           " if it is the same project, or 'name: " + project + "' in its file"});
+                       fmt::format("-p NAME for a separate project; -p {0} if it is the same "
+                                   "project, or 'name: {0}' in its file",
+                                   project)});
     }
     return {};
 }
