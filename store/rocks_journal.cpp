@@ -7,6 +7,7 @@
 #include "store/rocks_wiper.h"
 
 #include <rocksdb/db.h>
+#include <rocksdb/table.h>
 
 #include <algorithm>
 #include <array>
@@ -66,6 +67,8 @@ rocksdb::Options options(std::shared_ptr<Ear> ear = std::make_shared<Ear>()) {
     out.target_file_size_base = 4U << 20U;  // what is merged to erase one row
     out.max_open_files = 64;
     out.compression = rocksdb::kNoCompression;  // Encrypted values do not compress.
+    // Debian 13's RocksDB defaults to a format that a program built on Debian 12 cannot read.
+    out.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->format_version = 5;
     return out;
 }
 
