@@ -85,7 +85,7 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
                                 volume_with_size(volume));
         if (volume.path.empty() && volume.volume.find('.') != std::string::npos) {
             text += fmt::format(
-                "; its original host directory is stale, so mount a volume with "
+                "; its original host directory is outdated, so mount a volume with "
                 "'{{name: {}, external: true}}' instead",
                 volume.volume);
         } else if (volume.path.empty()) {

@@ -44,6 +44,9 @@ std::string json_syntax_error(const std::string& file, const std::string& json) 
     try {
         [[maybe_unused]] const auto parsed = nlohmann::json::parse(json);
     } catch (const nlohmann::json::parse_error& error) {
+        // The library's versions describe an empty input differently.
+        if (json.empty())
+            return compose::place(file, {1, 1}) + ": invalid JSON: unexpected end of input";
         const auto end = std::min(json.size(), error.byte == 0 ? 0 : error.byte - 1);
         const auto before = std::string_view{json}.substr(0, end);
         const auto line = std::count(before.begin(), before.end(), '\n') + 1;

@@ -42,7 +42,7 @@ registry_packages=(docker-registry)
 # The SFTP server for the tests of backups; likewise.
 sshd_packages=(openssh-server libwrap0 libnsl2 libssl3 libnss-wrapper)
 # What builds images in tests. Installed, it would replace parts of the machine.
-builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 libdevmapper1.02.1)
+builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 libgpg-error0 libdevmapper1.02.1)
 # Programs that look for services, as they are. Installed, some would begin to serve.
 client_packages=(prometheus victoria-metrics python3-consul python3-h2 python3-hpack python3-hyperframe
     haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0

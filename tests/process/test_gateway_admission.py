@@ -130,6 +130,7 @@ class GatewayAdmission(FacesTest):
     def test_a_range_skips_the_ports_of_the_gateway(self):
         port = self.start_with_gateway()
         self.apply(self.a, **routed("blog/web"))
+        until(lambda: self.ask(port, "GET", "/"), "the gateway has its ports", self.a)
         self.apply(self.a, **proxy(ports=[f"{port - 1}-{port + 2}:{inside}" for inside in (1, 2)]))
         self.assertNotIn(port, self.await_proxy()["ports"])
 
