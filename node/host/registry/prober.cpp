@@ -1,7 +1,7 @@
 #include "node/host/registry/prober.h"
 
 #include "node/base/version.h"
-#include "node/host/http/curl_result.h"
+#include "node/host/registry/curl_result.h"
 #include "node/host/registry/curl_words.h"
 
 #include <algorithm>
@@ -160,8 +160,7 @@ struct Prober::State {
         int count = 0;
         curl_multi_perform(multi, &count);
         while (const CURLMsg* message = curl_multi_info_read(multi, &count)) {
-            const auto code =
-                host::http::transfer_result(message->easy_handle, message->data.result);
+            const auto code = transfer_result(message->easy_handle, message->data.result);
             auto probe = std::move(running.extract(message->easy_handle).mapped());
             curl_multi_remove_handle(multi, probe->handle.get());
             if (end_hop(*probe, code)) begin(std::move(probe));

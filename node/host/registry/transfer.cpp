@@ -1,7 +1,7 @@
 #include "node/host/registry/transfer.h"
 
 #include "node/base/version.h"
-#include "node/host/http/curl_result.h"
+#include "node/host/registry/curl_result.h"
 #include "node/host/registry/curl_words.h"
 
 #include <algorithm>
@@ -158,7 +158,7 @@ Outcome<Hop> exchange_once(CURL* handle, const Question& question, const std::st
     curl_easy_setopt(handle, CURLOPT_XFERINFOFUNCTION, on_progress);
     curl_easy_setopt(handle, CURLOPT_XFERINFODATA, &exchange);
     curl_easy_setopt(handle, CURLOPT_NOPROGRESS, 0L);
-    const auto code = host::http::transfer_result(handle, curl_easy_perform(handle));
+    const auto code = transfer_result(handle, curl_easy_perform(handle));
 
     if (exchange.trouble) return trouble(std::move(*exchange.trouble));
     if (code != CURLE_OK && !exchange.enough) {

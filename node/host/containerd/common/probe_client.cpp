@@ -1,7 +1,7 @@
 #include "node/host/containerd/common/probe_client.h"
 
 #include "node/host/containerd/common/probe_transfer.h"
-#include "node/host/http/curl_result.h"
+#include "node/host/registry/curl_result.h"
 #include "node/host/sys/contain.h"
 #include "node/os/descriptor.h"
 
@@ -135,7 +135,7 @@ private:
         int left = 0;
         while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &left)) {
             const CURLcode result =
-                host::http::transfer_result(message->easy_handle, message->data.result);
+                registry::transfer_result(message->easy_handle, message->data.result);
             auto finished = active_.extract(message->easy_handle);
             const Active& active = finished.mapped();
             curl_multi_remove_handle(multi_.get(), finished.key());

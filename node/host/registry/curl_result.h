@@ -3,7 +3,7 @@
 
 #include <curl/curl.h>
 
-namespace shoal::host::http {
+namespace shoal::host::registry {
 
 // A body without a length ends with its connection, which many servers close without TLS's
 // close_notify. The libcurl of Debian 12 accepts that, and that of Debian 13 reports an error.
@@ -25,4 +25,4 @@ namespace shoal::host::http {
     return ends_with_connection && number(CURLINFO_OS_ERRNO) == 0 ? CURLE_OK : code;
 }
 
-}  // namespace shoal::host::http
+}  // namespace shoal::host::registry
