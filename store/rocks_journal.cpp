@@ -215,6 +215,7 @@ private:
         const bool is_new = !fs::exists(path_ + "/CURRENT", error) && !error;
         std::vector<rocksdb::ColumnFamilyDescriptor> wanted{
             {rocksdb::kDefaultColumnFamilyName, {}}};
+        wanted.front().options.table_factory = options().table_factory;
         std::vector<rocksdb::ColumnFamilyDescriptor> missing;
         for (const char* name : kFamilies) {
             (is_new ? missing : wanted).emplace_back(name, rocksdb::ColumnFamilyOptions{options()});
