@@ -81,8 +81,7 @@ CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
         case Filter::Port:
             return {"host-port", "publish another port in 'ports'"};
         case Filter::Image:
-            return {"image", "shoal image load --node " + facts.name +
-                                 " ARCHIVE; a new image is copied by itself within a minute"};
+            return {"image", "shoal image load --node " + facts.name + " ARCHIVE"};
         case Filter::PerNodeMax:
             return {"no-room", "remove deploy.placement.max_replicas_per_node"};
         default:
