@@ -6,6 +6,7 @@
 #include "placement/executor/supervisor.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/member_marks.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/slots.h"
 
@@ -158,7 +159,8 @@ bool Executor::Callers::has_lost_its_client() const {
     const job::Spec* wanted = view_.spec(id_.slot.job);
     const job::Spec* member = view_.marked(id_.slot.job);
     return state_.registered.names.empty() && run_.handover->is_new && wanted != nullptr &&
-           wanted->linger_ms != 0 && member != nullptr && member->marks->reverts;
+           wanted->linger_ms != 0 && member != nullptr &&
+           may_roll_back(view_, release_name(*member));
 }
 
 bool Executor::Callers::has_registered() const {

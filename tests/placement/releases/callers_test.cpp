@@ -31,13 +31,14 @@ struct ReplicaCallers : testing::Test {
         return node.sees(kAnn, successor);
     }
 
-    Claim stays_unregistered_in_a_release_with_rollback() {
+    Claim stays_unregistered_in(const ProjectRelease& release) {
         const job::Spec good = std::exchange(spec, job(1, 2, "shop/web"));
         spec.linger_ms = good.linger_ms;
         spec.before = job::Before{.container = good.container,
                                   .template_gen = good.template_gen,
                                   .template_hash = good.template_hash};
         spec.marks = job::ReleaseMarks{.reverts = true};
+        node.view().releases[release_name(spec)] = release;
         (void)replaces_registered();
         return last_claim(node.waits(minutes{10}), next);
     }
@@ -72,12 +73,16 @@ TEST_F(ReplicaCallers, AVersionWithoutAClientGoesOnWithARemark) {
 }
 
 TEST_F(ReplicaCallers, AReleaseWithRollbackDoesNotAcceptAVersionWithoutAClient) {
-    EXPECT_FALSE(stands(stays_unregistered_in_a_release_with_rollback()));
+    EXPECT_FALSE(stands(stays_unregistered_in({.rollback = true})));
+}
+
+TEST_F(ReplicaCallers, AHandoverWithoutRollbackAcceptsAVersionWithoutAClient) {
+    EXPECT_TRUE(stands(stays_unregistered_in({.rollback = false})));
 }
 
 TEST_F(ReplicaCallers, AJobWithoutLingerMayDropItsClient) {
     spec.linger_ms = 0;
-    EXPECT_TRUE(stands(stays_unregistered_in_a_release_with_rollback()));
+    EXPECT_TRUE(stands(stays_unregistered_in({.rollback = true})));
 }
 
 TEST_F(ReplicaCallers, OneThatRegistersAsFailingReplacesNothing) {
