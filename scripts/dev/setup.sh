@@ -49,6 +49,8 @@ client_packages=(prometheus victoria-metrics python3-consul python3-h2 python3-h
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
 # The proxy of the gateway, and an ACME server for its tests; likewise.
 gateway_packages=(haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 pebble)
+# Users of Debian 13 have another major version of HAProxy.
+haproxy_packages_13=(haproxy libjemalloc2 liblua5.4-0 libopentracing1 libopentracing-c-wrapper0t64)
 # The name server for the tests of providers; likewise.
 knot_packages=(knot libknot13 libdnssec9 libzscanner4 liburcu8 liblmdb0 libxdp1 libbpf1)
 
@@ -236,12 +238,16 @@ service_clients() {
 
 # The agents of tests and of the playground find this HAProxy in their PATH.
 gateway_programs() {
-    local target=$kept/gateway
+    local target=$kept/gateway proxy=$kept/gateway
     [ ! -x "$target/bin/haproxy" ] || return 0
     unpack "$target" "${gateway_packages[@]}"
+    if [ "$(distribution)" = 'debian 13' ]; then
+        proxy=$target/debian-13
+        unpack_with download_from_here "$proxy" "${haproxy_packages_13[@]}"
+    fi
     mkdir "$target/bin"
-    printf '#!/bin/sh\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$target/usr/lib/$(uname -m)-linux-gnu" \
-        "$target/usr/sbin/haproxy" >"$target/bin/haproxy"
+    printf '#!/bin/sh\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$proxy/usr/lib/$(uname -m)-linux-gnu" \
+        "$proxy/usr/sbin/haproxy" >"$target/bin/haproxy"
     chmod +x "$target/bin/haproxy"
 }
 
