@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The last release. cmake/version.cmake derives the version of a build from it.
-project(shoal VERSION 0.3.0 LANGUAGES CXX)
+project(shoal VERSION 0.4.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -2,7 +2,7 @@
 import os
 import subprocess
 
-from harness import ProcessTest, main, until
+from harness import SHOAL, ProcessTest, main, until
 import releases
 import version_fixtures
 
@@ -11,11 +11,12 @@ SIM = os.environ["SHOAL_SIM"]
 
 class Versions(ProcessTest):
     def test_every_release_has_left_one(self):
+        version = self.node("v").start().api("GET", "/v1/version")[1]["version"].partition("+")[0]
         if wanted := os.environ.get("SHOAL_REWRITE"):
-            version_fixtures.make(self, wanted, releases.unpack(wanted, self.root))
-        self.assertEqual(version_fixtures.names(), list(releases.COMMITS))
-        version = self.node("v").start().api("GET", "/v1/version")[1]["version"]
-        self.assertEqual(version_fixtures.names()[-1], version.partition("+")[0])
+            is_unreleased = wanted == version and wanted not in releases.COMMITS
+            version_fixtures.make(self, wanted, SHOAL if is_unreleased else releases.unpack(wanted, self.root))
+        # The commit of a release has its own data, but cannot contain its own program.
+        self.assertEqual(version_fixtures.names(), [name for name in releases.COMMITS if name != version] + [version])
 
     def test_a_node_goes_on_with_what_it_held(self):
         for name in version_fixtures.names():
