@@ -105,8 +105,10 @@ bool CopyFollower::start(CopyStep& step, const CopyRecord& copy, Progress& progr
     progress.started = step.now;
     progress.started_wall = step.wall;
     progress.aborted = false;
+    // The other tasks store or check the round that the copy already has.
+    const auto round = kind == CopyTaskKind::Fetch ? copy.attempt : copy.round;
     step.change.effects.push_back(
-        CopyTask{kind, copy.id, ids_of(copy.volumes), copy.holder, copy.history, copy.attempt});
+        CopyTask{kind, copy.id, ids_of(copy.volumes), copy.holder, copy.history, round});
     return true;
 }
 

@@ -1,6 +1,7 @@
 """Standbys of real containers when a disk, a link or a node fails."""
 import os
 import signal
+import subprocess
 
 from cluster import Cluster
 from copy_fixtures import copiers, copy_directories, volume, volume_root
@@ -47,6 +48,23 @@ class Outages(StandbyTest):
         self.standby.host.heal()
         self.wait(Cluster(self.members).all_alive, "the nodes meet again")
         self.sync()
+
+    def test_a_copy_that_missed_rounds_while_its_disk_was_absent_needs_consent(self):
+        self.boot(2)
+        older = self.sync()
+        copy, = copy_directories(self.standby.agent)
+        subprocess.run(["mount", "-t", "tmpfs", "mount-point", copy.parent], check=True)
+        self.writes_on(self.holder)
+        missed = set(self.sync()) - set(older)
+        subprocess.run(["umount", "-l", copy.parent], check=True)
+        use = ("volume", "use", "-y", "data", "--node", self.standby.name, "--force")
+        refused = self.standby.agent.cli(*use)
+        self.assertEqual(refused.code, 6, refused)
+        self.assertIn("older than its listed age", refused.err)
+        (copy / "accept").touch()
+        self.standby.shoal(*use)
+        self.writes_on(self.standby)
+        self.assertEqual(set(rows(self.data(self.standby))) & {*older, *missed}, set(older))
 
     def takes_over(self):
         copied = self.sync()

@@ -49,10 +49,11 @@ struct ReceiveOptions {
     std::string directory{};           // of the copy; it is created, with its parents
     std::vector<std::string> names{};  // The sender must have exactly these roots.
     std::uint32_t timeout_ms = 60'000;
+    std::uint64_t round = 0;  // The copy stores this number, unless it is 0.
 };
 
 auto fields(Is<ReceiveOptions> auto& v) {
-    return std::tie(v.directory, v.names, v.timeout_ms);
+    return std::tie(v.directory, v.names, v.timeout_ms, v.round);
 }
 
 // Finishes a closed round and discards any other. Fails unless the copy is complete, has all of
@@ -60,20 +61,22 @@ auto fields(Is<ReceiveOptions> auto& v) {
 struct VerifyOptions {
     std::string directory{};
     std::vector<std::string> names{};
+    std::uint64_t round = 0;  // The copy must not have stored a lower number.
 };
 
 auto fields(Is<VerifyOptions> auto& v) {
-    return std::tie(v.directory, v.names);
+    return std::tie(v.directory, v.names, v.round);
 }
 
 // Syncs what the caller has put into `directory`/volumes, and marks it as a complete copy. A volume
 // may be a symbolic link to a path of the host: a later round replaces the link, not its target.
 struct AdoptOptions {
     std::string directory{};
+    std::uint64_t round = 0;  // as in ReceiveOptions
 };
 
 auto fields(Is<AdoptOptions> auto& v) {
-    return std::tie(v.directory);
+    return std::tie(v.directory, v.round);
 }
 
 using Task = std::variant<SendOptions, ReceiveOptions, VerifyOptions, AdoptOptions>;

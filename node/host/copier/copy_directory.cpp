@@ -75,6 +75,23 @@ Survey CopyDirectory::mark_complete(std::uint64_t token, std::optional<std::uint
     return found;
 }
 
+void CopyDirectory::save_round(std::uint64_t round) const {
+    if (round == 0) return;
+    replace_file(path_ + "/round", [&](int file) {
+        FrameFile frames{file};
+        frames.put({Tag::Applied, round});
+        frames.flush();
+    });
+}
+
+bool CopyDirectory::is_older_than(std::uint64_t round) const {
+    if (!stat_in(directory_.get(), "round")) return false;
+    const auto file = open_path(path_ + "/round", O_RDONLY);
+    std::uint64_t stored = 0;  // A damaged file proves no round.
+    (void)attempt([&] { stored = FrameFile{file.get()}.next().number; });
+    return stored < round;
+}
+
 Descriptor CopyDirectory::create_stage() const {
     must(::mkdirat(directory_.get(), "stage", 0700) == 0, "create the stage in", path_);
     return open_path(path_ + "/stage", O_RDONLY);

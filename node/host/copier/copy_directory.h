@@ -38,6 +38,10 @@ public:
     // Records the volumes as complete. They must be on disk, and have `shape` if that is given.
     Survey mark_complete(std::uint64_t token, std::optional<std::uint64_t> shape);
 
+    // The node's database can be on another disk, so the copy stores its round too. 0 is unknown.
+    void save_round(std::uint64_t round) const;
+    [[nodiscard]] bool is_older_than(std::uint64_t round) const;
+
     [[nodiscard]] Descriptor create_stage() const;
     [[nodiscard]] std::string pass_file(std::uint32_t pass) const;
     void discard_stage() const;

@@ -37,6 +37,7 @@ public:
             receive_directly();
         }
         require_volumes(options_.directory, options_.names);
+        copy_.save_round(options_.round);
         channel_.put({Tag::Applied, found_.size});
         return {EventKind::Done, {}, closing_.pause_ms, found_.size};
     }
@@ -162,8 +163,9 @@ private:
     std::uint64_t next_space_check_ = 0;
 };
 
-Survey adopt_volumes(CopyDirectory& copy) {
+Survey adopt_volumes(CopyDirectory& copy, std::uint64_t round) {
     sync_with(::syncfs, copy.volumes());
+    copy.save_round(round);
     return copy.mark_complete(0, std::nullopt);
 }
 
@@ -194,14 +196,16 @@ Event verify_copy(const VerifyOptions& options) {
         if (!copy.state()) throw Failure{"the copy in " + options.directory + " is incomplete"};
         require_volumes(options.directory, options.names);
         out.size = found.size;
-        if (found.fingerprint == copy.state()->fingerprint) return;
+        const bool is_older = copy.is_older_than(options.round);
+        if (!is_older && found.fingerprint == copy.state()->fingerprint) return;
         const auto consent = options.directory + "/accept";
         if (!stat_in(AT_FDCWD, consent)) {
-            throw Failure{
-                "another program has changed the copy; to use it as it is, create the file " +
-                consent};
+            const std::string fault = is_older ? "the copy is older than its listed age, as if its "
+                                                 "disk was restored or was not mounted for a while"
+                                               : "another program has changed the copy";
+            throw Failure{fault + "; to use it as it is, create the file " + consent};
         }
-        adopt_volumes(copy);
+        adopt_volumes(copy, options.round);
     });
     if (!result) out.error = result.error().detail;
     return out;
@@ -211,7 +215,7 @@ Event adopt_copy(const AdoptOptions& options) {
     Event out;
     const auto result = attempt([&] {
         CopyDirectory copy{options.directory};
-        out.size = adopt_volumes(copy).size;
+        out.size = adopt_volumes(copy, options.round).size;
     });
     if (!result) out.error = result.error().detail;
     return out;

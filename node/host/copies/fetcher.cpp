@@ -108,9 +108,11 @@ void Fetcher::receive(const placement::CopyTask& task, const Result<http::Respon
     if (!response->upgrade) return worker.end(refusal_in(*response));
     auto sockets = make_socket_pair();
     if (!sockets) return worker.end(sockets.error().detail);
-    worker.start(copier::ReceiveOptions{copy_path(dependencies_.volume_root, task.copy),
-                                        names_of(task.volumes)},
-                 sockets->first.get());
+    worker.start(
+        copier::ReceiveOptions{.directory = copy_path(dependencies_.volume_root, task.copy),
+                               .names = names_of(task.volumes),
+                               .round = task.round},
+        sockets->first.get());
     response->upgrade->begin(as_pipe(dependencies_.loop, std::move(sockets->second)));
 }
 

@@ -71,7 +71,8 @@ void Tasks::start(const placement::CopyTask& task, const std::shared_ptr<Worker>
         case CopyTaskKind::Fetch:
             return fetcher_.fetch(task, worker);
         case CopyTaskKind::Verify:
-            return worker->start(copier::VerifyOptions{directory, names_of(task.volumes)});
+            return worker->start(
+                copier::VerifyOptions{directory, names_of(task.volumes), task.round});
         case CopyTaskKind::Install:
         case CopyTaskKind::SetAside:
             return swap(task, 0, worker);
@@ -103,8 +104,8 @@ void Tasks::swap(const placement::CopyTask& task, std::size_t released,
     const auto directory = copy_path(dependencies_.volume_root, task.copy);
     const bool installs = task.kind == CopyTaskKind::Install;
     const CopyId spare = Copies::new_id();
-    const Step adopt = [directory](const auto& worker) {
-        worker->start(copier::AdoptOptions{directory});
+    const Step adopt = [directory, round = task.round](const auto& worker) {
+        worker->start(copier::AdoptOptions{directory, round});
     };
     dependencies_.disks->run(
         {directory, "renaming volumes"},

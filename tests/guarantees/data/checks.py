@@ -55,6 +55,7 @@ def note_standby(run, project, entry):
     ready = [one for one in entry["standbys"] if (one["state"], one["standing"]) == ("ready", "alive")]
     assert ready, f"Recovery: {project.name} has no standby: {entry}"
     since = now() - (time.time() - datetime.fromisoformat(ready[0]["since"]).timestamp())
+    assert since > run.disk_exchanged, f"Recovery: the standby of {project.name} is not updated: {entry}"
     project.standby, project.copied = run.fleet.node(ready[0]["node"]), project.checker().records_before(since)
 
 

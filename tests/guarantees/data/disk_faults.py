@@ -50,6 +50,7 @@ def boot_without_disk(run, project, draw):
         if run.advice(project, node):
             tempt(run, project, draw)
         node.cut_power()
+        run.disk_exchanged = now()
 
 
 @action()

@@ -27,6 +27,7 @@ class Data:
     def __init__(self, options, counts):
         self.seed, self.counts, self.script = options.seed, counts, options.play
         self.minimum_actions, self.end = 0, options.end
+        self.disk_exchanged = 0  # Standbys on such a disk are refused until their next round.
         draw = random.Random(self.seed)
         size = draw.choice([1, 2, 2, 3, 3, 3])
         self.fleet = Fleet(options.nodes or size, machines=4)
