@@ -165,12 +165,19 @@ void Executor::publish_volumes(const Promise& promise, Effects& out) const {
 void Executor::use_volumes(const ContainerId& id, Effects& out) {
     const Promise* promise = ledger_.find(replica_id(id));
     if (promise == nullptr) return;
+    const Run* run = runs_.find(replica_id(id));
+    const bool has_started =
+        listed_ && run != nullptr && !run->running && !run->stopping && !run->restarting;
     Batch rows;
     for (const VolumeId& volume : volumes_of(*promise)) {
         const VolumeRecord* known = volumes_.find(volume);
         if (known == nullptr || !(known->used || is_mounted_by(*promise, id, volume))) continue;
         VolumeRecord record = *known;
         record.used = true;
+        // The consent to an empty directory holds for one start.
+        if (has_started && record.condition == VolumeCondition::Reset &&
+            is_mounted_by(*promise, id, volume))
+            record.condition = VolumeCondition::Sound;
         if (record.version == kVersionFound && may_outrank(view_, volume, record, settled_)) {
             record.version = version_at(wall_);
             record.owner = view_.self;

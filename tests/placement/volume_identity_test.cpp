@@ -64,6 +64,28 @@ TEST_F(VolumeIdentity, AVolumeIsRecreatedOnlyIfAllItsJobsSaySo) {
     EXPECT_EQ(examine({8, false}), VolumeCondition::Sound);
 }
 
+TEST_F(VolumeIdentity, TheConsentToAnEmptyDirectoryEndsWithTheNextStart) {
+    LoneExecutor lone;
+    const auto finds_nothing = [&](bool accepted) {
+        const auto& volumes = lone.machine().volumes();
+        Effects out;
+        lone.machine().volume_examined(
+            {.volume = kData, .version = volumes.find(kData)->version, .accepted = accepted}, out);
+        return volumes.find(kData)->condition;
+    };
+    (void)lone.starts();
+    const auto spec = with_volume(job());
+    (void)lone.is_given(kData, "");
+    (void)lone.learns(spec);
+    ASSERT_EQ(finds_nothing(true), VolumeCondition::Reset);
+    const auto id = lone.runs(spec);
+    EXPECT_EQ(finds_nothing(false), VolumeCondition::Lost);
+
+    ASSERT_EQ(finds_nothing(true), VolumeCondition::Reset);
+    (void)lone.reports(id, ContainerState::Running);
+    EXPECT_EQ(finds_nothing(false), VolumeCondition::Reset) << "a repeated report is no start";
+}
+
 TEST_F(VolumeIdentity, AHolderThatWasNeverMetIsNotGivenUp) {
     for (const auto policy : {OnVolumeLoss::Wait, OnVolumeLoss::Recreate}) {
         EXPECT_FALSE(may_leave_behind(view, mount("web", policy), kAnn, kData, true));
