@@ -30,7 +30,9 @@ def check(guest: Guest) -> None:
     # The agent has to load its profile again.
     guest.run("printf shoal-default > /sys/kernel/security/apparmor/.remove")
     guest.run(f"shoal up -y --timeout {2 * PATIENCE}m -", stdin=json.dumps(PROJECT).encode(), timeout=180)
-    for service, label in (("plain", DEFAULT), ("own", "own (enforce)"), ("free", "unconfined")):
+    # Debian 13 has a profile that only gives runc a name, and an unconfined container inherits it.
+    free = guest.run("grep -x 'runc (unconfined)' /sys/kernel/security/apparmor/profiles || echo unconfined")
+    for service, label in (("plain", DEFAULT), ("own", "own (enforce)"), ("free", free)):
         _expect(guest, service, "cat /proc/1/attr/current /proc/self/attr/current", f"{label}\n{label}")
     by_path = "busybox cp /bin/busybox /tmp/cat && /tmp/cat /proc/self/attr/current"
     _expect(guest, "plain", by_path, DEFAULT)
