@@ -2,6 +2,11 @@
 
 In a world of its own (scripts/lab), on two of the demo's hosts.
 """
+import os
+import shutil
+import subprocess
+import tempfile
+
 from harness import main
 from wired import EXPOSED, OUTSIDE, SERVER, Wired, on_host, server, socket_at
 
@@ -80,6 +85,24 @@ class Ports(Wired):
             other.listen()
             client.connect(other.getsockname())
         self.hears(OUTSIDE, self.first.host.address, 5500, "wide-0")
+
+    def slow_down_nft(self):
+        nft = shutil.which("nft", path="/usr/sbin:/sbin:/usr/bin:/bin")
+        real = shutil.copy(nft, self.enterContext(tempfile.TemporaryDirectory()))
+        with open(real + "-slow", "w", encoding="utf-8") as script:
+            script.write(f'#!/bin/sh\nsleep 0.5\nexec {real} "$@"\n')
+        os.chmod(script.name, 0o700)
+        subprocess.run(["mount", "--bind", script.name, nft], check=True)  # Only this test's namespace has it.
+        self.addCleanup(subprocess.run, ["umount", "-l", nft], check=True)
+
+    def test_ports_are_free_when_down_returns(self):
+        self.up("gone", web=server(self.first, ports=["7200:9000", "127.0.0.1:7201:9000"], stop_signal="SIGKILL"))
+        self.hears(OUTSIDE, self.first.host.address, 7200, self.replica("gone/web").name)
+        self.slow_down_nft()
+        self.first.shoal("down", "-y", "-p", "gone")
+        for port in (7200, 7201):
+            with socket_at(self.first.host.network) as successor:
+                successor.bind(("", port))
 
     def test_a_chosen_port_gives_way(self):
         self.up("one", one=server(self.first, ports=["18070:9000"]))

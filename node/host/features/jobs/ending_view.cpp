@@ -1,10 +1,12 @@
 #include "node/host/features/jobs/ending_view.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/runtime/network_news.h"
 #include "node/host/sys/clock.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -51,6 +53,19 @@ std::vector<api::EndingSlot> view_ending(const ClusterView& cluster) {
         }
     }
     return out;
+}
+
+bool is_releasing_ports(const Sight& sight) {
+    if (sight.network == nullptr) return false;
+    const auto& ledger = sight.cluster.ledger();
+    const auto has_ended = [&](const auto& item) { return ledger.find(item.first) == nullptr; };
+    const auto is_unwanted = [&](const PortNews& one) {
+        const job::Spec* spec = sight.cluster.view().spec(one.job);
+        return (spec == nullptr || (spec->replicas == 0 && !spec->global)) &&
+               ledger.at_ports(job::span_of(one.port.protocol, one.port.number)).empty();
+    };
+    return std::ranges::any_of(sight.network->addresses, has_ended) ||
+           std::ranges::any_of(sight.network->ports, is_unwanted);
 }
 
 api::Warnings unknown_job_warnings(const placement::View& view, WallTime now) {

@@ -3,6 +3,7 @@
 
 #include "node/api/responses/replicas.h"
 #include "node/api/warning.h"
+#include "node/host/core/sight.h"
 #include "node/host/view/cluster_view.h"
 
 #include <string>
@@ -12,6 +13,9 @@ namespace shoal::host {
 
 // As docs/reference/api.md has it of `GET /v1/slots?ending=1`.
 [[nodiscard]] std::vector<api::EndingSlot> view_ending(const ClusterView& cluster);
+
+// Whether this node's network may still hold ports of replicas or jobs that have ended.
+[[nodiscard]] bool is_releasing_ports(const Sight& sight);
 
 // A warning for each job that runs on a present node and is not in the cluster state. An award
 // carries its job, so such replicas appear in no list. Recent ones may only be ahead of their job.

@@ -13,6 +13,7 @@
 #include "node/host/router/requests.h"
 #include "node/job/route_rules.h"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -23,6 +24,22 @@ namespace shoal::host {
 namespace {
 
 using nlohmann::json;
+
+constexpr std::chrono::milliseconds kPortReleasePoll{20};
+constexpr int kPortReleasePollsMax = 200;
+
+// After `down`, another program may bind the ports at once, but the network releases them on a
+// thread of its own.
+void answer_once_ports_are_free(Node& node, const Respond& respond, int polls_left) {
+    const Member* member = node.member();
+    if (member == nullptr)
+        return respond(error(Error{Errc::Unavailable, "this node has left its cluster"}));
+    if (polls_left == 0 || !is_releasing_ports(member->sight()))
+        return respond(typed_answer(view_ending(member->cluster())));
+    node.changes().await({}, node.changes().now(), kPortReleasePoll, [&node, respond, polls_left] {
+        answer_once_ports_are_free(node, respond, polls_left - 1);
+    });
+}
 
 const job::Spec* known_job(const Call& call) {
     return call.member().cluster().view().spec(call.name);
@@ -75,10 +92,10 @@ void show_time_zone(const Call& call) {
 }
 
 void list_slots(const Call& call) {
-    const auto& cluster = call.member().cluster();
     const auto ending = flag_of(call.request, "ending");
     if (!ending) return call.respond(error(ending.error()));
-    call.respond(*ending ? typed_answer(view_ending(cluster)) : typed_answer(view_slots(cluster)));
+    if (*ending) return answer_once_ports_are_free(call.node, call.respond, kPortReleasePollsMax);
+    call.respond(typed_answer(view_slots(call.member().cluster())));
 }
 
 void explain_job(const Call& call) {
