@@ -16,6 +16,8 @@ namespace {
 constexpr std::uint32_t kMovePauseMs = 60'000;
 constexpr std::int64_t kIntervalPerPause = 50;
 constexpr std::int64_t kRoundsUntilLate = 3;
+// If an automatic takeover is further away, a waiting replica also shows the manual command.
+constexpr Duration kPromptTakeoverMax = std::chrono::minutes{1};
 
 bool holds_data(const View& view, const Published<CopyRecord>& copy) {
     if (view.has_left(copy.node) || copy->state == CopyState::Deleting) return false;
@@ -71,9 +73,10 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
     if (!best->takeover_obstacle.empty()) {
         text += "; there is no automatic takeover because " + best->takeover_obstacle;
     } else if (const auto after = automatic_takeover_after(view, best)) {
-        return text + "; the standby on " + node +
-               " takes over by itself once that node has been dead for " +
-               std::to_string(std::chrono::ceil<std::chrono::seconds>(*after).count()) + "s";
+        text += "; the standby on " + node +
+                " takes over by itself once that node has been dead for " +
+                std::to_string(std::chrono::ceil<std::chrono::seconds>(*after).count()) + "s";
+        if (*after <= kPromptTakeoverMax) return text;
     }
     const bool is_older = holder && best->state == CopyState::Kept;
     text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
