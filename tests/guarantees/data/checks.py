@@ -46,6 +46,8 @@ def volumes_are_listed(run, _after):
             if project.writes_in_host_directory():
                 assert entries[0].get("path") == str(project.directory / "data"), \
                     f"True listing: {project.name} writes in its host directory, but {member.name} lists {entries[0]}"
+            if project.holder and project.holder.name != node:
+                project.former_holder = project.holder.name
             project.volume, project.holder, project.standby = entries[0]["name"], run.fleet.node(node), None
             if project.settings.standby and len(run.fleet.members) > 1:
                 note_standby(run, project, entries[0])
@@ -54,6 +56,8 @@ def volumes_are_listed(run, _after):
 def note_standby(run, project, entry):
     ready = [one for one in entry["standbys"] if (one["state"], one["standing"]) == ("ready", "alive")]
     assert ready, f"Recovery: {project.name} has no standby: {entry}"
+    # A move leaves one standby too many. The former holder stays one, and the other can be released at any round.
+    ready.sort(key=lambda one: one["node"] != project.former_holder)
     since = now() - (time.time() - datetime.fromisoformat(ready[0]["since"]).timestamp())
     assert since > run.disk_exchanged, f"Recovery: the standby of {project.name} is not updated: {entry}"
     project.standby, project.copied = run.fleet.node(ready[0]["node"]), project.checker().records_before(since)

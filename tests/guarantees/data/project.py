@@ -53,6 +53,7 @@ class Project:
         # The default place is a tmpfs, and the guarantees do not cover a host directory there.
         self.directory = pathlib.Path(tempfile.mkdtemp(dir=os.environ["TMPDIR"]))
         self.volume = self.holder = self.standby = None  # as listed after the last action
+        self.former_holder = None
         self.copied, self.backed_up = set(), set()  # the records that shoal has said its standby and backup have
         self.answers = {}  # for each node, the time of the last request that it answered, and the records
         self.removed = threading.Event()
