@@ -16,8 +16,6 @@ namespace {
 constexpr std::uint32_t kMovePauseMs = 60'000;
 constexpr std::int64_t kIntervalPerPause = 50;
 constexpr std::int64_t kRoundsUntilLate = 3;
-// If an automatic takeover is further away, a waiting replica also shows the manual command.
-constexpr Duration kPromptTakeoverMax = std::chrono::minutes{1};
 
 bool holds_data(const View& view, const Published<CopyRecord>& copy) {
     if (view.has_left(copy.node) || copy->state == CopyState::Deleting) return false;
@@ -76,7 +74,8 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
         text += "; the standby on " + node +
                 " takes over by itself once that node has been dead for " +
                 std::to_string(std::chrono::ceil<std::chrono::seconds>(*after).count()) + "s";
-        if (*after <= kPromptTakeoverMax) return text;
+        // Without that policy, the takeover is a last resort for which nobody has chosen to wait.
+        if (wants_takeover(view, ids_of(best->volumes))) return text;
     }
     const bool is_older = holder && best->state == CopyState::Kept;
     text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";

@@ -22,7 +22,18 @@ class SaidOnce(VolumeTest):
         other = next(one for one in self.nodes if one is not holder)
         until(lambda: ready_standbys(other), "the standby is ready", other)
         holder.signal(signal.SIGSTOP)
-        self.shows(other, ["ps"], "takes over by itself once that node has been dead for 600s", "shoal volume use")
+        self.shows(other, ["ps"], "takes over by itself once that node has been dead for 600s")
+        self.assertNotIn("volume use", self.shoal(other, "ps").out)
+
+    def test_a_standby_that_is_only_a_last_resort_is_offered_at_once(self):
+        self.without_stall_grace()
+        a, *_ = self.cluster("a", "b", "c")
+        holder = self.run_job(a, "db", ["data"], restart="always", on_volume_node_loss="recreate",
+                              standby={"copies": 1, "after_ms": 600_000})
+        other = next(one for one in self.nodes if one is not holder)
+        until(lambda: ready_standbys(other), "the standby is ready", other)
+        holder.signal(signal.SIGSTOP)
+        self.shows(other, ["status"], "takes over by itself", "shoal volume use data.0")
 
     def test_status_names_the_service_whose_node_has_shut_down(self):
         a, b = self.cluster("a", "b")
