@@ -32,7 +32,8 @@ bool is_orphaned(const View& view, const CopyRecord& copy) {
                if (!holder) return false;
                // A directory that was found may be the same machine's, under a new identity.
                const auto version = confirmed_version(view.volumes.at(volume.id).at(*holder));
-               return version == kVersionFound || version >= confirmed_version(volume.record);
+               if (version == kVersionFound) return !view.has_left(*holder);
+               return version >= confirmed_version(volume.record);
            });
 }
 

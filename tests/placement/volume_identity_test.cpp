@@ -1,6 +1,7 @@
 // What an examination of a directory means, and which of two volumes of one name is current.
 #include "placement/rules/volume_identity.h"
 
+#include "placement/copies/takeover.h"
 #include "placement/rules/implied.h"
 #include "tests/placement/with_volumes.h"
 
@@ -210,6 +211,20 @@ TEST_F(VolumeIdentity, ACloneStaysBehindItsOriginalUntilThatHasLeft) {
     EXPECT_FALSE(may_outrank(view, kData, inherited, true));
     view.see(kMorning, PeerChanged{kAnn, Standing::Left});
     EXPECT_TRUE(may_outrank(view, kData, inherited, true));
+}
+
+TEST_F(VolumeIdentity, ACloneThatHasLeftDoesNotHoldBackTheStandbyOfAForgottenNode) {
+    record.version = 9;
+    const CopyRecord copy{
+        .id = 1, .volumes = {{kData, record}}, .history = 2, .holder = kAnn, .round = 3};
+    const auto takes_over = [&] {
+        return judge_takeover({view, kSelf, kMorning}, copy, {}).allowed;
+    };
+    view.see(VolumeSeen{kBob, kData, VolumeRecord{.version = kVersionFound, .used = true}});
+    view.see(kMorning, PeerChanged{kBob, Standing::Alive});
+    EXPECT_FALSE(takes_over());
+    view.see(kMorning, PeerChanged{kBob, Standing::Left});
+    EXPECT_TRUE(takes_over());
 }
 
 }  // namespace
