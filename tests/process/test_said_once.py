@@ -33,7 +33,7 @@ class SaidOnce(VolumeTest):
         other = next(one for one in self.nodes if one is not holder)
         until(lambda: ready_standbys(other), "the standby is ready", other)
         holder.signal(signal.SIGSTOP)
-        self.shows(other, ["ps"], "takes over by itself", "shoal volume use data.0")
+        self.shows(other, ["status"], "takes over by itself", "shoal volume use data.0")
 
     def test_status_names_the_service_whose_node_has_shut_down(self):
         a, b = self.cluster("a", "b")

@@ -185,10 +185,11 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
                 name, to_string(id));
         }
         if (auto reason = outsider_reason(agent, *spec, id); !reason.empty()) return reason;
-        if (view.is_present(*holder) || placement::may_recreate(view, *spec, id)) continue;
+        if (view.is_present(*holder)) continue;
         if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
             return std::string{"waiting for "}.append(reason);
         }
+        if (placement::may_recreate(view, *spec, id)) continue;
         if (has_shut_down(agent, *holder)) {
             return fmt::format("waiting for {}, which holds volume {} and has shut down", name,
                                to_string(id));
