@@ -165,9 +165,11 @@ private:
             }
             if (known->value == secret.value && earlier.value == secret.value) return;
             // A change of secrets alone belongs to the current release. Its rollback is final.
-            if (!request_.jobs.empty() || request_.info.restores == 0) {
+            const bool is_alone =
+                request_.jobs.empty() && request_.removals.empty() && request_.stops.empty();
+            if (!is_alone || request_.info.restores == 0) {
                 secret.release = name_;
-                secret.number = record_.info.number - (request_.jobs.empty() ? 1 : 0);
+                secret.number = record_.info.number - (is_alone ? 1 : 0);
                 secret.earlier = Blob{placement::encode_secret(earlier)};
             }
         }

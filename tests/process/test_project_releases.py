@@ -273,6 +273,11 @@ class Secrets(Project):
         self.run_cli("rollback", "-y", "--secrets", "shop")
         self.assertNotIn("saved", self.up("-d", web=guarded("key"), env=first).err)
 
+        self.deploy(web=guarded("key"), spare=service(), env=first)
+        self.deploy(web=guarded("key"), env=second)  # Beside the secret, this release has only a removal.
+        self.assertIn("restore secret", self.run_cli("rollback", "-y", "--secrets", "shop").err)
+        self.assertNotIn("saved", self.up("-d", web=guarded("key"), spare=service(), env=first).err)
+
     def runs_with(self, value):
         digest = hashlib.sha256(value).hexdigest()
         until(lambda: digest in "".join(self.a.cli("logs", "shop/web").out.splitlines()[-1:]), "it is read", self.a)
