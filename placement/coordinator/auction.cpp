@@ -6,6 +6,20 @@
 #include <tuple>
 
 namespace shoal::placement {
+namespace {
+
+bool is_transient(const Reason& reason) {
+    return reason.filter == Filter::NoAnswer || reason.filter == Filter::Suspect ||
+           reason.filter == Filter::NotSettled || reason.filter == Filter::Unwell;
+}
+
+}  // namespace
+
+bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need) {
+    const auto found = need.replaces ? verdicts.find(need.replaces->node) : verdicts.end();
+    return found != verdicts.end() && !found->second.bids &&
+           std::ranges::all_of(found->second.reasons, is_transient);
+}
 
 std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
     if (!need.replaces && spec.release.starts_here && !spec.global) return spec.release.node;
@@ -23,13 +37,9 @@ void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std
     if (rounds >= kRoundsMax || !view.balances() ||
         job::volumes_of(spec.container.mounts, 0).empty())
         return;
-    const auto passes = [](const Reason& reason) {
-        return reason.filter == Filter::NoAnswer || reason.filter == Filter::Suspect ||
-               reason.filter == Filter::NotSettled || reason.filter == Filter::Unwell;
-    };
     for (const auto& [node, verdict] : verdicts) {
-        const bool is_late =
-            verdict.bids ? doubtful.contains(node) : std::ranges::all_of(verdict.reasons, passes);
+        const bool is_late = verdict.bids ? doubtful.contains(node)
+                                          : std::ranges::all_of(verdict.reasons, is_transient);
         if (is_late && view.is_present(node)) late.insert(node);
     }
 }

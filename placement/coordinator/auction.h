@@ -14,6 +14,9 @@ inline constexpr std::uint32_t kSlotsPerAward = 64;
 [[nodiscard]] std::optional<NodeId> home_node(const View& view, const job::Spec& spec,
                                               const Need& need);
 
+// Whether the node of the replica to replace was not ready to bid. It may then well have room.
+[[nodiscard]] bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need);
+
 struct Auction {
     const View& view;
     const job::Spec& spec;

@@ -164,6 +164,7 @@ private:
         std::uint64_t template_gen = 0;  // the one in force then, which a rollback changes
         std::uint32_t failures = 0;      // rounds in a row that left something unplaced
         bool change_next = false;        // the last one was for slots without a replica
+        bool holder_was_late = false;    // in the last failed replacement; see is_holder_late()
         std::optional<Round> round{};
         std::map<Request, OpenAward> awards{};
         std::map<std::uint32_t, Accepted> accepted{};  // slots whose claims have not come yet

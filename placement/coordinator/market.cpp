@@ -339,6 +339,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     const bool changes = replaces_running_replicas(missing);
     if (!unplaced.empty()) {
         job.change_next = !changes;
+        if (changes) job.holder_was_late = is_holder_late(job.verdicts, unplaced.front());
         explain_missing(spec, job, unplaced.size(), changes, out);
         job.look_at = std::min(again, now + retry_after(job.failures++));
         return rest(now, spec.name, job, std::move(unplaced));

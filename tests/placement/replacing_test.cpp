@@ -127,13 +127,21 @@ struct Updates : Pinning {
         }
     }
 
+    Effects round_after_refusals(const Effects& asked, Filter filter) {
+        for (const NodeId& node : asked_of(asked)) {
+            (void)lone.declines(node, asked, {filter, 1, 0, "declines"});
+        }
+        Effects next;
+        for (int step = 0; step < 600 && sent<BidRequest>(next).empty(); ++step) {
+            next = lone.waits(std::chrono::milliseconds{10});
+        }
+        return next;
+    }
+
     // What the coordinator would have end first once nobody had room three times.
     std::optional<Instead> replaced_after_refusals(Effects asked) {
         for (int round = 0; round < 3; ++round) {
-            for (const NodeId& node : asked_of(asked)) {
-                (void)lone.declines(node, asked, {Filter::Cpu, 1, 0, "is full"});
-            }
-            asked = lone.waits(seconds{6});
+            asked = round_after_refusals(asked, Filter::Cpu);
         }
         const auto requests = sent<BidRequest>(asked);
         EXPECT_FALSE(requests.empty());
@@ -217,6 +225,18 @@ TEST_F(Updates, GoElsewhereIfTheOldNodeIsNotKnownYet) {
 TEST_F(Updates, TakeTheOldOnesPlaceWhenThereIsNoRoomBesideIt) {
     place(plain(1), 20'000);
     EXPECT_EQ(replaced_after_refusals(lone.learns(plain(2), 2)), (Instead{0, 1}));
+}
+
+TEST_F(Updates, StartFirstAfterTheNodeOfTheOldReplicaWasNotReady) {
+    place(plain(1), 20'000);
+    auto asked = lone.learns(plain(2), 2);
+    for (const auto filter : {Filter::NotSettled, Filter::NotSettled, Filter::NotSettled,
+                              Filter::NoAnswer, Filter::Unwell}) {
+        asked = round_after_refusals(asked, filter);
+        ASSERT_FALSE(sent<BidRequest>(asked).empty());
+        EXPECT_EQ(sent<BidRequest>(asked).back().instead, std::nullopt);
+    }
+    EXPECT_EQ(replaced_after_refusals(asked), (Instead{0, 1})) << "now the nodes are full";
 }
 
 // The new one may never run; what ends for it would be missed.
