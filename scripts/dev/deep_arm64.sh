@@ -39,7 +39,14 @@ arm64_unit_tests() {
     say "not run, because the emulator lacks their system calls: ${unsupported[*]}"
     local filter
     filter=-$(IFS=: && echo "${unsupported[*]}")
-    GTEST_FILTER=$filter run_tests arm64 unit -E '^(cli|os)\.unit$'
-    # These two share a program, and ctest would replace the filter with their own.
+    GTEST_FILTER=$filter run_tests arm64 unit -E '^(chaos|cli|os)\.unit$'
+    # The tests of cli and os share a program, and ctest would replace the filter with their own.
     GTEST_FILTER=$filter qemu-aarch64 -L "$sysroot" "$root/build/arm64/tests/cli/cli_tests" --gtest_brief=1
+    # Under emulation, the simulator's tests can exceed ctest's time limit, which is set for native programs.
+    both 'arm64_simulator_tests ScenarioRuns.*' 'arm64_simulator_tests -ScenarioRuns.*'
+}
+
+# arm64_simulator_tests FILTER
+arm64_simulator_tests() {
+    timeout 1h qemu-aarch64 -L "$sysroot" "$root/build/arm64/tests/chaos/chaos_tests" --gtest_brief=1 --gtest_filter="$1"
 }
