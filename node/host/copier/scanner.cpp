@@ -42,6 +42,12 @@ std::uint64_t next_data(int file, std::uint64_t offset) {
     return std::max(offset, static_cast<std::uint64_t>(found) / kBlock * kBlock);
 }
 
+// Some AMD processors copy several times more slowly to an address just after the start of a page,
+// which is where malloc puts a large block.
+struct alignas(4096) ReadBuffer {
+    std::array<std::uint8_t, 8 * kBlock> bytes;
+};
+
 class Scanner {
 public:
     explicit Scanner(const Pass& pass) : pass_(pass) {}
@@ -237,7 +243,8 @@ bool scan(const OpenRoots& roots, Item& top, const Pass& pass) {
 
 void compare_blocks(int file, Item& item, const Pass& pass) {
     static constexpr std::array<std::uint8_t, kBlock> kZeros{};
-    thread_local Bytes buffer(8 * kBlock);
+    thread_local auto storage = std::make_unique<ReadBuffer>();
+    auto& buffer = storage->bytes;
     const auto before = std::exchange(item.blocks, {});
     item.blocks.reserve(before.size());
     auto old = before.begin();
