@@ -117,9 +117,7 @@ std::set<NodeId> address_publishers(const placement::View& view) {
 
 void update_published(PublishedAddresses& published, store::StoreView store,
                       const placement::View& view, const std::set<std::string>* changed) {
-    published.is_complete = std::ranges::all_of(view.older, [&](const auto& one) {
-        return one.second >= kProjectReleaseLevel || view.has_left(one.first);
-    });
+    published.is_complete = !view.has_member_below(kProjectReleaseLevel);
     const std::set<std::string> all{""};
     if (changed == nullptr) published.projects.clear();
     for (const std::string& start : changed == nullptr ? all : *changed) {

@@ -338,7 +338,9 @@ std::optional<store::Write> record_removal(store::StoreView store, const placeme
 
 Blob job_body(const placement::View& view, job::Spec stored) {
     Bytes bytes = job::encode(stored);
-    if (view.older.empty() || bytes.size() <= job::kSpecTextMax) return Blob{std::move(bytes)};
+    if (bytes.size() <= job::kSpecTextMax || !view.has_member_below(kProjectReleaseLevel)) {
+        return Blob{std::move(bytes)};
+    }
     stored.release = {};
     return Blob{job::encode(stored)};
 }

@@ -15,7 +15,8 @@ NodeId first_node_for(const placement::View& view, std::string_view subject,
     };
     auto best = rank(view.self);
     for (const auto& [node, peer] : view.peers) {
-        if (view.is_present(node) && view.facts.contains(node) && !view.older.contains(node)) {
+        if (view.is_present(node) && view.facts.contains(node) &&
+            !view.is_below(node, kProjectReleaseLevel)) {
             best = std::max(best, rank(node));
         }
     }

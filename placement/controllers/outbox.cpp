@@ -54,7 +54,7 @@ bool is_alert_sender(const NoteKeeper& notes, const std::string& note, AlertKind
 }
 
 bool is_alert_sender(const NoteKeeper& notes, const std::string& note, Rank& rank) {
-    return notes.is_author(note, rank, kLevel) || SHOAL_MUTANT(EveryRankTells);
+    return notes.is_author(note, rank, kProjectReleaseLevel) || SHOAL_MUTANT(EveryRankTells);
 }
 
 const WebhookStatus* webhook_failure(const View& view, const std::string& name) {

@@ -284,11 +284,14 @@ bool View::is_alone() const {
                         [](const auto& peer) { return present(peer.second.standing); });
 }
 
+bool View::has_member_below(std::uint32_t level) const {
+    return std::ranges::any_of(
+        older, [&](const auto& node) { return node.second < level && !has_left(node.first); });
+}
+
 bool View::balances() const {
     constexpr std::uint32_t kBalancingLevel = 5;
-    return own_level() >= kBalancingLevel && std::ranges::all_of(older, [&](const auto& node) {
-               return node.second >= kBalancingLevel || has_left(node.first);
-           });
+    return own_level() >= kBalancingLevel && !has_member_below(kBalancingLevel);
 }
 
 std::string View::order_key(const std::string& job) const {

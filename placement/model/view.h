@@ -136,6 +136,9 @@ struct View {
         return found != older.end() && found->second < std::min(level, own_level());
     }
 
+    // True if a node that has not left is known to be below that level.
+    [[nodiscard]] bool has_member_below(std::uint32_t level) const;
+
     // Whether different jobs are spread over the nodes. That needs level 5 on every member.
     [[nodiscard]] bool balances() const;
 

@@ -41,9 +41,7 @@ job::Architectures architectures_to_store(const View& view, const job::Spec& spe
     const job::Architectures amd64 = job::or_amd64({});
     const bool is_superfluous = job::or_amd64(node_architectures(view)) == amd64 &&
                                 job::has_architecture(out, job::kAmd64) &&
-                                std::ranges::any_of(view.older, [&](const auto& node) {
-                                    return !view.has_left(node.first);
-                                });
+                                view.has_member_below(kProjectReleaseLevel);
     return out == amd64 || is_superfluous ? job::Architectures{} : out;
 }
 

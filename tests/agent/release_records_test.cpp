@@ -218,6 +218,19 @@ TEST(ReleaseSettings, LeaveOutHooksCanariesAndRestarts) {
     EXPECT_TRUE(placement::release_settings(written) == placement::release_settings(plain));
 }
 
+TEST(JobBody, OfALargeJobLosesItsReleaseOnlyBesideANodeThatWouldRejectIt) {
+    job::Spec spec{.name = "web"};
+    spec.container.labels["large"] = std::string(job::kSpecTextMax, 'x');
+    spec.release.number = 7;
+    const auto is_whole_beside = [&](std::uint32_t level) {
+        placement::View view;
+        view.see(placement::FactsSeen{{0, 1}, placement::NodeFacts{.level = level}});
+        return job_body(view, spec).view().size() == job::encode(spec).size();
+    };
+    EXPECT_TRUE(is_whole_beside(kProjectReleaseLevel));
+    EXPECT_FALSE(is_whole_beside(kOneNetworkLevel));
+}
+
 TEST(ReleaseLabels, TellTwoReleasesWithOneNumberApart) {
     const std::vector<job::ReleaseInfo> all{{.number = 7, .id = {0xa1f3ULL << 48U, 0}},
                                             {.number = 7, .id = {0x0b22ULL << 48U, 0}},

@@ -42,6 +42,25 @@ TEST(Renewal, WaitsAsLongAsTheCaDemands) {
               kDayMs);
 }
 
+TEST(Responsibility, IsSharedWithNodesOfTheLastRelease) {
+    const NodeId released{0, 2};
+    placement::View here;
+    placement::View there;
+    here.self = {0, 1};
+    there.self = released;
+    for (placement::View* view : {&here, &there}) {
+        view->see(Instant{},
+                  placement::PeerChanged{view == &here ? released : here.self, Standing::Alive});
+        view->see(placement::FactsSeen{here.self, placement::NodeFacts{.level = kLevel}});
+        view->see(
+            placement::FactsSeen{released, placement::NodeFacts{.level = kProjectReleaseLevel}});
+    }
+    for (char letter = 'a'; letter <= 'z'; ++letter) {
+        const std::string host = letter + std::string{".test"};
+        EXPECT_NE(is_responsible(here, host), is_responsible(there, host)) << host;
+    }
+}
+
 TEST(Expiry, IsAProblemWithASixthOfTheLifeLeftButAtMostTwoWeeks) {
     const auto problem = [](std::int64_t life, std::int64_t left) {
         return placement::certificate_problem("a.test", {.not_after = {life * kDayMs}},

@@ -3,6 +3,7 @@
 
 #include "node/job/sealed.h"
 #include "placement/executor/executor.h"
+#include "placement/rules/platforms.h"
 #include "placement/rules/slots.h"
 #include "tests/placement/words.h"
 
@@ -74,6 +75,17 @@ TEST_F(OlderNodes, AwardNothingThatTheyMayHaveReduced) {
     EXPECT_TRUE(out.empty());
     executor.awarded(kMorning, award, kBob, out);
     EXPECT_FALSE(out.empty());
+}
+
+TEST(StoredArchitectures, AreLeftOutOnlyBesideANodeOfAnOlderReleaseThanTheLast) {
+    const job::Architectures both{job::kArchitectures.begin(), job::kArchitectures.end()};
+    const auto stored_beside = [&](std::uint32_t level) {
+        View view;
+        view.see(FactsSeen{{0, 1}, NodeFacts{.level = level}});
+        return architectures_to_store(view, {.name = "web"}, both);
+    };
+    EXPECT_EQ(stored_beside(kProjectReleaseLevel), both);
+    EXPECT_EQ(stored_beside(kOneNetworkLevel), job::Architectures{});
 }
 
 }  // namespace

@@ -15,8 +15,9 @@ class Versions(ProcessTest):
         if wanted := os.environ.get("SHOAL_REWRITE"):
             is_unreleased = wanted == version and wanted not in releases.COMMITS
             version_fixtures.make(self, wanted, SHOAL if is_unreleased else releases.unpack(wanted, self.root))
-        # The commit of a release has its own data, but cannot contain its own program.
-        self.assertEqual(version_fixtures.names(), [name for name in releases.COMMITS if name != version] + [version])
+        # The commit of a release has its own data, but cannot contain its own program. X.Y.90 is no release.
+        own = [] if version in releases.COMMITS or version.endswith(".90") else [version]
+        self.assertEqual(version_fixtures.names(), [*releases.COMMITS, *own])
 
     def test_a_node_goes_on_with_what_it_held(self):
         for name in version_fixtures.names():
