@@ -15,7 +15,7 @@ SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 20
+    HOSTS = 22
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -181,6 +181,9 @@ class Changes(Wired):
 
     def test_a_cluster_of_the_third_release_keeps_its_containers_and_connections_in_an_upgrade(self):
         self.upgrade_keeps_containers_and_connections("0.3.0")
+
+    def test_a_cluster_of_the_fourth_release_keeps_its_containers_and_connections_in_an_upgrade(self):
+        self.upgrade_keeps_containers_and_connections("0.4.0")
 
     def upgrade_keeps_containers_and_connections(self, version):
         released = releases.unpack(version, self.first.agent.dir)

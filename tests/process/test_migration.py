@@ -204,5 +204,9 @@ class OfTheThirdRelease(ProcessTest):
         self.holds_everything(a.start("--disk-key", key))
 
 
+class OfTheFourthRelease(OfTheThirdRelease):
+    VERSION = "0.4.0"
+
+
 if __name__ == "__main__":
     main()

@@ -9,6 +9,7 @@ from harness import AGENT, SHOAL, ProcessTest, main, until
 class Mixed:
     """What holds beside every release."""
     VERSION = None
+    BUILD = ""  # the rest of the version that nodes list
 
     def setUp(self):
         super().setUp()
@@ -16,7 +17,7 @@ class Mixed:
 
     def mixed(self, *programs):
         """a, b, c ... by these programs; the first founds the cluster."""
-        return self.joined(*(self.node(name, program=program) for name, program in zip("abcd", programs)))
+        return self.joined(*(self.node(name, program=program) for name, program in zip("abcde", programs)))
 
     def holds(self, nodes, key, value):
         for node in nodes:
@@ -77,7 +78,7 @@ class Mixed:
 
     def test_the_list_of_nodes_tells_the_versions_apart(self):
         a, _ = self.mixed(AGENT, self.released)
-        expected = {"a": a.cli("version", "-q").out.strip(), "b": self.VERSION}
+        expected = {"a": a.cli("version", "-q").out.strip(), "b": self.VERSION + self.BUILD}
         until(lambda: {node["name"]: node["version"] for node in a.api("GET", "/v1/nodes")[1]} == expected,
               f"the versions are {expected}", a)
         self.shows(a, ("node", "ls"), *expected.values())
@@ -279,9 +280,21 @@ class BesideTheThirdRelease(Mixed, ProcessTest):
             self.runs(nodes, "shop%2F" + name, 1)
         self.assertEqual(state(b), before)
 
+
+class BesideTheFourthRelease(BesideTheThirdRelease):
+    VERSION = "0.4.0"
+    BUILD = "+1831.g8398092"
+
+    def test_the_release_gets_replicas_of_jobs_with_its_own_fields(self):
+        nodes = self.mixed(AGENT, self.released)
+        for node in nodes:
+            self.apply(node, name="from-" + node.name, image="example/web", mode="global",
+                       routes=[{"host": node.name + ".test", "port": 80, "tls": "off", "compress": True}])
+            self.runs(nodes, "from-" + node.name, 2)
+        self.assertNotIn("gets no replicas", nodes[0].cli("status").out)
+
     def test_all_versions_share_a_cluster(self):
-        nodes = self.mixed(*(releases.unpack(version, self.root) for version in ("0.1.0", "0.2.0")),
-                           self.released, AGENT)
+        nodes = self.mixed(*(releases.unpack(version, self.root) for version in releases.COMMITS), AGENT)
         for node in nodes:
             self.apply(node, name="from-" + node.name, image="example/web", mode="global")
         for node in nodes:

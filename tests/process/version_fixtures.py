@@ -49,6 +49,16 @@ def add_protected_state(test, node):
     return ran.out.strip()
 
 
+def add_released_project(test, node, program):
+    """Adds what release 0.4.0 introduced: a project that was released as a whole, twice."""
+    for version in (1, 2):
+        web = {"image": "example/web", "restart": "always", "environment": {"V": str(version)},
+               "deploy": {"update_config": {"delay": "0s", "monitor": "1s"}}}
+        ran = node.cli("up", "-y", "-", stdin=json.dumps({"name": "blog", "services": {"web": web}}).encode(),
+                       program=program)
+        test.assertEqual(ran.code, 0, ran)
+
+
 def make(test, name, program):
     """Of this program, under this name, in place of what is there."""
     protected = name not in UNPROTECTED
@@ -62,7 +72,10 @@ def make(test, name, program):
         test.assertEqual(node.cli("kv", "put", key, "-", stdin=value).code, 0)
     test.assertEqual(node.cli("kv", "rm", "gone", "-y").code, 0)
     tokens = {"access": add_protected_state(test, node), "join": test.token_of(node)} if protected else None
-    until(lambda: len(held_by(node)["running"]) == (6 if protected else 5), "all of it runs", node)
+    has_project = protected and name != "0.3.0"
+    if has_project:
+        add_released_project(test, node, program)
+    until(lambda: len(held_by(node)["running"]) == 5 + protected + has_project, "all of it runs", node)
     held = held_by(node)
     test.assertEqual(node.terminate(), 0)
     folder = os.path.join(FOLDER, name)
