@@ -96,8 +96,7 @@ void Settling::observe(milliseconds now, const std::vector<Job>& jobs) {
 }
 
 void Settling::update_stage(milliseconds now, bool lasting) {
-    const bool long_enough =
-        steady_since_ && (!lasting || now - *steady_since_ >= api::kSteadyAfter);
+    const bool long_enough = steady_since_ && (!lasting || now - *steady_since_ >= steady_after_);
     stage_ = long_enough ? Stage::Settled : steady_since_ ? Stage::Steady : Stage::Going;
     for (const auto& [name, slot] : slots_) {
         if (!crashes(now, slot)) continue;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "cli/client/responses.h"
+#include "node/api/responses/progress.h"
 #include "node/base/time.h"
 
 #include <chrono>
@@ -42,7 +43,9 @@ public:
         Crashing,
     };
 
-    explicit Settling(std::vector<Awaited> awaited) : awaited_(std::move(awaited)) {}
+    explicit Settling(std::vector<Awaited> awaited,
+                      std::chrono::milliseconds steady_after = api::kSteadyAfter)
+        : awaited_(std::move(awaited)), steady_after_(steady_after) {}
 
     // One job each, in the order awaited; null for one this node does not know yet.
     void observe(std::chrono::milliseconds now, const std::vector<Job>& jobs);
@@ -73,6 +76,7 @@ private:
     [[nodiscard]] bool crashes(std::chrono::milliseconds now, const Slot& slot) const;
 
     std::vector<Awaited> awaited_;
+    std::chrono::milliseconds steady_after_;
     std::map<std::string, Slot> slots_{};  // by "web.0"
     std::optional<std::chrono::milliseconds> steady_since_{};
     Stage stage_ = Stage::Going;

@@ -55,6 +55,12 @@ Job with_successor_only(Job job, const RestartedReplica& old) {
     return job;
 }
 
+// Tests whose subject is not this wait shorten it.
+milliseconds steady_period(const Context& context) {
+    const auto given = parse_number<std::uint32_t>(context.world.variable("SHOAL_TEST_STEADY_MS"));
+    return given ? milliseconds{*given} : api::kSteadyAfter;
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending,
@@ -62,7 +68,7 @@ public:
         : context_(context),
           awaited_(std::move(awaited)),
           ending_(ending),
-          settling_(awaited_),
+          settling_(awaited_, steady_period(context)),
           progress_(context),
           reasons_(context),
           jobs_(awaited_.size()),

@@ -9,7 +9,7 @@ import tarfile
 import make_image
 from containerd_process import Containerd
 from debian import Registry
-from harness import DEADLINE, ProcessTest, free_port, main, until
+from harness import BRIEF_WATCH, DEADLINE, ProcessTest, free_port, main, until
 from test_offers import FRAMEWORK
 
 IMAGE = os.environ["SHOAL_TEST_IMAGE"]
@@ -17,6 +17,8 @@ SAVED = os.environ["SHOAL_TEST_SAVED_IMAGE"]
 
 
 class Images(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def setUp(self):
         super().setUp()
         self.stores = {}
@@ -48,7 +50,7 @@ class Images(ProcessTest):
         return found[0] if found else {"nodes": []}
 
     def runs(self, node, name, image, *more):
-        ran = node.cli("run", "--name", name, *more, image, timeout=120)
+        ran = node.cli("run", "--name", name, "--update-monitor", "500ms", *more, image, timeout=120)
         self.assertEqual(ran.code, 0, ran)
         return ran
 
@@ -62,7 +64,10 @@ class Images(ProcessTest):
         self.assertEqual(self.healthy_on(b, "web"), ["b"])
         until(lambda: sorted(self.image(a, "test/busybox:1")["nodes"]) == ["a", "b"], "a hears that b has it", a, b)
         self.assertEqual(self.image(a, "test/busybox:1")["jobs"], ["web"])
-        # Needs nobody any more, also over a restart.
+        # Needs nobody any more, also over a restart. A node without images spares it the minute of waiting for a peer.
+        c = self.node("c", flags=["--runtime", "none"]).start()
+        self.assertEqual(c.cli("join", b.address, "--token-file", "-", stdin=self.token_of(b).encode()).code, 0)
+        self.all_see([b], c, "alive")
         a.kill()
         b.kill()
         b.start()

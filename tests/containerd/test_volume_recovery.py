@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 from containerd_process import Containerd
-from harness import ProcessTest, free_port, main, until
+from harness import BRIEF_WATCH, ProcessTest, free_port, main, until
 
 # The program ignores its stop signal, and so keeps writing during the grace period.
 SHOP = """
@@ -15,12 +15,15 @@ services:
     image: test/keeping:1
     restart: always
     stop_grace_period: 2s
+    deploy: {update_config: {monitor: 500ms, delay: 500ms}}
     command: sh -c 'while :; do echo NAME >>/data/lines; sleep 0.05; done'
 """
 NAMED = '    volumes: ["data:/data"]\n'
 
 
 class VolumeRecovery(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def setUp(self):
         super().setUp()
         containerd = Containerd()

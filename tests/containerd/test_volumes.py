@@ -6,7 +6,7 @@ import subprocess
 
 from containerd_process import Containerd
 from data_files import clear_files_with
-from harness import ProcessTest, main, until
+from harness import BRIEF_WATCH, ProcessTest, main, until
 
 IMAGE = os.environ["SHOAL_TEST_IMAGE"]
 # Adds a line to the volume and says all there are; then stays.
@@ -19,6 +19,7 @@ services:
     restart: always
     stop_grace_period: 1s
     command: COMMAND
+    deploy: {update_config: {monitor: 500ms, delay: 500ms}}
     environment: {VERSION: "1"}
     volumes: ["data:/data"]
 volumes: {data: }
@@ -42,6 +43,8 @@ secrets: {key: {file: ./key}}
 
 
 class Volumes(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def setUp(self):
         super().setUp()
         self.containerd = Containerd()

@@ -18,7 +18,7 @@ import threading
 import urllib.request
 from typing import NamedTuple
 
-from harness import DEADLINE, ProcessTest, free_port, until
+from harness import BRIEF_UPDATE, BRIEF_WATCH, DEADLINE, ProcessTest, free_port, until
 
 
 class Response(NamedTuple):
@@ -121,6 +121,7 @@ def openssl(*arguments, stdin=b""):
 
 class GatewayTest(ProcessTest):
     NAMES = ("n1", "n2", "n3")
+    cli_environment = BRIEF_WATCH
 
     def setUp(self):
         super().setUp()
@@ -165,7 +166,7 @@ class GatewayTest(ProcessTest):
         routes = [{"port": self.app_port, "tls": "off", **route} for route in routes]
         return {"image": "web:1", "network_mode": "host", "restart": "always", "x-shoal": {"routes": routes},
                 "healthcheck": {"test": "true", "interval": "100ms"},
-                "deploy": {"replicas": len(self.nodes) if replicas is None else replicas,
+                "deploy": {"replicas": len(self.nodes) if replicas is None else replicas, "update_config": BRIEF_UPDATE,
                            "placement": {"max_replicas_per_node": 1}}, **keys}
 
     def up(self, services, files=None, code=0, project="shop", flags=()):

@@ -23,6 +23,10 @@ SHOAL = os.environ["SHOAL"]
 AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
 GATEWAY_PROGRAMS = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal/gateway")
 DEADLINE = float(os.environ.get("SHOAL_TEST_DEADLINE", "60"))
+# `up` and `run` watch healthy replicas for five seconds. Tests of other subjects shorten that with this environment
+# of the CLI, and with these settings of a service.
+BRIEF_WATCH = {"SHOAL_TEST_STEADY_MS": "500"}
+BRIEF_UPDATE = {"monitor": "500ms", "delay": "500ms"}
 
 
 reservations = []
@@ -104,6 +108,7 @@ class Node:
         self.socket = os.path.join(self.dir, "s")
         self.port = port or free_port()
         self.flags = list(flags)
+        self.cli_environment = {}
         self.process = None
         self.log_path = os.path.join(self.dir, "log")
 
@@ -158,7 +163,7 @@ class Node:
         environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
         environment["SHOAL_ADDR"] = "unix://" + self.socket
         environment["SHOAL_BUILDER"] = "a-tool-of-the-test"  # never one that this machine happens to have
-        environment.update(env or {})
+        environment.update({**self.cli_environment, **(env or {})})
         return Ran(subprocess.run([program, *arguments], input=stdin, stdout=subprocess.PIPE,
                                   stderr=subprocess.PIPE, env=environment, timeout=timeout, check=False))
 
@@ -224,6 +229,7 @@ def until(condition, what, *nodes, deadline=DEADLINE):
 
 class ProcessTest(unittest.TestCase):
     agent_flags = ()  # for all nodes that the test makes from then on
+    cli_environment = {}  # likewise
 
     def setUp(self):
         # Short: the path of a UNIX socket holds 107 bytes.
@@ -249,6 +255,7 @@ class ProcessTest(unittest.TestCase):
     def node(self, name, **options):
         node = Node(self.root, name, **options)
         node.flags += self.agent_flags
+        node.cli_environment = self.cli_environment
         self.nodes.append(node)
         return node
 

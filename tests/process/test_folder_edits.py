@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 from copy_fixtures import volume, volume_root
-from harness import ProcessTest, main, until
+from harness import BRIEF_WATCH, ProcessTest, main, until
 
 PROJECT = """
 services:
@@ -14,10 +14,13 @@ services:
     restart: always
     volumes: ["./config:/config", "./data:/data", "./users:/users:rw"]
     x-shoal: {standby: true}
+    deploy: {update_config: {monitor: 500ms, delay: 500ms}}
 """
 
 
 class FolderEdits(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def setUp(self):
         super().setUp()
         self.a, self.b = self.cluster("a", "b")

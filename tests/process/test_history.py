@@ -4,7 +4,7 @@ import os
 import subprocess
 
 import releases
-from harness import AGENT, SHOAL, ProcessTest, main, until
+from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
 
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/examples/deploy.sh")
 QUICK = {"parallelism": 0, "delay": "0s", "monitor": "1s"}
@@ -22,6 +22,8 @@ def project(secret=False, **images):
 
 
 class History(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def succeeds(self, node, *words, **options):
         ran = node.cli(*words, **options)
         self.assertEqual(ran.code, 0, ran)

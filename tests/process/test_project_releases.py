@@ -4,7 +4,7 @@ import hashlib
 import json
 
 import releases
-from harness import ProcessTest, main, until
+from harness import BRIEF_WATCH, ProcessTest, main, until
 
 QUICK = {"parallelism": 0, "delay": "0s", "monitor": "1s"}
 CRASHES = "fake/exit:3"
@@ -17,6 +17,8 @@ def service(version=1, image="example/web", **more):
 
 
 class Project(ProcessTest):
+    cli_environment = BRIEF_WATCH
+
     def setUp(self):
         super().setUp()
         self.a = None
@@ -236,6 +238,18 @@ class Failures(Project):
         self.assertIn("node b runs an older shoal", self.up("--deadline", "1m", code=6, web=service()).err)
         self.assertIn("one by one", self.up("-d", web=service(), api=service()).err)
         self.assertEqual(self.versions(), {"web": 1, "api": 1})
+
+    def test_beside_the_last_release_either_node_releases_and_rolls_back_a_project_as_a_whole(self):
+        nodes = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.4.0", self.root)))
+        for number, (writer, other) in enumerate((nodes, reversed(nodes)), 1):
+            self.a = writer
+            self.deploy(web=service(number), api=service(number))
+            self.assertNotIn("one by one", self.up("-d", web=service(9), api=service(9, CRASHES)).err)
+            self.a = other
+            self.ends("failed")
+            self.run_cli("rollback", "-y", "shop")
+            for self.a in nodes:
+                until(lambda: self.versions() == {"web": number, "api": number}, "both are rolled back", *nodes)
 
 
 class Secrets(Project):

@@ -4,11 +4,13 @@ import os
 
 import releases
 from faces import FacesTest
-from harness import main, until
+from harness import BRIEF_UPDATE, BRIEF_WATCH, main, until
 from webhook_receiver import Receiver
 
 
 class ProtectionSettings(FacesTest):
+    cli_environment = BRIEF_WATCH
+
     def ran(self, node, *words, code=0):
         ran = node.cli(*words)
         self.assertEqual(ran.code, code, ran)
@@ -16,7 +18,8 @@ class ProtectionSettings(FacesTest):
 
     def up(self, node, extension=None, volume=None, code=0, **keys):
         model = {"name": "shop", "x-shoal": extension, "volumes": {"data": {"x-shoal": volume}},
-                 "services": {"db": {"image": "example/db", "restart": "always", "volumes": ["data:/data"], **keys}}}
+                 "services": {"db": {"image": "example/db", "restart": "always", "volumes": ["data:/data"],
+                                     "deploy": {"update_config": BRIEF_UPDATE}, **keys}}}
         path = os.path.join(self.root, "compose.yaml")
         with open(path, "w") as file:
             json.dump(model, file)
