@@ -60,6 +60,7 @@ endfunction()
 # Everything ctest runs is behind one target: a test program that was not built has no labels, so
 # `ctest -L unit` would pass over it in silence.
 add_custom_target(test_programs)
+add_custom_target(quick_test_programs) # the part of them that `./dev test` runs
 add_custom_target(fuzzers)
 
 # shoal_tests(NAME [LABEL unit] [RUNNER ...] [DEPENDS ...] [UNITS ...]): all *_test.cpp of this folder become
@@ -93,6 +94,7 @@ function(shoal_tests name)
         # A process for each of 1,500 cases would take longer than the cases.
         add_test(NAME ${name}.unit COMMAND ${name}_tests --gtest_brief=1)
         set_tests_properties(${name}.unit PROPERTIES LABELS unit TIMEOUT 900)
+        add_dependencies(quick_test_programs ${name}_tests)
     endif()
 endfunction()
 

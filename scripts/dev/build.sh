@@ -1,20 +1,24 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Configuring and building; the quick check; formatting and lint.
+# Configuring, building and formatting.
 
 # locked_cmake PRESET ARGUMENT..: commands that run in parallel must not write one build directory at the same time.
-locked_cmake() { flock "$root/build/$1.lock" cmake "${@:2}"; }
+locked_cmake() { as_owner flock "$root/build/$1.lock" cmake "${@:2}"; }
 
-# configure PRESET: with the test programs only when what they need is installed.
+# configure PRESET: with the test programs only when what they need is installed. Ninja notices every change but those
+# of this option and of the presets, so CMake runs only after these.
 configure() {
-    local preset=$1 tests=ON log=$root/build/$1-configure.log
+    local preset=$1 tests=ON directory=$root/build/$1 output
     if ! { [ -e /usr/include/gmock/gmock.h ] && [ -e /usr/include/rapidcheck.h ] && command -v python3 >/dev/null; }; then
         tests=OFF
     fi
-    mkdir -p "$root/build"
-    locked_cmake "$preset" --preset "$preset" -DSHOAL_TESTS=$tests >"$log" 2>&1 || {
-        cat "$log" >&2
+    if [ "$directory/configured-tests-$tests" -nt CMakePresets.json ] && [ -e "$directory/CMakeCache.txt" ]; then return; fi
+    as_owner mkdir -p "$directory"
+    rm -f "$directory"/configured-tests-*
+    output=$(locked_cmake "$preset" --preset "$preset" -DSHOAL_TESTS=$tests 2>&1) || {
+        say "$output" >&2
         die "configuring '$preset' failed"
     }
+    as_owner touch "$directory/configured-tests-$tests"
 }
 
 # compile PRESET [TARGET...]
@@ -42,9 +46,9 @@ build() {
     }
     case $preset in
         release) need build ;;
-        dev) need run ;;
+        dev | debug) need test ;;
         arm64) need arm64 ;;
-        *) need test ;;
+        *) need ci ;;
     esac
     if [ $# -eq 0 ] && [[ $preset =~ ^(dev|release|arm64)$ ]]; then set -- shoal; fi
     compile "$preset" "$@"
@@ -55,38 +59,6 @@ build() {
             return
         fi
     done
-}
-
-# run_tests PRESET LABELS [ctest arguments]: no tests found is a failure, not a success.
-run_tests() {
-    local preset=$1 labels=$2
-    shift 2
-    ctest --test-dir "$root/build/$preset" -j "$(jobs_count)" -L "$labels" --no-tests=error \
-        --output-on-failure "$@"
-}
-
-# check [LIBRARY]: with a library, only its unit tests.
-check() {
-    local started=$SECONDS
-    [ $# -le 1 ] || usage 'check takes at most one library'
-    [ $# -eq 0 ] || grep -qxF -- "$1" <(tested_libraries) ||
-        usage "no library '$1' has unit tests; these have: $(tested_libraries | xargs)"
-    need test
-    if [ $# -eq 1 ]; then
-        compile dev "$1_tests"
-        run_tests dev unit -R "^$1\.unit$"
-    else
-        check_format
-        compile dev test_programs shoal-sim
-        # Unoptimised, the scenarios take longer than all other tests. The gate runs them.
-        GTEST_FILTER=-ScenarioRuns.KeepAllInvariants run_tests dev 'unit|house'
-        "$root/build/dev/chaos/shoal-sim" --nodes 5 --seed 1
-    fi
-    say "check: all good after $((SECONDS - started)) s"
-}
-
-tested_libraries() {
-    find tests -name CMakeLists.txt -exec sed -n '/ LABEL /!s/^shoal_tests(\([a-z_]*\) .*/\1/p' {} + | sort
 }
 
 # By folder, not by git: an exported tree has no repository.
@@ -108,6 +80,6 @@ format_sources() {
 check_format() { format_sources --dry-run -Werror || die 'some files are not formatted; run: ./dev fmt'; }
 
 format_in_place() {
-    need test
+    formatter_program
     format_sources -i
 }

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
+# The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev ci` has one part (plan.sh).
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 check released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
+    released1 released4 released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
     import install vpn etcd sentinel rabbitmq zookeeper)
 asked_parts=(released tidy consul docker compose openapi s3 java arm64) # never in the gate
 
@@ -13,10 +13,10 @@ deep() {
     local part began
     [ $# -gt 0 ] || set -- "${deep_parts[@]}"
     for part in "$@"; do
-        [[ " ${deep_parts[*]} ${asked_parts[*]} " == *" $part "* ]] ||
+        is_among "$part" "${deep_parts[@]}" "${asked_parts[@]}" ||
             usage "no deep part '$part'; there are: ${deep_parts[*]} ${asked_parts[*]}"
     done
-    need test
+    need ci
     for part in "$@"; do
         say "== deep: $part"
         began=$SECONDS
@@ -48,6 +48,7 @@ released_tests() {
 deep_released1() { released_tests 0.1.0; }
 deep_released2() { released_tests 0.2.0; }
 deep_released3() { released_tests 0.3.0; }
+deep_released4() { released_tests 0.4.0; }
 
 # All releases. Each has its turn, whatever the others do.
 deep_released() {
@@ -130,9 +131,6 @@ deep_threads() {
     run_tests tsan unit -R '^host\.unit$'
     run_tests tsan network
 }
-
-# The loop for daily work, which also has clang's warnings about the tests.
-deep_check() { check; }
 
 # The other compiler's optimiser must not change the order of anything.
 deep_traces() { same_traces clang; }

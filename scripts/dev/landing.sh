@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The last landing, as .ci/landing records it: its commit is the base that changes are compared with, and its
-# counter chooses the rotating tests. Neither changes with further commits, so a retry meets the same tests.
+# counter chooses the rotating tests. Neither changes with further commits.
 
 landing_file=.ci/landing
 
@@ -49,5 +49,5 @@ landed() {
         die "$landing_file has changed since ${1:-HEAD}: either that is not the last landing, or it is recorded"
     printf '%s\n' '# The last commit that passed CI and landed. Update it with: ./dev landed' \
         "commit $commit" "counter $((counter + 1))" >"$landing_file"
-    say "recorded ${commit:0:7} in $landing_file; commit that file. The gate now runs the deep part $(rotating_part)."
+    say "recorded ${commit:0:7} in $landing_file; commit that file."
 }

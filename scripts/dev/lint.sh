@@ -9,7 +9,7 @@ tidy_summary=$root/build/tidy-summary
 lint() {
     case ${1:-} in
         '')
-            need test
+            need ci
             lint_changes inf
             ;;
         all) lint_all ;;
@@ -19,7 +19,7 @@ lint() {
 
 # clang-tidy over every source: hours on two cores.
 lint_all() {
-    need test
+    need ci
     compile tidy
 }
 
@@ -82,7 +82,7 @@ run_clang_tidy() {
     if [ -n "$unknown" ]; then
         # Not a build: only what says how each source is compiled, and what protoc makes of containerd's API.
         (configure release) || return
-        cmake --build "$root/build/release" --target shoal_containerd_api_generated >/dev/null || return
+        locked_cmake release --build "$root/build/release" --target shoal_containerd_api_generated >/dev/null || return
     fi
     python3 -B "$tidy" check "$verdicts" "$since" "$root/build/release" "$tidy_seconds" <<<"$files" |
         tee "$tidy_summary.log" || return

@@ -1,46 +1,57 @@
-# shellcheck shell=bash disable=SC2154  # root comes from ./dev, the lists from test.sh and deep.sh
-# What the gate runs for this change. `./dev test plan` prints it.
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, the lists from ci.sh and deep.sh
+# What the gate runs for this change. `./dev ci plan` prints it.
 
 # These stages build only the pure libraries and the simulator.
-pure_stages=(sanitized sim mutants)
+pure_stages=(sanitized fuzz sim mutants)
 # The files that they do not read. Any other change, a file of a new kind included, runs them.
 outside_pure_stages='\.md$|^(docs|cli|ui|node/(api|compose|host|manifests|os)|cmake/package|scripts/(demo|lab|machine|play))/'
 outside_pure_stages+='|^tests/(api|bench|cli|compose|containerd|copier|fixtures|host|house|images|manifests|network|process|registry)/'
-outside_pure_stages+='|^tests/(guarantees|os|rocks|soak)/|^tests/fuzz/(seeds/|faces/)?(api|compose|copier|host|manifests|registry)_|^\.ci/landing$'
+outside_pure_stages+='|^tests/(guarantees|os|rocks|soak)/|^tests/fuzz/(seeds/|faces/)?(api|compose|copier|host|manifests|registry)_|^\.ci/(landing|test-seconds)$'
 
-rotating_part() {
-    local counter
-    counter=$(landing_counter) || exit
-    echo "${deep_parts[counter % ${#deep_parts[@]}]}"
+# Prints the paths that differ from the base, or nothing if there is none.
+changed_paths() {
+    local base
+    base=$(base_commit) || exit
+    [ -z "$base" ] || changed_since "$base"
 }
 
-# The two halves of the sanitized process tests take turns.
-daemon_part() {
-    local counter
+# Prints the three deep parts that cover the most changed files, and those that tie with the third.
+covering_parts() {
+    changed_paths | awk '
+        FILENAME == "-" { if (!/\.md$/) changed[$0]; next }
+        !/^#/ {
+            part = $1; count = 0
+            sub(/^[^ ]+ +/, ""); gsub(/\*/, ".*"); gsub(/ /, "|")
+            for (path in changed) count += (path ~ "^(" $0 ")")
+            if (count > 0) print count, part
+        }' - scripts/dev/deep_paths | sort -s -k1,1nr | awk 'NR <= 3 || $1 == third { print $2; third = $1 }'
+}
+
+# The counter chooses among the covering parts, or among all parts if the change has none.
+chosen_part() {
+    local counter covering parts=("${deep_parts[@]}")
     counter=$(landing_counter) || exit
-    echo "daemon$((counter % 2 + 1))"
+    covering=$(covering_parts) || exit
+    [ -z "$covering" ] || mapfile -t parts <<<"$covering"
+    echo "${parts[counter % ${#parts[@]}]}"
 }
 
 # Prints a line for each stage: its name, then `run` or `skip`, then a remark.
 plan() {
-    local base changed stage part skips=''
+    local base stage part covering skips=''
     base=$(base_commit) || exit
-    part=$(rotating_part) || exit
-    if [ -n "$base" ]; then
-        changed=$(changed_since "$base")
-        grep -qvE "$outside_pure_stages|^$" <<<"$changed" || skips=yes
-    fi
-    for stage in "${test_stages[@]}"; do
-        if [ -n "$skips" ] && [[ " ${pure_stages[*]} " == *" $stage "* ]]; then
+    part=$(chosen_part) || exit
+    covering=$(covering_parts | xargs)
+    if [ -n "$base" ] && ! grep -qvE "$outside_pure_stages|^$" <<<"$(changed_paths)"; then skips=yes; fi
+    for stage in "${ci_stages[@]}"; do
+        if [ -n "$skips" ] && is_among "$stage" "${pure_stages[@]}"; then
             say "$stage skip nothing that it covers has changed since ${base:0:7}"
-        elif [ "$stage" != rotation ]; then
+        elif [ "$stage" != deep ]; then
             say "$stage run"
+        elif [ -n "$covering" ]; then
+            say "$stage run part $part, of those that cover the change: $covering"
         else
-            say "$stage run deep part $part"
-            # The time of the skipped stages goes to the code that did change.
-            if [ -n "$skips" ] && [[ $part != daemon? ]] && grep -qE '^node/host/.*\.(h|cpp)$' <<<"$changed"; then
-                say "daemon run deep part $(daemon_part), in place of the skipped stages"
-            fi
+            say "$stage run part $part, in turn, because none covers the change"
         fi
     done
 }

@@ -28,7 +28,7 @@ chaos() {
     "${command[@]}" --check
     case " $* " in *' -h '* | *' --help '*) return ;; esac
     if [ -z "${SHOAL:-}" ]; then
-        need test >&2
+        need ci >&2
         compile release shoal >&2
     fi
     [[ -f $program && -x $program ]] || usage "SHOAL names no program: $program"
@@ -38,7 +38,7 @@ chaos() {
 # Pictures of every screen of the web page, with 3 and with 100 nodes. One of them is the README's.
 screenshots() {
     local directory=$root/build/screenshots
-    need test
+    need ci
     rm -rf "$directory" && mkdir -p "$directory"
     (play 3 -- node "$root/ui/tests/screenshots.mjs" "$directory")
     (play 3 -- node "$root/ui/tests/outage.mjs" "$directory")

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Eight sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
+# Nine sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
 build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
@@ -7,12 +7,16 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
     libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
     libnghttp2-dev libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
-# The demo and the playground: the compiler of the preset `dev`, and what their nodes run.
-run_packages=(clang python3 nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables curl procps
+# The compiler of the preset `dev`, and the files and programs that every agent and test reads.
+dev_packages=(clang python3 netbase tzdata procps)
+# `./dev test`
+test_packages=(libgtest-dev libgmock-dev librapidcheck-dev binutils)
+# What the nodes of the demo and of the playground run.
+run_packages=(nftables wireguard-tools wireguard-go iproute2 iptables curl
     containerd runc busybox-static restic openssl mmdebstrap debian-archive-keyring)
-test_packages=(libgtest-dev libgmock-dev librapidcheck-dev valgrind libclang-rt-dev clang-tidy binutils
-    shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs musl-tools openssh-client
-    chromium-headless-shell fonts-dejavu-core knot-dnsutils jq)
+# What the gate, the lint and the deep tests need besides.
+ci_packages=(valgrind libclang-rt-dev clang-tidy shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs
+    musl-tools openssh-client chromium-headless-shell fonts-dejavu-core knot-dnsutils jq)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
 package_packages=(dpkg-dev file lintian mmdebstrap python3)
@@ -70,14 +74,15 @@ warn_of_distribution() {
 packages_of() {
     case $1 in
         build) printf '%s\n' "${build_packages[@]}" ;;
-        run) printf '%s\n' "${build_packages[@]}" "${run_packages[@]}" ;;
-        test) packages_of run && printf '%s\n' "${test_packages[@]}" ;;
+        test) printf '%s\n' "${build_packages[@]}" "${dev_packages[@]}" "${test_packages[@]}" ;;
+        run) printf '%s\n' "${build_packages[@]}" "${dev_packages[@]}" "${run_packages[@]}" ;;
+        ci) packages_of run && printf '%s\n' "${test_packages[@]}" "${ci_packages[@]}" "${package_packages[@]}" ;;
         package) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" ;;
         arm64) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${arm64_packages[@]}" ;;
         vm) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${vm_packages[@]}" ;;
         vm-arm64) packages_of arm64 && printf '%s\n' "${arm64_vm_packages[@]}" ;;
         bench) printf '%s\n' "${build_packages[@]}" "${bench_packages[@]}" ;;
-        *) usage "no set '$1'; there are build, run, test, package, arm64, vm, vm-arm64 and bench" ;;
+        *) usage "no set '$1'; there are build, test, run, ci, package, arm64, vm, vm-arm64 and bench" ;;
     esac
 }
 
@@ -87,8 +92,11 @@ missing_of() {
     has_apt || return 0
     installed=$(dpkg-query -W -f='${db:Status-Status} ${Package} ${Provides}\n' |
         sed -n 's/^installed //p' | tr -s ', ' '\n')
-    packages_of "$1" | grep -vxFf <(echo "$installed") || true
+    { packages_of "$1" && npm_if_missing; } | awk '!seen[$0]++' | grep -vxFf <(echo "$installed") || true
 }
+
+# Any npm will do, and Debian's brings hundreds of packages.
+npm_if_missing() { command -v npm >/dev/null || printf '%s\n' nodejs npm; }
 
 # Packages with a daemon must not start it: invoke-rc.d asks policy-rc.d, and 101 means no. A policy
 # that is already there is left alone; ours goes again however this ends, hence the subshell.
@@ -152,6 +160,10 @@ need() {
 }
 
 unpacked_for() {
+    if [ -n "$owner" ]; then
+        as_owner "$root/dev" unpack "$1"
+        return
+    fi
     page_packages "$1"
     has_apt || return 0
     protos
@@ -166,7 +178,7 @@ unpacked_for() {
             peers
             gateway_programs
             ;;
-        test)
+        ci)
             formatter_program
             released_libraries
             registry_server
@@ -251,11 +263,11 @@ gateway_programs() {
     chmod +x "$target/bin/haproxy"
 }
 
-# page_packages SET: what the web page is made of (ui/package-lock.json). Only the set `test` needs its checkers.
+# page_packages SET: what the web page is made of (ui/package-lock.json). Only the set `ci` needs its checkers.
 page_packages() {
     local target options=()
     target=$kept/ui-$(sha256sum <"$root/ui/package-lock.json" | cut -c1-16)
-    if [ "$1" != test ] && [ ! -e "$target/whole" ]; then
+    if [ "$1" != ci ] && [ ! -e "$target/whole" ]; then
         target+=-build options=(--omit=dev)
     fi
     npm_packages "$root/ui" "$target" 'the packages of the web page' "${options[@]}"
@@ -267,7 +279,6 @@ page_packages() {
 npm_packages() {
     local wanted=$1 target=$2
     cmp -s "$wanted/package-lock.json" "$target/package-lock.json" && [ -e "$target/whole" ] && return
-    if ! command -v npm >/dev/null && has_apt; then install_quietly nodejs npm; fi
     say "fetching into $target: $3"
     rm -rf "$target" && mkdir -p "$target" && cp "$wanted"/package*.json "$target"
     (cd "$target" && npm ci --ignore-scripts --no-audit --no-fund "${@:4}" >/dev/null) || die 'npm could not fetch them'

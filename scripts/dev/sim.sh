@@ -65,7 +65,7 @@ bench_address() {
 
 bench_with_database() {
     have_root || die "this creates real containers and file systems, and needs root: sudo ./dev bench $1"
-    need test
+    need ci
     compile release shoal >&2
     as_root 'making images of real servers' python3 -B tests/images/real_images.py >/dev/null
     as_root 'measuring with real containers' env KEEPALIVED="$kept/keepalived" \
@@ -76,7 +76,7 @@ bench_with_database() {
 # Real containers: how fast they start beside bare calls of containerd, and are replaced.
 bench_first_light() {
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench first-light'
-    need test
+    need ci
     compile release shoal bare_start containerd_test_image >&2
     as_root 'measuring with real containers' tests/bench/first_light.py "$@"
 }
@@ -98,7 +98,7 @@ bench_gateway() {
 # Images out of a registry, to one node and to many, beside as many pulls by containerd's own client.
 bench_images() {
     have_root || die 'this creates real containers, and needs root: sudo ./dev bench images'
-    need test
+    need ci
     compile release shoal >&2
     as_root 'measuring with real containers' tests/bench/images.py "$@"
 }
@@ -114,7 +114,7 @@ bench_large() {
 # The ways to a container, beside a plain veth and HAProxy.
 bench_network() {
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench network'
-    need test
+    need ci
     compile release shoal >&2
     as_root 'measuring with real containers' tests/bench/network.py "$@"
 }
@@ -141,7 +141,7 @@ bench_registry() {
 # The web page with 100 nodes. An argument names a directory for screenshots.
 bench_page() {
     have_root || die 'this creates its own network, and needs root: sudo ./dev bench page'
-    need test
+    need ci
     compile release shoal >&2
     as_root 'measuring in a network of its own' env PYTHONPATH="$root/tests/process" tests/bench/alone.py page_rounds.py "$@"
 }
@@ -150,7 +150,7 @@ bench_page() {
 # its last series under an open-source licence. The measurement reports a peer that could not be fetched.
 bench_schedulers() {
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench schedulers'
-    need test
+    need ci
     (docker_engine) || say 'warning: could not fetch Docker' >&2
     if [ ! -x "$kept/nomad/bin/nomad" ] && command -v micromamba >/dev/null; then
         micromamba create -y -q -p "$kept/nomad" --override-channels -c conda-forge 'nomad=1.6' ||
@@ -213,7 +213,7 @@ fuzz() {
             ;;
         *) seconds=$1 ;;
     esac
-    need test
+    need ci
     if [ -n "$only" ]; then
         grep -qxF -- "$only" <<<"$(fuzz_targets)" || usage "no fuzz target '$only'; there are: $(fuzz_targets | tr '\n' ' ')"
         compile sanitized "$only"

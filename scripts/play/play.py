@@ -29,7 +29,7 @@ Opens a shell with N nodes that run real containers (default {NODES}, at most {N
 In that shell, `help` lists the commands that stop, start and disconnect nodes.
 
   --servers    also load images of nginx, redis, postgres and other servers
-  --docker     also run a private Docker on n1, with the same images; needs ./dev setup test
+  --docker     also run a private Docker on n1, with the same images; needs ./dev setup ci
   -- COMMAND   run COMMAND instead of a shell, and exit with its status"""
 
 sys.path[:0] = PATHS

@@ -15,7 +15,7 @@ ENGINE = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/
 class Dockerd:
     def __init__(self, containerd, host=None):
         """On a host of the lab, it has bridges and published ports in that host's network."""
-        assert os.path.exists(f"{ENGINE}/usr/sbin/dockerd"), "dockerd is missing; run: ./dev setup test"
+        assert os.path.exists(f"{ENGINE}/usr/sbin/dockerd"), "dockerd is missing; run: ./dev setup ci"
         # Containerd.remove() cleans up this directory, and the cgroups with this prefix.
         self.dir = pathlib.Path(containerd.root, "d")
         name_space = containerd.name_space + "d"

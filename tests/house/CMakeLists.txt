@@ -7,6 +7,7 @@ foreach(program shoal shoal-sim)
     if(TARGET ${program})
         list(APPEND programs $<TARGET_FILE:${program}>)
         add_dependencies(test_programs ${program})
+        add_dependencies(quick_test_programs ${program})
     endif()
 endforeach()
 if(NOT TARGET shoal AND TARGET host_tests)
@@ -16,7 +17,7 @@ list(JOIN programs ":" programs)
 get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
 list(JOIN archives ":" archives)
 
-foreach(name rules uniqueness purity licences lint gate package released)
+foreach(name rules uniqueness purity licences lint sudo gate plan results package released)
     add_test(NAME house.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")
@@ -27,6 +28,8 @@ if(TARGET shoal AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_I
     set_tests_properties(house.build PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};PYTHONDONTWRITEBYTECODE=1")
 endif()
+# These need the linters and root, so only the gate runs them.
+set_tests_properties(house.lint house.sudo PROPERTIES LABELS gate)
 set_tests_properties(house.purity PROPERTIES LABELS "house;purity")
 foreach(library base membership store placement trust agent)
     add_dependencies(test_programs shoal_${library})

@@ -1,5 +1,4 @@
 """A git repository with a copy of `./dev` and nothing else, for tests of `./dev` itself."""
-import glob
 import os
 import shutil
 import subprocess
@@ -30,10 +29,10 @@ class Checkout(unittest.TestCase):
             self.write(os.path.join(protos, path), "")
         # `./dev` would fetch these tools of other tests anew for each case.
         os.makedirs(os.path.join(self.root, "cache/shoal"))
-        for name in ("registry", "buildah", "clients", "npm", "formatter", "released", "engine",
-                     *glob.glob("ui-*", root_dir=KEPT)):
-            os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("DEV_")}
+        for name in os.listdir(KEPT):
+            if name != "tidy":
+                os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith(("DEV_", "SUDO_"))}
         self.environment.update(XDG_CACHE_HOME=os.path.join(self.root, "cache"), GIT_CONFIG_GLOBAL=os.devnull,
                                 GIT_CONFIG_SYSTEM=os.devnull)
         self.git("init", "-q", "-b", "main")
@@ -43,6 +42,18 @@ class Checkout(unittest.TestCase):
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as file:
             file.write(text)
+
+    def replace(self, shell):
+        """Replaces functions and variables of `./dev`."""
+        with open(os.path.join(self.tree, "scripts/dev/play.sh"), "a", encoding="utf-8") as last_script:
+            last_script.write(shell + "\n")
+
+    def programs(self, **scripts):
+        """Writes shell scripts that stand in for programs, and returns a PATH that has them first."""
+        for name, text in scripts.items():
+            self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
+            os.chmod(os.path.join(self.tree, "bin", name), 0o755)
+        return f"{self.tree}/bin:{os.environ['PATH']}"
 
     def command(self, *words, code=0, **more):
         """Returns what it printed. `more`: variables of its environment."""

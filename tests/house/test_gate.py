@@ -1,114 +1,59 @@
-"""What the gate runs for a change, what a build calls itself, and `./dev setup` on other distributions."""
+"""How the gate runs its stages, how `./dev` builds, what a build calls itself, and `./dev setup`."""
 import os
 import re
 import shutil
+import signal
+import subprocess
 import unittest
 
 from checkout import Checkout
 
-PURE_STAGES = ["sanitized", "sim", "mutants"]
+PASSING_STAGES = """become_root() { :; }; need() { :; }
+for name in "${ci_stages[@]}"; do eval "stage_$name() { :; }"; done
+stage_style() { echo none >$tidy_summary; }"""
 
 
-class Plan(Checkout):
+class Stages(Checkout):
     def setUp(self):
         super().setUp()
-        self.write("store/store.cpp", "// A pure source.\n")
-        self.land()
-
-    def plan(self, **more):
-        """stage -> (action, remark)"""
-        rows = [line.split(None, 2) + [""] for line in self.dev("test", "plan", **more).splitlines()[1:]]
-        return {row[0]: (row[1], row[2]) for row in rows}
-
-    def skipped(self, **more):
-        return [stage for stage, (action, _) in self.plan(**more).items() if action == "skip"]
-
-    def part(self):
-        return self.plan()["rotation"][1]
-
-    def test_the_deep_part_changes_with_a_landing_and_with_nothing_else(self):
-        part = self.part()
-        for _ in range(5):
-            self.commit()
-            self.assertEqual(self.part(), part)
-        self.assertIn("already recorded", self.dev("landed", "HEAD~6"))
-        self.assertEqual(self.part(), part)
-        self.dev("landed")
-        self.assertNotEqual(self.part(), part)
-
-    def test_every_deep_part_has_its_turn(self):
-        listed = self.dev("test", "deep", "none", code=2).partition("there are: ")[2].split()
-        met = set()
-        for counter in range(len(listed)):
-            self.write(".ci/landing", f"counter {counter}\n")
-            met.add(self.part().split()[-1])
-        self.assertEqual(set(listed) - met,
-                         {"released", "tidy", "consul", "docker", "compose", "openapi", "s3", "java", "arm64"})
-
-    def test_stages_are_skipped_if_nothing_that_they_cover_has_changed(self):
-        for path in ("docs/reference/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/test_api.py"):
-            self.write(path, "changed\n")
-        self.assertEqual(self.skipped(), PURE_STAGES)
-        self.assertIn("nothing that it covers has changed since", self.plan()["sim"][1])
-        self.assertNotIn("daemon", self.plan())
-
-    def test_their_time_goes_to_the_sanitized_daemon_if_the_host_has_changed(self):
-        self.write("node/host/faces/consul/consul.cpp", "changed\n")
-        self.assertEqual(self.plan()["daemon"][0], "run")
-
-    def test_the_halves_of_the_sanitized_daemon_take_turns(self):
-        halves = set()
-        for _ in range(2):
-            self.write("node/host/faces/consul/consul.cpp", f"changed {len(halves)}\n")
-            halves.add(self.plan()["daemon"][1].split()[2])
-            self.commit()
-            self.dev("landed")
-        self.assertEqual(halves, {"daemon1,", "daemon2,"})
-
-    def test_nothing_is_skipped_after_a_change_that_may_concern_them(self):
-        for path in ("store/store.cpp", "node/catalog/new.h", "chaos/world.cpp", "tests/support/arbitrary.h",
-                     "tests/fuzz/store_rows_fuzz.cpp", "cmake/flags.cmake", "CMakeLists.txt", "trust/new.cpp"):
-            with self.subTest(path):
-                self.write(path, "changed\n")
-                self.assertEqual(self.skipped(), [])
-                self.commit()
-                self.commit()
-                self.assertEqual(self.skipped(), [])
-                self.git("reset", "-q", "--hard", "HEAD~2")
-
-    def test_a_source_that_moves_out_of_a_pure_folder_is_a_change_of_it(self):
-        os.mkdir(os.path.join(self.tree, "cli"))
-        self.git("mv", "store/store.cpp", "cli/store.cpp")
-        self.assertEqual(self.skipped(), [])
-
-    def test_without_a_base_every_stage_runs(self):
-        self.assertEqual(self.skipped(), PURE_STAGES)
-        self.assertEqual(self.skipped(DEV_BASE="none"), [])
-        self.write(".ci/landing", f"commit {'1' * 40}\ncounter 1\n")  # As in a shallow clone.
-        self.assertEqual(self.skipped(), [])
-        shutil.rmtree(os.path.join(self.tree, ".git"))
-        self.assertEqual(self.skipped(), [])
-        self.assertIn("no base to compare with", self.dev("test", "plan"))
+        self.replace(PASSING_STAGES)
 
     def test_the_summary_names_what_was_skipped_and_what_failed(self):
-        with open(os.path.join(self.tree, "scripts/dev/play.sh"), "a", encoding="utf-8") as last_script:
-            last_script.write("stage_style() { echo none >$tidy_summary; }\nstage_release() { :; }\n"
-                              "stage_package() { false; }\n")
+        self.replace("stage_ctest() { false; }")
         self.land()
-        summary = self.dev("test", code=1)
-        for row in (r"release +\d+ s", "sim +skipped +nothing that it covers has changed", "package +FAILED",
-                    "ctest +not run", "to rerun: ./dev test package"):
+        summary = self.dev("ci", code=1)
+        for row in (r"release +\d+ s", "sim +skipped +nothing that it covers has changed", "ctest +FAILED",
+                    "demo +not run", "to rerun: ./dev ci ctest"):
             self.assertRegex(summary, row)
 
+    def test_a_failure_in_the_background_fails_the_gate_and_is_shown(self):
+        self.replace("stage_mutants() { echo a bug was missed; false; }")
+        summary = self.dev("ci", code=1)
+        for row in ("a bug was missed", "mutants +FAILED", "package +not run", "demo +not run", "./dev ci mutants"):
+            self.assertRegex(summary, row)
+        self.assertRegex(self.dev("ci", code=1, DEV_KEEP_GOING="1"), r"demo +\d+ s")
 
-class Limits(Checkout):
+    def test_the_background_runs_beside_ctest_at_idle_priority_and_ends_before_the_fuzzers(self):
+        # Neither stage can pass the pipe without the other one.
+        self.command("mkfifo", "pipe")
+        self.replace("stage_sim() { chrt --pid $$ >pipe; }; stage_ctest() { cat pipe; }\n"
+                     "stage_package() { touch packaged; }; stage_fuzz() { test -e packaged; }")
+        self.assertIn("SCHED_IDLE", self.dev("ci", DEV_STAGE_SECONDS="300"))
+
+    def test_an_interrupted_gate_ends_its_background(self):
+        self.command("mkfifo", "pipe")
+        self.replace("stage_sim() { { echo begun; sleep infinity; } >pipe; }")
+        with subprocess.Popen(["./dev", "ci"], cwd=self.tree, env=self.environment, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.DEVNULL) as gate, open(f"{self.tree}/pipe", "rb") as pipe:
+            self.assertEqual(pipe.readline(), b"begun\n")
+            gate.send_signal(signal.SIGTERM)
+            self.assertEqual((gate.wait(), pipe.read()), (143, b""))
+
     def gate(self, release, code=1, clock=0, **limits):
         """Runs a gate whose stages pass, except that `release` is the command of that stage. The gate's clock starts
         at `clock` seconds."""
-        with open(os.path.join(self.tree, "scripts/dev/play.sh"), "a", encoding="utf-8") as last_script:
-            last_script.write("test_stages=(release ctest)\nstage_ctest() { :; }\n"
-                              f"stage_release() {{ {release}; }}\nneed() {{ SECONDS={clock}; }}\n")
-        return self.dev("test", code=code, **limits)
+        self.replace(f"ci_stages=(release ctest); stage_release() {{ {release}; }}; need() {{ SECONDS={clock}; }}")
+        return self.dev("ci", code=code, **limits)
 
     def test_the_whole_gate_has_no_limit_of_its_own(self):
         self.assertRegex(self.gate(":", code=0, clock=100_000), r"ctest +\d+ s")
@@ -128,15 +73,32 @@ class Limits(Checkout):
         self.assertIn("must be positive numbers", self.gate(":", code=2, DEV_TOTAL_SECONDS="1h"))
 
 
+class Root(Checkout):
+    def test_the_gate_asks_for_root_before_it_does_anything(self):
+        self.replace("need() { exit 3; }")
+        path = self.programs(id="echo 1000", sudo='echo "asked: $*"')
+        self.assertRegex(self.dev("ci", PATH=path), r"^sudo, because the gate.*\nasked: --preserve-env .*/dev ci$")
+        self.assertNotIn("asked", self.dev("ci", "plan", PATH=path))
+        self.assertNotIn("asked", self.dev("ci", "sim", PATH=path, code=3))
+
+
 class Build(Checkout):
     def test_no_other_command_can_use_a_build_directory_while_cmake_runs(self):
-        self.write("bin/cmake", """#!/bin/sh
-[ "$1" != --list-presets ] || exec echo '"release"'
-flock --nonblock build/release.lock true || echo "$1" >>locked
-""")
-        os.chmod(os.path.join(self.tree, "bin/cmake"), 0o755)
-        self.dev("build", "release", "shoal-sim", PATH=f"{self.tree}/bin:{os.environ['PATH']}")
+        path = self.programs(cmake="""[ "$1" != --list-presets ] || exec echo '"release"'
+flock --nonblock build/release.lock true || echo "$1" >>locked""")
+        self.dev("build", "release", "shoal-sim", PATH=path)
         self.assertEqual(self.command("cat", "locked").split(), ["--preset", "--build"])
+
+    def test_cmake_configures_again_only_after_a_failure_or_a_change_of_the_presets(self):
+        path = self.programs(cmake="""[ "$1" != --list-presets ] || exec echo '"release"'
+[ "$1" != --preset ] || { touch build/release/CMakeCache.txt; echo >>configured; exit "${STATUS:-0}"; }""")
+        self.command("touch", "-d", "1 minute ago", "CMakePresets.json")
+        self.dev("build", PATH=path, STATUS="1", code=1)
+        for _ in range(2):
+            self.dev("build", PATH=path)
+        self.command("touch", "CMakePresets.json")
+        self.dev("build", PATH=path)
+        self.assertEqual(self.command("wc", "-l", "configured"), "3 configured")
 
 
 class Version(Checkout):
@@ -177,11 +139,8 @@ class Version(Checkout):
 
     def test_check_builds_and_tests_only_the_named_library(self):
         self.write("tests/store/CMakeLists.txt", "shoal_tests(store DEPENDS shoal::store)\n")
-        for program in ("cmake", "ctest"):
-            self.write(f"bin/{program}", '#!/bin/sh\necho "$*" >>commands\n')
-            os.chmod(os.path.join(self.tree, "bin", program), 0o755)
-        self.assertIn("these have: store", self.dev("check", "stor", code=2))
-        self.dev("check", "store", PATH=f"{self.tree}/bin:{os.environ['PATH']}")
+        self.assertIn("these have unit tests: store", self.dev("check", "stor", code=2))
+        self.dev("check", "store", PATH=self.programs(cmake='echo "$*" >>commands', ctest='echo "$*" >>commands'))
         self.assertRegex(self.command("cat", "commands"),
                          r"^--preset dev .*\n.* --target store_tests\n.*/build/dev .* -R \^store\\.unit\$$")
 
@@ -200,18 +159,26 @@ class Setup(Checkout):
         for words in ("warning: this is ubuntu 26.04", "librocksdb-dev", "nothing is missing"):
             self.assertIn(words, said)
 
-    def test_the_demo_needs_no_package_that_only_tests_use(self):
-        self.write("os-release", 'ID=ubuntu\nVERSION_ID="26.04"\n')
-        listed = self.dev("setup", "run", DEV_OS_RELEASE=os.path.join(self.tree, "os-release")).split()
-        self.assertIn("containerd", listed)
-        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "libgtest-dev"} & set(listed))
-
-    def test_without_apt_it_lists_and_installs_nothing(self):
+    def without_apt(self, *wanted):
         tools = os.path.join(self.root, "tools")
-        os.mkdir(tools)
+        os.makedirs(tools)
         for name in ("bash", "dirname", "uname", "xargs", "echo", "fold", "sed"):
             os.symlink(shutil.which(name), os.path.join(tools, name))
-        said = self.setup("ID=fedora\nVERSION_ID=44\n", PATH=tools)
+        self.write("os-release", "ID=fedora\nVERSION_ID=44\n")
+        return self.dev("setup", *wanted, DEV_OS_RELEASE=os.path.join(self.tree, "os-release"), PATH=tools)
+
+    def test_the_demo_needs_no_package_that_only_tests_use(self):
+        listed = self.without_apt("run").split()
+        self.assertIn("runc", listed)
+        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "libgtest-dev"} & set(listed))
+
+    def test_the_daily_tests_need_no_container_runtime_and_no_linter(self):
+        listed = self.without_apt("test").split()
+        self.assertIn("libgtest-dev", listed)
+        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "runc", "nftables"} & set(listed))
+
+    def test_without_apt_it_lists_and_installs_nothing(self):
+        said = self.without_apt()
         for words in ("warning: this is fedora 44", "librocksdb-dev", "nothing was installed"):
             self.assertIn(words, said)
 

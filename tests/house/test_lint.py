@@ -119,10 +119,10 @@ class Lint(Checkout):
     def test_what_the_time_does_not_suffice_for_is_listed_new_files_first(self):
         self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int fine() { return 0; }\n")
         self.write("node/young.cpp", "int Wrong() { return 0; }\n")
-        said = self.dev("test", "style", DEV_TIDY_SECONDS="0")
+        said = self.dev("ci", "style", DEV_TIDY_SECONDS="0")
         self.assertIn("no time was left for node/young.cpp\nclang-tidy: no time was left for node/old.cpp", said)
         self.assertIn("2 LEFT", said)
-        self.assertIn("function 'Wrong'", self.dev("test", "style", code=1))
+        self.assertIn("function 'Wrong'", self.dev("ci", "style", code=1))
 
     def test_moved_files_and_changed_includes_are_not_read(self):
         self.git("mv", "node/old.cpp", "node/moved.cpp")

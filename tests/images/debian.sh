@@ -8,7 +8,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=scripts/dev/common.sh
-for part in common debian; do . "$root/scripts/dev/$part.sh"; done
+for part in common sudo debian; do . "$root/scripts/dev/$part.sh"; done
 
 # inside FOLDER COMMAND...: with mounts and processes that end with it, so that no package leaves any.
 inside() {

@@ -19,3 +19,5 @@ foreach(file IN LISTS tests)
         ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;SHOAL_SIM=$<TARGET_FILE:shoal-sim>;SHOAL_DAY_LATER=$<TARGET_FILE:day_later>;SHOAL_KILL_AT_STEP=$<TARGET_FILE:kill_at_step>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/registry;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 set_tests_properties(process.said_once PROPERTIES LABELS deep)
+# `./dev test` runs these, so they must need neither root nor a package outside the set `test`.
+set_tests_properties(process.cluster process.work PROPERTIES LABELS "process;quick")

@@ -1,4 +1,4 @@
-"""OpenSSH's server on loopback, as `./dev setup test` unpacks it. It never runs as root."""
+"""OpenSSH's server on loopback, as `./dev setup ci` unpacks it. It never runs as root."""
 import os
 import shutil
 import socket

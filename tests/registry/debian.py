@@ -52,7 +52,7 @@ class Registry:
 
     def __init__(self, folder, inside=(), **more):
         if not os.access(PROGRAM, os.X_OK):
-            raise FileNotFoundError(f"{PROGRAM}: unpacked by: ./dev setup test")
+            raise FileNotFoundError(f"{PROGRAM}: unpacked by: ./dev setup ci")
         http_part = {"addr": "127.0.0.1:0", "secret": "of one process", **more.pop("http", {})}
         configuration = os.path.join(folder, f"registry-{time.monotonic_ns()}.yml")
         with open(configuration, "w", encoding="utf-8") as file:

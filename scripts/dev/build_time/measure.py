@@ -72,7 +72,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="./dev bench build", description=__doc__)
     parser.add_argument("presets", nargs="*", default=["dev", "release"], metavar="PRESET")
     parser.add_argument("--commit", default="HEAD")
-    parser.add_argument("--target", default="shoal", help="test_programs is what ./dev check builds")
+    parser.add_argument("--target", default="shoal", help="./dev test builds quick_test_programs")
     parser.add_argument("--jobs", default="1")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="shoal-build-") as directory:
