@@ -46,7 +46,7 @@ build() {
     }
     case $preset in
         release) need build ;;
-        dev | debug) need test ;;
+        dev) need test ;;
         arm64) need arm64 ;;
         *) need ci ;;
     esac

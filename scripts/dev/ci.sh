@@ -25,6 +25,7 @@ ci() {
 run_one_stage() {
     if is_among "$1" "${root_stages[@]}"; then become_root "the stage $1" ci "$1"; fi
     need ci
+    hide_caller_from_tests
     "stage_$1"
 }
 

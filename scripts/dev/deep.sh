@@ -17,6 +17,7 @@ deep() {
             usage "no deep part '$part'; there are: ${deep_parts[*]} ${asked_parts[*]}"
     done
     need ci
+    hide_caller_from_tests
     for part in "$@"; do
         say "== deep: $part"
         began=$SECONDS

@@ -31,6 +31,9 @@ return_files_to_owner() {
     done
 }
 
+# The CLI would read the registry logins and the SSH settings of the user who has called sudo, which no test may do.
+hide_caller_from_tests() { unset SUDO_USER SUDO_HOME; }
+
 have_root() { [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null; }
 
 # announce_sudo WHY COMMAND..

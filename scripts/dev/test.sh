@@ -5,6 +5,7 @@
 test_quickly() {
     local began status=0 results=$root/build/dev/results.xml times
     need test
+    hide_caller_from_tests
     began=$SECONDS times="setup $SECONDS s"
     compile dev quick_test_programs
     times+=", build $((SECONDS - began)) s" began=$SECONDS

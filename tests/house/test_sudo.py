@@ -20,7 +20,7 @@ id -u >>build/built-by""")
         self.command("chown", "-R", f"{NOBODY}:{NOBODY}", self.root)
 
     def sudo(self, *words, user=NOBODY, **more):
-        return self.dev(*words, PATH=self.path, SUDO_UID=str(user), SUDO_GID=str(user), **more)
+        return self.dev(*words, PATH=self.path, SUDO_UID=str(user), SUDO_GID=str(user), SUDO_USER="nobody", **more)
 
     def files_of_root(self):
         return self.command("find", self.root, "-uid", "0", "-printf", "%P\n").split()
@@ -45,7 +45,7 @@ id -u >>build/built-by""")
 
     def test_the_gate_runs_only_the_stages_with_containers_as_root(self):
         self.replace('tidy_summary=/dev/null\n'
-                     'for name in "${ci_stages[@]}"; do eval "stage_$name() { echo $name by \\$UID; }"; done\n'
+                     'for name in "${ci_stages[@]}"; do eval "stage_$name() { echo $name by \\$UID\\${SUDO_USER:-}; }"; done\n'
                      'need() { :; }')
         said = self.sudo("ci").splitlines()
         self.assertEqual([line.split()[0] for line in said if line.endswith(" by 0")], ["ctest", "demo", "deep"])
