@@ -42,7 +42,7 @@ class Stages(Checkout):
 
     def test_an_interrupted_gate_ends_its_background(self):
         self.command("mkfifo", "pipe")
-        self.replace("stage_sim() { { echo begun; sleep infinity; } >pipe; }")
+        self.replace("stage_sim() { sh -c 'echo begun; exec sleep 1000' >pipe; :; }")
         with subprocess.Popen(["./dev", "ci"], cwd=self.tree, env=self.environment, stdin=subprocess.DEVNULL,
                               stdout=subprocess.DEVNULL) as gate, open(f"{self.tree}/pipe", "rb") as pipe:
             self.assertEqual(pipe.readline(), b"begun\n")
