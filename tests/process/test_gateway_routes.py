@@ -68,6 +68,7 @@ class Routes(GatewayTest):
                            {"host": "shard.test", "shard": "header:X-User"})
         services = {"web": web,
                     "next": self.service({"host": "shop.test", "weight": 10, "port": next_port}, replicas=1)}
+        self.first.cli_environment = {}  # A project is up to date only after the whole watch.
         self.up(services)
         self.until(lambda: 15 <= self.tally(200, "shop.test")["next"] <= 25, "the weights of the file count")
 

@@ -30,6 +30,7 @@ class ProtectionSettings(FacesTest):
 
     def test_the_settings_restart_nothing_and_survive_a_rollback(self):
         a, = self.cluster("a")
+        a.cli_environment = {}  # A project is up to date only after the whole watch.
         self.assertIn("shop_data exists only once; for backups", self.up(a))
         epoch = self.job(a, "shop%2Fdb")["slots"][0]["epoch"]
         both = {"standby": True, "backup": True}
@@ -71,6 +72,7 @@ class ProtectionSettings(FacesTest):
 
     def test_a_host_directory_is_excluded_by_the_name_of_its_volume(self):
         a, = self.cluster("a")
+        a.cli_environment = {}  # A project is up to date only after the whole watch.
         for expected in ("empty after a takeover", "up to date"):
             self.assertIn(expected, self.up(a, volume={"standby": True}, volumes=["data:/data", "./logs:/logs"]))
         self.assertEqual(self.job(a, "shop%2Fdb")["standby"], {"copies": 1, "exclude": ["shop.logs"]})
