@@ -2,7 +2,10 @@
 # Configuring, building and formatting.
 
 # locked_cmake PRESET ARGUMENT..: commands that run in parallel must not write one build directory at the same time.
-locked_cmake() { as_owner flock "$root/build/$1.lock" cmake "${@:2}"; }
+# The locale is fixed, because ccache finds nothing that was compiled under another one.
+locked_cmake() {
+    as_owner env -u LC_ALL -u LC_CTYPE -u LC_MESSAGES LANG=C.UTF-8 flock "$root/build/$1.lock" cmake "${@:2}"
+}
 
 # configure PRESET: with the test programs only when what they need is installed. Ninja notices every change but those
 # of this option and of the presets, so CMake runs only after these.

@@ -18,7 +18,7 @@ changed_paths() {
 # Prints the three deep parts that cover the most changed files, and those that tie with the third.
 covering_parts() {
     changed_paths | awk '
-        FILENAME == "-" { if (!/\.md$/) changed[$0]; next }
+        FILENAME == "-" { if (!/README\.md$/) changed[$0]; next }
         !/^#/ {
             part = $1; count = 0
             sub(/^[^ ]+ +/, ""); gsub(/\*/, ".*"); gsub(/ /, "|")
@@ -51,7 +51,7 @@ plan() {
         elif [ -n "$covering" ]; then
             say "$stage run part $part, of those that cover the change: $covering"
         else
-            say "$stage run part $part, in turn, because none covers the change"
+            say "$stage run part $part, in turn${base:+, because none covers the change}"
         fi
     done
 }
@@ -60,11 +60,11 @@ describe_base() {
     local base
     base=$(base_commit) || exit
     if [ -z "$base" ]; then
-        say 'There is no base to compare with, so every stage runs.'
+        say "There is no base to compare with (see DEV_BASE and $landing_file), so every stage runs."
         return
     fi
     say "The base is $(git log -1 --format='%h of %cs' "$base"); commits since: $(git rev-list --count "$base..HEAD")." \
-        'If one of them has landed, record it first: ./dev landed COMMIT'
+        "$([ -n "$DEV_BASE" ] || echo 'If one of them has landed, record it first: ./dev landed COMMIT')"
 }
 
 show_plan() {

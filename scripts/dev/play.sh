@@ -6,11 +6,8 @@ play() {
     # Refused before anything is built or made.
     "$root/scripts/play/play.py" --check "$@"
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev play. Without root: scripts/three-nodes up'
-    if [ -z "${SHOAL:-}" ]; then
-        need run >&2
-        compile dev shoal >&2
-    fi
-    mkdir -p "$kept"  # before root does, and has it
+    need run >&2
+    [ -n "${SHOAL:-}" ] || compile dev shoal >&2
     # Where `shoal up` looks for the files people name.
     cd "${OLDPWD:-$root}" || die "cannot go back to $OLDPWD"
     # In place of this shell, so that whoever ends this process ends the nodes.

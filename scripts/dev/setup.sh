@@ -126,7 +126,8 @@ install_available() {
 }
 
 setup() {
-    local wanted=$1 missing
+    local wanted=${1:-build} missing
+    [ $# -le 1 ] || usage 'setup takes one set'
     packages_of "$wanted" >/dev/null
     is_supported || warn_of_distribution "$wanted"
     if ! has_apt; then
@@ -135,7 +136,7 @@ setup() {
     fi
     missing=$(missing_of "$wanted")
     if [ -z "$missing" ]; then
-        say "setup $wanted: nothing is missing"
+        say "setup $wanted: no package is missing"
     else
         say "setup $wanted installs:"
         # shellcheck disable=SC2001

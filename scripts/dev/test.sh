@@ -26,7 +26,7 @@ check() {
     fi
     need test
     compile dev "$1_tests"
-    run_tests dev unit -R "^$1\.unit$"
+    run_tests dev unit -R "^$1\.unit$" || die "the unit tests of $1 have failed"
     say "check: all good after $SECONDS s"
 }
 

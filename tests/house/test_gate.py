@@ -156,7 +156,7 @@ class Setup(Checkout):
 
     def test_another_distribution_gets_a_warning_and_the_list(self):
         said = self.setup('ID=ubuntu\nVERSION_ID="26.04"\n')
-        for words in ("warning: this is ubuntu 26.04", "librocksdb-dev", "nothing is missing"):
+        for words in ("warning: this is ubuntu 26.04", "librocksdb-dev", "no package is missing"):
             self.assertIn(words, said)
 
     def without_apt(self, *wanted):
