@@ -58,8 +58,9 @@ function(shoal_precompile target)
     target_compile_options(${target} PRIVATE -fpch-preprocess)
     # After a change of a comment, ccache's preprocessor mode would return the old precompiled header,
     # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
+    # cached_compile.sh uses that mode for the header alone, because it finds no unit of another clone.
     if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
         set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
-            "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${CMAKE_CXX_COMPILER_LAUNCHER}")
+            "env;SHOAL_OWN_HEADERS=1;${CMAKE_CXX_COMPILER_LAUNCHER}")
     endif()
 endfunction()

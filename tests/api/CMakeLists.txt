@@ -1,5 +1,1 @@
-shoal_tests(api EXTERN json DEPENDS shoal::api)
-if(TARGET api_tests)
-    # job_json_test holds the tables of docs/reference/api.md against the program's.
-    target_compile_definitions(api_tests PRIVATE SHOAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-endif()
+shoal_tests(api EXTERN json DEPENDS shoal::api source_tree)

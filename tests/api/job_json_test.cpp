@@ -4,6 +4,7 @@
 #include "node/api/content.h"
 #include "node/job/members.h"
 #include "tests/support/arbitrary.h"
+#include "tests/support/source_tree.h"
 
 #include <gmock/gmock.h>
 
@@ -274,7 +275,7 @@ std::string cell_of() {
 }
 
 TEST(Manual, HasTheMembersOfAJob) {
-    std::ifstream file{std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/api.md"};
+    std::ifstream file{shoal::tests::source_tree() / "docs/reference/api.md"};
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
     for (const auto& cell : {cell_of<job::Spec>(),           cell_of<job::ProcessWish>(),
                              cell_of<job::Mount>(),          cell_of<job::File>(),

@@ -1,6 +1,7 @@
 // The JSON, the shapes and the page's types that follow from the tables of the responses.
 #include "node/api/responses/jobs.h"
 #include "node/api/responses/nodes.h"
+#include "tests/support/source_tree.h"
 
 #include <gtest/gtest.h>
 
@@ -65,7 +66,7 @@ std::string typescript_interface(const std::string& name, const std::string& sha
 }
 
 TEST(Responses, HaveCurrentTypesInThePage) {
-    const std::string path = SHOAL_SOURCE_DIR "/ui/src/core/responses.gen.ts";
+    const std::string path = shoal::tests::source_tree() / "ui/src/core/responses.gen.ts";
     std::string wanted =
         "// Generated from node/api/responses/tables.cpp; see node/api/README.md.\n";
     for (const auto& [name, shape] : response_shapes()) {

@@ -1,9 +1,7 @@
-shoal_tests(cli EXTERN json RECURSE UNITS "(deploy|data|images)/" ".*" DEPENDS shoal::cli)
+shoal_tests(cli EXTERN json RECURSE UNITS "(deploy|data|images)/" ".*" DEPENDS shoal::cli source_tree)
 if(TARGET cli_tests)
     # A program of their own would cost more to compile than these tests.
     target_sources(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/tests/os/process_test.cpp)
-    # compose_test reads the files of tests/fixtures/compose.
-    target_compile_definitions(cli_tests PRIVATE SHOAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
     set(os_tests Descriptor.*:MemoryFile.*:Process.*)
     add_test(NAME os.unit COMMAND cli_tests --gtest_brief=1 --gtest_filter=${os_tests})
     set_tests_properties(os.unit PROPERTIES LABELS unit TIMEOUT 900)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/compose/project.h"
+#include "tests/support/source_tree.h"
 
 #include <gtest/gtest.h>
 
@@ -75,7 +76,7 @@ struct Fixture {
 };
 
 inline std::filesystem::path fixtures_folder() {
-    return std::filesystem::path{SHOAL_SOURCE_DIR} / "tests/fixtures/compose";
+    return shoal::tests::source_tree() / "tests/fixtures/compose";
 }
 
 inline std::vector<Fixture> fixtures() {

@@ -6,6 +6,7 @@
 #include "node/compose/yaml/yaml.h"
 #include "tests/compose/files.h"
 #include "tests/support/seeds.h"
+#include "tests/support/source_tree.h"
 
 #include <gmock/gmock.h>
 
@@ -365,7 +366,7 @@ void replace_between(std::string& text, const std::string& name, const std::stri
 }
 
 TEST(Document, HasTheTablesOfThisCode) {
-    const auto path = std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/compose.md";
+    const auto path = shoal::tests::source_tree() / "docs/reference/compose.md";
     auto text = read_whole(path);
     replace_between(text, "files", table_of_files());
     replace_between(text, "keys", table_of_other_keys());
