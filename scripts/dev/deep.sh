@@ -37,14 +37,18 @@ deep_daemon1() { daemon_half 1; }
 deep_daemon2() { daemon_half 2; }
 
 # released_tests VERSION: the process tests of that release against today's programs. released_files selects some.
-released_tests() {
-    local built=$root/build/release
+released_tests() (
+    built=$root/build/release
     compile release shoal shoal-sim >&2
+    # Some of them run the agent in a user namespace, where root cannot reach a clone in a private home directory.
+    copy=$(mktemp -d)
+    trap 'rm -r "$copy"' EXIT
+    cp "$built/cli/shoal" "$copy"
     # shellcheck disable=SC2086  # a list of names
-    SHOAL=$built/cli/shoal SHOAL_SIM=$built/chaos/shoal-sim SHOAL_DAY_LATER=$built/tests/process/libday_later.so \
+    SHOAL=$copy/shoal SHOAL_SIM=$built/chaos/shoal-sim SHOAL_DAY_LATER=$built/tests/process/libday_later.so \
         SHOAL_KILL_AT_STEP=$built/tests/process/libkill_at_step.so \
-        python3 -B scripts/dev/released/run.py --jobs $((2 * $(jobs_count))) "$1" ${released_files:-}
-}
+        python3 -B scripts/dev/released/run.py --jobs $((3 * $(jobs_count))) "$1" ${released_files:-}
+)
 
 deep_released1() { released_tests 0.1.0; }
 deep_released2() { released_tests 0.2.0; }

@@ -23,6 +23,9 @@ SHOAL = os.environ["SHOAL"]
 AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
 GATEWAY_PROGRAMS = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal/gateway")
 DEADLINE = float(os.environ.get("SHOAL_TEST_DEADLINE", "60"))
+# Only an ordinary user needs a user namespace. Inside of one, root could not reach a clone in a private home directory.
+UNSHARE = ["unshare"] + (["--user", "--map-root-user"] if os.geteuid() else [])
+NSENTER = ["nsenter"] + (["--user", "--preserve-credentials"] if os.geteuid() else [])
 # `up` and `run` watch healthy replicas for five seconds. Tests of other subjects shorten that with this environment
 # of the CLI, and with these settings of a service.
 BRIEF_WATCH = {"SHOAL_TEST_STEADY_MS": "500"}

@@ -5,16 +5,15 @@ from pathlib import Path
 
 import releases
 from backup_case import BackupTest
-from harness import AGENT, main, until
+from harness import AGENT, NSENTER, UNSHARE, main, until
 
 
 class BackupFaults(BackupTest):
     def in_namespace(self, node, *words):
-        subprocess.run(["nsenter", "--preserve-credentials", "--user", "--mount", f"--target={node.process.pid}",
-                        *words], check=True)
+        subprocess.run([*NSENTER, "--mount", f"--target={node.process.pid}", *words], check=True)
 
     def test_a_mount_or_a_small_disk_fails_the_backup_and_leaves_no_copy(self):
-        a, = self.joined(self.node("a", inside=["unshare", "--user", "--map-root-user", "--mount"]))
+        a, = self.joined(self.node("a", inside=[*UNSHARE, "--mount"]))
         self.init(a, self.target)
         self.run_job(a, "web", ["files"], {"from": "running"})
         photos = self.path(a, "files") / "photos"

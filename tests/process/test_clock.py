@@ -2,14 +2,14 @@
 import os
 import pathlib
 
-from harness import ProcessTest, main, until
+from harness import UNSHARE, ProcessTest, main, until
 
 YEAR = 365 * 24 * 3600
 
 
 def elsewhen(seconds):
     """A time namespace: the agent's monotonic clock is that far ahead."""
-    return ["unshare", "--user", "--map-root-user", "--time", "--monotonic", str(seconds)]
+    return [*UNSHARE, "--time", "--monotonic", str(seconds)]
 
 
 class Clock(ProcessTest):

@@ -5,18 +5,16 @@ import subprocess
 from pathlib import Path
 
 from faces import FacesTest
-from harness import free_port, main, until
+from harness import NSENTER, UNSHARE, free_port, main, until
 from webhook_receiver import Receiver
 
-UNSHARE = ["unshare", "--user", "--map-root-user"]
 NETWORK = """ip link set lo up && ip link add lan type veth peer name wan && ip link set lan up &&
     ip link set wan up && for one in $0; do ip address add $one/32 dev lan; done && exec "$@" """
 OLD, NEW, FLOATING, PUBLIC = "192.0.2.1", "192.0.2.2", "192.0.2.3", "198.51.100.1"
 
 
 def on_host(node, namespace, *words):
-    subprocess.run(["nsenter", "--preserve-credentials", "--user", namespace, f"--target={node.process.pid}", *words],
-                   check=True)
+    subprocess.run([*NSENTER, namespace, f"--target={node.process.pid}", *words], check=True)
 
 
 def status(node):
