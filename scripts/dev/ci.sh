@@ -6,6 +6,8 @@ ci_stages=(style release sanitized sim mutants package ctest fuzz demo deep)
 # These only compute. They run in the background, in the processor time that `ctest` leaves while its tests wait.
 background_stages=(sanitized sim mutants package)
 root_stages=(ctest demo deep)
+# Linux may divide the processors among sessions first, so the priority must be lowered for a session too.
+at_idle_priority=(setsid sh -c 'echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 "$@"' sh)
 # This limit only ends a stage that hangs: the longest needs about an hour on two slow cores with an empty cache.
 stage_seconds_max=${DEV_STAGE_SECONDS:-14400}
 
@@ -58,10 +60,9 @@ run_gate() {
     die "stage '$failed' failed; to rerun: ./dev ci $failed"
 }
 
-# Sets `background` to their process, which gets a processor only when no other process wants it.
+# Sets `background` to their process.
 start_background_stages() {
     (
-        chrt --idle --pid 0 "$BASHPID"
         while read -r stage action remark; do
             ! is_among "$stage" "${background_stages[@]}" ||
                 record_stage "$stage" "$action" "$remark" </dev/null >>"$rows/background.log" 2>&1
@@ -114,18 +115,19 @@ summary_row() { printf '%-9s %7s%s\n' "$1" "$2" "${3:+  $3}"; }
 
 # run_stage STAGE: if a time limit ends the stage, `limit_reached` says which.
 run_stage() {
-    local seconds=$stage_seconds_max began=$SECONDS foreground=() user=()
+    local seconds=$stage_seconds_max began=$SECONDS foreground=() prefix=()
     local limit="the limit of $seconds s for one stage (DEV_STAGE_SECONDS)"
     if [ -n "${DEV_TOTAL_SECONDS:-}" ] && [ $((DEV_TOTAL_SECONDS - began)) -lt "$seconds" ]; then
         seconds=$((DEV_TOTAL_SECONDS - began))
         limit="the limit of $DEV_TOTAL_SECONDS s for all stages (DEV_TOTAL_SECONDS)"
     fi
     [ ! -t 0 ] || foreground=(--foreground)
-    is_among "$1" "${root_stages[@]}" || user=(as_owner)
+    is_among "$1" "${root_stages[@]}" || prefix=(as_owner)
+    ! is_among "$1" "${background_stages[@]}" || prefix+=("${at_idle_priority[@]}")
     limit_reached=''
     printf '\n== %s\n' "$1"
     if [ "$seconds" -gt 0 ]; then
-        "${user[@]}" timeout "${foreground[@]}" --kill-after=60 "$seconds" "$root/dev" ci "$1" && return
+        "${prefix[@]}" timeout "${foreground[@]}" --kill-after=60 "$seconds" "$root/dev" ci "$1" && return
         [ $((SECONDS - began)) -ge "$seconds" ] || return 1
     fi
     limit_reached="ended by $limit"

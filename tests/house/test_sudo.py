@@ -45,7 +45,8 @@ id -u >>build/built-by""")
 
     def test_the_gate_runs_only_the_stages_with_containers_as_root(self):
         self.replace('tidy_summary=/dev/null\n'
-                     'for name in "${ci_stages[@]}"; do eval "stage_$name() { echo $name by \\$UID\\${SUDO_USER:-}; }"; done\n'
+                     'for name in "${ci_stages[@]}"; do\n'
+                     '    eval "stage_$name() { echo $name by \\$UID\\${SUDO_USER:-}; }"; done\n'
                      'need() { :; }')
         said = self.sudo("ci").splitlines()
         self.assertEqual([line.split()[0] for line in said if line.endswith(" by 0")], ["ctest", "demo", "deep"])
