@@ -50,12 +50,12 @@ TEST_F(ProcessTest, HasTheLimitsAndSwitchesItAskedFor) {
     agent_starts();
     const auto text = says_all(
         "grep -E 'CapEff|CapBnd' /proc/self/status; cat /proc/sys/kernel/shmmni; "
-        "grep -E 'open files|core file' /proc/self/limits; cat /proc/self/oom_score_adj; "
+        "grep -E 'open files|file locks' /proc/self/limits; cat /proc/self/oom_score_adj; "
         "cat /sys/fs/cgroup/pids/pids.max /sys/fs/cgroup/pids.max 2>/dev/null; true",
         {.cap_add = {"IPC_LOCK"},
          .cap_drop = {"ALL"},
          .sysctls = {{"kernel.shmmni", "123"}},
-         .ulimits = {{"core", {1000, 2000}}, {"nofile", {77, 88}}},
+         .ulimits = {{"locks", {1000, 2000}}, {"nofile", {77, 88}}},
          .pids_limit = 33,
          .oom_score_adj = 321});
     for (const auto* line : {"CapBnd:\t0000000000004000\n", "CapEff:\t0000000000004000\n",
@@ -63,7 +63,7 @@ TEST_F(ProcessTest, HasTheLimitsAndSwitchesItAskedFor) {
         EXPECT_THAT(text, HasSubstr(line));
     }
     EXPECT_THAT(text, ::testing::ContainsRegex("Max open files +77 +88"));
-    EXPECT_THAT(text, ::testing::ContainsRegex("Max core file size +1000 +2000"));
+    EXPECT_THAT(text, ::testing::ContainsRegex("Max file locks +1000 +2000"));
 }
 
 TEST_F(ProcessTest, MayDoWhatItIsAllowedAndNoMore) {
