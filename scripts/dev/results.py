@@ -8,7 +8,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 KINDS = ("unit tests", "house tests", "simulator seeds", "process tests")
-RECORDED_SECONDS_MIN = 10
+RECORDED_SECONDS_MIN = 30
 FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] ([\w/]+\.[\w/]+)|(?:FAIL|ERROR): (\w+ \(.*?\))|(seed \d+): VIOLATED)",
                          re.MULTILINE)
 

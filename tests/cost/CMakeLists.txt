@@ -9,8 +9,9 @@ add_executable(one_change one_change.cpp)
 target_link_libraries(one_change PRIVATE shoal::host shoal::network)
 add_dependencies(test_programs idle_minute one_change)
 add_test(NAME cost.counts COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_counts.py)
-set_tests_properties(cost.counts PROPERTIES LABELS cost TIMEOUT 900
-    ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;SHOAL_IDLE_MINUTE=$<TARGET_FILE:idle_minute>;SHOAL_ONE_CHANGE=$<TARGET_FILE:one_change>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process;PYTHONDONTWRITEBYTECODE=1")
+# Unlike most tests, it computes all the time.
+set_tests_properties(cost.counts PROPERTIES LABELS cost TIMEOUT 2400 PROCESSORS 2
+    ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;SHOAL_IDLE_MINUTE=$<TARGET_FILE:idle_minute>;SHOAL_ONE_CHANGE=$<TARGET_FILE:one_change>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process;SHOAL_TEST_DEADLINE=300;PYTHONDONTWRITEBYTECODE=1")
 
 # It reads the statistics of the allocator, which a sanitizer replaces.
 add_dependencies(test_programs shoal-year)
