@@ -43,6 +43,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "registering",
     "unregistered",
     "lingering",
+    "takeover-pending",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

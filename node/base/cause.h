@@ -40,14 +40,15 @@ enum class Cause : std::uint8_t {
     Probation = 29,         // a new replica has crashed, and has not run for long enough since
     DeadlineExceeded = 30,  // of a release
     Aborted = 31,
-    OlderNode = 32,     // a member is too old for the request
-    Registering = 33,   // the replica has yet to register what its predecessor has registered
-    Unregistered = 34,  // it has not done so in time
-    Lingering = 35,     // a replaced replica runs on for callers that still list it
+    OlderNode = 32,        // a member is too old for the request
+    Registering = 33,      // the replica has yet to register what its predecessor has registered
+    Unregistered = 34,     // it has not done so in time
+    Lingering = 35,        // a replaced replica runs on for callers that still list it
+    TakeoverPending = 36,  // the replica's volumes are absent, and a standby takes over by itself
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::Lingering;
+    return cause <= Cause::TakeoverPending;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

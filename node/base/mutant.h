@@ -183,6 +183,10 @@ enum class Mutant : std::uint8_t {
     TakeOverInMinority,    // a standby takes over without seeing most members
     IgnoreMaxLoss,         // a copy of any age takes over automatically
     AgeByWallClock,        // the age of a copy is measured with the wall clock
+    CountDeafTime,         // a standby that was cut off takes its holder for dead since then
+    TakeOverInReboot,      // a standby does not wait for a holder that has shut down cleanly
+    KeepLostHooks,         // a hook stays complete although a takeover has lost its writes
+    StopDependencies,      // a drain or a release stops the dependencies of a running job
     StartEmptyBesideCopy,  // an empty volume is created although a copy is known
     ForgetInstallation,    // an agent that restarts takes an interrupted installation for complete
     LateTransferWins,      // a move that completes late undoes a takeover

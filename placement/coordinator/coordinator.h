@@ -177,6 +177,7 @@ private:
         std::map<std::uint32_t, std::string> staying{};  // slots, and why they stay as they are
         bool waits = false;                              // for other jobs
         std::uint32_t placed_slots = 0;                  // see ordered_start.h
+        Instant held_for_runs = kNever;  // since when running dependents have delayed an update
         Rank rank{};
         std::optional<Rest> rest{};
         Request status_request = 0;
@@ -221,6 +222,7 @@ private:
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
     void tell_waiting(const std::string& name, const job::Spec& spec, Job& job, Effects& out);
     void hold_back_for_partners(Survey& survey) const;
+    void hold_back_for_runs(Survey& survey) const;
     void line_up(Instant now);
     bool waits_for_turn(Instant now, const SlotId& slot, const NodeId& lost, Job& job,
                         Instant& again) const;

@@ -113,6 +113,8 @@ public:
     [[nodiscard]] Token next_token() { return ++last_token_; }
 
     [[nodiscard]] bool may_be_mounted(const VolumeId& id) const;
+    // True if a container with the volume has outlived the previous agent, and still runs.
+    [[nodiscard]] bool is_mounted_since_start(const VolumeId& id) const;
     void record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record, Effects& out);
 
     void set_wall(WallTime wall) { wall_ = wall; }
@@ -172,6 +174,7 @@ private:
         Instant times_out = kNever;   // an attempt of a batch is stopped then
         WallTime since{};
         WallTime started{};  // see Claim
+        std::vector<DataStamp> data{};
         ReloadStatus reload{};
         ReplicaMonitor monitor{};
         bool waits_for_stop = false;   // see Claim
@@ -217,6 +220,7 @@ private:
     void release(Instant now, const ContainerId& id, Effects& out);
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
+    void wait_to_start(Instant now, const ContainerId& id, std::string reason, Effects& out);
     void move_displaced_ports(Effects& out);
     void take_volumes(const Promise& promise, Batch& rows);
     void use_volumes(const ContainerId& id, Effects& out);

@@ -141,6 +141,17 @@ auto fields(Is<SelfRegistration> auto& v) {
     return std::tie(v.names, v.linger_ms);
 }
 
+// The data of a volume on which a pre_start hook has run (rules/hook_data.h).
+struct DataStamp {
+    VolumeId volume{};
+    WallTime since{};  // see VolumeRecord
+    friend bool operator==(const DataStamp&, const DataStamp&) = default;
+};
+
+auto fields(Is<DataStamp> auto& v) {
+    return std::tie(v.volume, v.since);
+}
+
 struct Claim {
     static constexpr std::size_t kReleasedFields = 27;  // see fields_in_use()
     SlotId slot{};
@@ -174,6 +185,7 @@ struct Claim {
     StatusCode stumbled_code{};
     WallTime started{};  // when the runtime was last asked to start it; 0 from an older node
     SelfRegistration registered{};
+    std::vector<DataStamp> data{};
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -183,7 +195,7 @@ auto fields(Is<Claim> auto& v) {
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
                     v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.canary,
                     v.reload_shape, v.reload, v.run, v.detail_code, v.stumbled_code, v.started,
-                    v.registered);
+                    v.registered, v.data);
 }
 
 [[nodiscard]] inline StatusText status_of(const Claim& claim) {

@@ -89,6 +89,7 @@ enum class CopyState : std::uint8_t {
 
 // A copy of a whole group, which no replica mounts.
 struct CopyRecord {
+    static constexpr std::size_t kReleasedFields = 15;  // see fields_in_use()
     CopyId id = 0;
     CopyState state = CopyState::Standby;
     std::vector<GroupVolume> volumes{};
@@ -104,13 +105,14 @@ struct CopyRecord {
     bool linked = false;  // it has links to host directories, which no round may overwrite
     std::string takeover_obstacle{};         // why it does not take over from a lost holder
     std::optional<GroupRecord> successor{};  // Installing after a move: the group's next record
+    bool damaged = false;  // It has failed its last verification, and no round has repaired it.
     friend bool operator==(const CopyRecord&, const CopyRecord&) = default;
 };
 
 auto fields(Is<CopyRecord> auto& v) {
     return std::tie(v.id, v.state, v.volumes, v.history, v.holder, v.round, v.attempt, v.error,
                     v.as_of, v.pause_ms, v.took_ms, v.size, v.linked, v.takeover_obstacle,
-                    v.successor);
+                    v.successor, v.damaged);
 }
 
 // The reserved secret with the backup target. Its project is the ID of the target, because

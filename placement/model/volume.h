@@ -8,12 +8,14 @@
 #include "node/base/time.h"
 #include "placement/model/job_words.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -24,14 +26,16 @@ inline constexpr std::uint64_t kVersionMax = std::uint64_t{1} << 62U;
 
 // What a host finds in the place of a volume.
 struct DirectoryState {
+    static constexpr std::size_t kReleasedFields = 3;  // see fields_in_use()
     std::uint64_t fingerprint = 0;  // of its inode and its birth time; 0 if it is missing
     bool has_content = false;
     bool is_in_memory = false;  // A reboot empties its file system.
+    std::string mount_point{};  // of that file system; empty if it is unknown
     friend bool operator==(const DirectoryState&, const DirectoryState&) = default;
 };
 
 auto fields(Is<DirectoryState> auto& v) {
-    return std::tie(v.fingerprint, v.has_content, v.is_in_memory);
+    return std::tie(v.fingerprint, v.has_content, v.is_in_memory, v.mount_point);
 }
 
 // How the directory compares with the recorded one (rules/volume_identity.h).
@@ -50,13 +54,28 @@ enum class VolumeCondition : std::uint8_t {
     return VolumeCondition::Changed;
 }
 
+// Earlier data of a volume, which a standby's copy of it has replaced.
+struct Ancestor {
+    WallTime since{};        // see VolumeRecord
+    WallTime copied{};       // The copy lacked the writes after this time.
+    bool automatic = false;  // No user asked for the takeover.
+    friend bool operator==(const Ancestor&, const Ancestor&) = default;
+};
+
+auto fields(Is<Ancestor> auto& v) {
+    return std::tie(v.since, v.copied, v.automatic);
+}
+
+inline constexpr std::size_t kAncestorsMax = 8;
+
 // A node's statement that it holds a volume, in its origin log and in its ledger under
 // "volume/<name>/<index>". Only the node that has the directory writes it.
 struct VolumeRecord {
-    std::uint64_t version = 1;  // above all others known when it was made
-    bool used = false;          // something has run with it: there may be data in it
-    WallTime since{};           // identifies the data: only a move preserves it
-    std::string job{};          // deleted with this job; empty: stays until a person removes it
+    static constexpr std::size_t kReleasedFields = 12;  // see fields_in_use()
+    std::uint64_t version = 1;                          // above all others known when it was made
+    bool used = false;   // something has run with it: there may be data in it
+    WallTime since{};    // identifies the data: only a move preserves it
+    std::string job{};   // deleted with this job; empty: stays until a person removes it
     std::string path{};  // a folder of the host that counts for the volume; empty: one of shoal's
     WallTime expires{};  // if only jobs with a time to live have mounted it; 0: never
     // For each job, the generation of an unproven template that has used the volume.
@@ -68,12 +87,15 @@ struct VolumeRecord {
     DirectoryState directory{};
     VolumeCondition condition = VolumeCondition::Sound;
     bool rewound = false;  // The node's database has gone back in time, and perhaps the data too.
+    // The last takeovers that have led to this data, the oldest first. Any other replacement of the
+    // data clears the list.
+    std::vector<Ancestor> ancestors{};
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
     return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by, v.promoted,
-                    v.owner, v.directory, v.condition, v.rewound);
+                    v.owner, v.directory, v.condition, v.rewound, v.ancestors);
 }
 
 struct GroupVolume {

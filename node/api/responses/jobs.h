@@ -32,6 +32,7 @@ struct JobSummary {
     std::string mode{};
     std::vector<std::string> ports{};
     nlohmann::ordered_json hooks{};
+    std::string hook_data{};  // of a completed pre_start job: "uncopied", "outdated" or empty
     std::string state{};
     std::uint64_t replicas = 0;
     std::uint64_t healthy = 0;

@@ -154,8 +154,8 @@ static Table table_of(RequestedRun& v) {
 
 static Table table_of(JobSummary& v) {
     return table("JobSummary", ROW(name).as("job"), ROW(image), ROW(mode), ROW(ports),
-                 ROW(hooks).optional(), ROW(state).optional(), ROW(replicas), ROW(healthy),
-                 ROW(generation), ROW(conflict), ROW(expires).if_set(),
+                 ROW(hooks).optional(), ROW(hook_data).if_set(), ROW(state).optional(),
+                 ROW(replicas), ROW(healthy), ROW(generation), ROW(conflict), ROW(expires).if_set(),
                  ROW(expired).when(!v.expires.empty()), ROW(trigger).if_set(),
                  ROW(suspended).when(!v.trigger.empty()), ROW(next_run).if_set(), ROW(last_run),
                  ROW(requested_run));
