@@ -11,6 +11,7 @@
 #include "placement/copies/copy_machine.h"
 #include "placement/model/state_backup.h"
 #include "placement/rules/copy_groups.h"
+#include "placement/rules/hook_data.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -34,6 +35,16 @@ void note_publishers(View& view, const GatewayPorts& gateway) {
 void forget_deleted_release(View& view, const std::string& name) {
     if (view.project_release(name) == nullptr && !view.notes.contains(name))
         view.releases.erase(name);
+}
+
+// Returns the hooks that have to run again, of the jobs whose names begin with `prefix`.
+std::vector<std::string> reopen_hooks(View& view, const std::string& prefix) {
+    std::vector<std::string> out;
+    for (auto at = view.jobs.lower_bound(prefix);
+         at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
+        if (forget_lost_results(view, at->first)) out.push_back(at->first);
+    }
+    return out;
 }
 
 }  // namespace
@@ -235,6 +246,11 @@ void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
         }
     }
     view_.see(changed);
+    if (changed.spec && changed.spec->hooks.revision != 0) {
+        for (const auto& hook : reopen_hooks(view_, changed.job)) {
+            coordinator_.wake(hook);
+        }
+    }
     executor_.job_changed(now, changed.job, out);
     copies_->job_changed(now, changed.job);
     coordinator_.wake(changed.job);
@@ -246,6 +262,7 @@ void Placement::on(Instant now, const ClaimsSeen& seen, Effects& out) {
     for (const ClaimSeen& one : seen.claims) {
         coordinator_.claim_changed(now, one);
         view_.see(one);
+        if (one.claim && !(*one.claim)->data.empty()) forget_lost_results(view_, one.slot.job);
         slots.insert(one.slot);
     }
     for (const ClaimSeen& one : seen.claims) {
@@ -264,6 +281,11 @@ void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
     if (seen.node == view_.self) changes_.volumes.insert(seen.volume);
     executor_.volume_moved(now, seen.volume, out);
     copies_->volume_changed(now, seen.volume);
+    if (seen.record && !seen.record->ancestors.empty()) {
+        for (const auto& hook : reopen_hooks(view_, {})) {
+            coordinator_.wake(hook);
+        }
+    }
     const auto users = view_.users.find(seen.volume.name);
     if (users == view_.users.end()) return;
     for (const auto& name : users->second) {

@@ -67,8 +67,9 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"volume-moves", run_volume_level<VolumeFaults::Moves>, 16},
         {"volume-conflicts", run_volume_level<VolumeFaults::Takeovers>, 16},
         {"volume-disks", run_volume_level<VolumeFaults::Disks>, 16},
-        {"volume-takeovers", run_volume_takeovers, 44},
+        {"volume-takeovers", run_volume_takeovers, 52},
         {"volume-identity", run_volume_identity, 20},
+        {"volume-dependents", run_volume_dependents, 8},
     };
     return kAll;
 }

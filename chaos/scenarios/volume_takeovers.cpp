@@ -77,6 +77,33 @@ public:
         cluster().run_for(seconds{60});
     }
 
+    // The holder keeps writing, and fails just before the standby's link returns.
+    void standby_is_cut_off() {
+        jobs().standby.max_loss_ms = 20'000;
+        jobs().standby.unwitnessed = true;
+        prepare();
+        isolate(standby_);
+        hosts().conditions().without_gateway = standby_;
+        cluster().run_for(seconds{40});
+        cluster().kill_host(first_);
+        hosts().conditions().without_gateway.reset();
+        cluster().network().heal();
+        cluster().run_for(seconds{60});
+    }
+
+    void holder_reboots() {
+        jobs().standby.unwitnessed = true;
+        prepare();
+        hosts().conditions().rounds_fail = true;
+        cluster().feed(first_, agent::PrepareShutdown{10'000});
+        cluster().run_for(seconds{12});
+        cluster().feed(first_, agent::Restarting{});
+        cluster().run_for(milliseconds{150});
+        cluster().kill_host(first_);
+        cluster().run_for(seconds{590});
+        if (random().below(2) == 0) expect_takeover();
+    }
+
     void first_round_is_incomplete() {
         hosts().conditions().rounds_fail = true;
         deploy();
@@ -362,6 +389,10 @@ std::optional<Violation> run_volume_takeovers(const ScenarioOptions& options) {
         {&TakeoverRun::holder_leaves},
         {&TakeoverRun::former_holder_is_released, 2},
         {&TakeoverRun::holder_hangs},
+        {&TakeoverRun::standby_is_cut_off, 2},
+        {&TakeoverRun::standby_is_cut_off},
+        {&TakeoverRun::holder_reboots, 2},
+        {&TakeoverRun::holder_reboots},
     });
     const auto& story = kStories.at(options.seed % kStories.size());
     return TakeoverRun{story.nodes, options}.run(story);

@@ -7,6 +7,7 @@
 #include "cli/deploy/up_summary.h"
 #include "cli/gateway/deployed_routes.h"
 #include "cli/gateway/route_wait.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/release.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
@@ -26,8 +27,10 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
     }
     if (context.talkative()) context.world.err << done.text << std::flush;
     auto settled = wait_until_settled(context, done.awaited, Ending::Project, done.rollout);
-    if (settled && *settled == Exit::Ok)
+    if (settled && *settled == Exit::Ok) {
+        wait_for_standbys(context, done.names);
         settled = wait_for_routes(context, routed_jobs(file.project, done.names));
+    }
     if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {
         tell_where_it_is(context, file, arguments.words, done.names);
     }

@@ -6,6 +6,7 @@
 #include "cli/text/text.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <ostream>
@@ -13,6 +14,9 @@
 
 namespace shoal::cli {
 namespace {
+
+constexpr std::chrono::milliseconds kStandbyWait{30'000};
+constexpr std::chrono::milliseconds kStandbyPoll{200};
 
 std::uint64_t hook_revision(const Json& job) {
     return count_at(member(job, "hooks"), "revision");
@@ -24,8 +28,8 @@ bool must_run_hooks(const std::vector<Step*>& group) {
     return stored == 0 || std::ranges::any_of(group, [&](const Step* step) {
                const bool has_failed = !service_of_hook(step->there).empty() &&
                                        api::any_in_state(step->there.slots, {"failed"});
-               return has_failed || hook_revision(step->there.json) != stored ||
-                      changes_containers(*step);
+               return has_failed || step->there.hook_data == "outdated" ||
+                      hook_revision(step->there.json) != stored || changes_containers(*step);
            });
 }
 
@@ -110,6 +114,22 @@ void keep_running_hooks(Context& context, std::vector<Step>& steps) {
         warn(context, "a removed hook is left to finish; to end it: shoal rm " + step.name);
         return true;
     });
+}
+
+void wait_for_standbys(Context& context, const std::vector<std::string>& jobs) {
+    const auto deadline = context.world.now() + kStandbyWait;
+    for (const auto& name : jobs) {
+        if (std::ranges::count(name, '/') < 2) continue;  // It is no hook job.
+        for (;;) {
+            const auto job = fetch_job(context.client, name, "check the standbys");
+            if (!job || job->hook_data != "uncopied") break;
+            if (context.world.now() < deadline && context.world.pause(kStandbyPoll)) continue;
+            warn(context,
+                 "a standby still lacks the writes of " + printable(name) +
+                     ", so the hook would run again after a takeover; see 'shoal volume ls'");
+            break;
+        }
+    }
 }
 
 void skip_waiting_verify_jobs(std::vector<Job>& jobs) {

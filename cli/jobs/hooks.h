@@ -19,11 +19,15 @@ namespace shoal::cli {
 [[nodiscard]] Json with_stored_revision(Json wanted, const std::vector<Job>& existing);
 
 // Gives a new revision to each service whose hooks must run, and to its hook jobs. They run when
-// the containers of the service or of a hook change, and after a hook has failed.
+// the containers of the service or of a hook change, after a hook has failed, and after
+// its data was replaced.
 void plan_hook_runs(std::vector<Step>& steps, WallTime now);
 
 // Leaves the removal of a running pre_start job to a later `up`, with a warning.
 void keep_running_hooks(Context& context, std::vector<Step>& steps);
+
+// Waits a short time until the standbys have the writes of the hooks among these jobs, or warns.
+void wait_for_standbys(Context& context, const std::vector<std::string>& jobs);
 
 // Removes the replicas from each verify job that has not started while its service awaits a
 // verdict. The verdict includes its result, and a release that is held never starts it.

@@ -14,6 +14,11 @@ bool cannot_get_volumes(const api::Pending& pending) {
     return pending.sentence.code.cause == Cause::VolumeUnavailable;
 }
 
+// No node bids for such a replica until its volumes have arrived.
+bool awaits_takeover(const api::Pending& pending) {
+    return pending.sentence.code.cause == Cause::TakeoverPending;
+}
+
 }  // namespace
 
 void Reasons::ask(const std::vector<Job>& jobs) {
@@ -48,6 +53,7 @@ bool Reasons::nobody_bids() const {
     return std::ranges::any_of(known_, [](const auto& entry) {
         if (!entry.second.remark.empty()) return false;  // All its slots have a node.
         if (std::ranges::any_of(entry.second.pending, cannot_get_volumes)) return true;
+        if (std::ranges::any_of(entry.second.pending, awaits_takeover)) return false;
         return !entry.second.nodes.empty() &&
                std::ranges::none_of(entry.second.nodes, &api::Bid::bids);
     });

@@ -148,6 +148,19 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
     }
 }
 
+// The machine that this one replaces still counts as a member. The others know that already.
+void warn_of_disabled_takeover(Context& context, const std::vector<std::string>& seeds) {
+    const auto members = members_to_ask(context, seeds);
+    if (members.empty()) return;
+    const auto answer = context.client.call_at(
+        members.front().id,
+        {.wanted = "ask a member", .path = "/v1/status", .timeout = kSeedPatience});
+    if (!answer) return;
+    for (const auto& warning : Status(answer->body).warning_details) {
+        if (warning.kind == "takeover-off") warn(context, printable(warning.text));
+    }
+}
+
 // The version of a member is part of the cluster state, which a node behind NAT never receives.
 bool has_cluster_state(Context& context) {
     const auto nodes = fetch_nodes(context.client);
@@ -250,6 +263,7 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
                                   counted(value_in(status->nodes, "alive"), "node"));
     print(View{status->json, {status->cluster}, line, ""}, context.flags.shape, context.world.out);
     warn_of_nat(context, seeds, *status);
+    warn_of_disabled_takeover(context, seeds);
     return Exit::Ok;
 }
 

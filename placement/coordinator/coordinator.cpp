@@ -65,7 +65,17 @@ void Coordinator::wake(const std::string& job) {
     std::ranges::for_each(sibling_hooks(view_, job), wake_if_waiting);
     const auto dependents = view_.dependents.find(job);
     if (dependents == view_.dependents.end()) return;
-    std::ranges::for_each(dependents->second, wake_if_waiting);
+    for (const auto& name : dependents->second) {
+        wake_if_waiting(name);
+        // The hooks of a service wait for its dependencies, too.
+        const job::Spec* dependent = view_.spec(name);
+        if (dependent == nullptr || dependent->hooks.revision == 0) continue;
+        const std::string hooks = name + "/";
+        for (auto at = view_.jobs.lower_bound(hooks);
+             at != view_.jobs.end() && at->first.starts_with(hooks); ++at) {
+            wake_if_waiting(at->first);
+        }
+    }
 }
 
 void Coordinator::wake_all() {
@@ -202,6 +212,7 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     const std::uint64_t gen = view_.jobs.at(name).gen;
     const bool has_other_template =
         std::exchange(job.template_gen, spec.template_gen) != spec.template_gen;
+    if (has_other_template) job.held_for_runs = kNever;
     if (std::exchange(job.gen, gen) != gen || has_other_template) {
         job.failures = 0;
         wake_from_rest(name, job);

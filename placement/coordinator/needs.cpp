@@ -52,9 +52,19 @@ std::optional<ClaimState> end_with(std::optional<ClaimState> known, const Claim&
     return ends && known != ClaimState::Complete ? claim.state : known;
 }
 
-Instant replica_lost_at(const View& view, const Delays& delays, const NodeId& node,
-                        const job::Spec& spec) {
-    return is_never_repeated(spec) ? kNever : lost_at(view, delays, node, spec);
+// A replica does not wait for a node that restarts if its volumes were taken over meanwhile.
+Instant replica_lost_at(const View& view, Delays delays, const NodeId& node, const job::Spec& spec,
+                        std::uint32_t index) {
+    if (is_never_repeated(spec)) return kNever;
+    const auto is_elsewhere = [&](const VolumeId& id) {
+        const auto holder = view.holder(id);
+        return holder && *holder != node && view.volumes.at(id).at(*holder).promoted;
+    };
+    if (!view.is_present(node) &&
+        std::ranges::any_of(volumes_of(spec.container.mounts, index), is_elsewhere)) {
+        delays.announced_restart = delays.agent_down;
+    }
+    return lost_at(view, delays, node, spec);
 }
 
 // A replica on an absent node cannot be stopped, and is replaced once it is lost. One that still
@@ -148,7 +158,7 @@ Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey
         out.end = end_with(out.end, claim, spec, next);
         note_failure(now, node, claim, next);
         if (!is_live(claim.state) || is_of_other_run(claim, spec)) continue;
-        const Instant lost = replica_lost_at(view_, config_.delays, node, spec);
+        const Instant lost = replica_lost_at(view_, config_.delays, node, spec, index);
         const bool held = lost > now;
         if (held) survey.again = std::min(survey.again, lost);
         // A replica on a lost node does not count if an older one still runs.
@@ -367,6 +377,7 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
         return survey.rules.upkeep && !is_being_drained(view_, due.old.node);
     });
     hold_back_for_partners(survey);
+    hold_back_for_runs(survey);
     const Progress progress{.slots = slots,
                             .under_way = survey.starting > 0,
                             .slowed = survey.slowed,

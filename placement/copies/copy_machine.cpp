@@ -2,9 +2,9 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
-#include "placement/copies/takeover.h"
 #include "placement/model/level.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/takeover.h"
 
 #include <algorithm>
 #include <utility>
@@ -79,7 +79,12 @@ void CopyMachine::confirm_volumes(Instant now) {
     std::erase_if(view_.unconfirmed_volumes, [&](const VolumeId& id) {
         if (is_outranked(view_, id)) return false;
         const GroupRecord* group = ledger_.group_with(id);
-        return group == nullptr || !may_have_missed_takeover(view_, *group, now);
+        if (group == nullptr || !may_have_missed_takeover(view_, *group, now)) return true;
+        // No container starts with an unconfirmed volume, so one that has outlived the previous
+        // agent shows that the group was confirmed since the machine booted.
+        return std::ranges::any_of(group->volumes, [&](const GroupVolume& volume) {
+            return executor_.is_mounted_since_start(volume.id);
+        });
     });
 }
 

@@ -2,9 +2,9 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
-#include "placement/copies/takeover.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/takeover.h"
 
 #include <algorithm>
 #include <utility>
@@ -62,6 +62,14 @@ bool is_transferred_here(const View& view, const CopyRecord& copy,
            (holds_all(view, group.node, ids_of(copy.volumes)) || SHOAL_MUTANT(LateTransferWins));
 }
 
+// The holder may have written until the moment at which the link was found to work again.
+void note_link(StandbyObservations& observed, Instant now, const CopyTaskDone& check) {
+    const bool is_down = !check.error.empty();
+    if (std::exchange(observed.is_link_down, is_down) || is_down) observed.deaf_until = now;
+    observed.link_up_since =
+        is_down ? std::nullopt : std::optional{observed.link_up_since.value_or(now)};
+}
+
 }  // namespace
 
 void create_wanted_copy(CopyStep& step, const std::set<HistoryId>& histories) {
@@ -88,6 +96,8 @@ void CopyFollower::advance(CopyStep& step) {
         const bool forgets = SHOAL_MUTANT(ForgetInstallation) && !progress_.contains(id);
         if (forgets && copy.state == CopyState::Installing) return finish_install(step, copy);
         Progress& progress = progress_[id];
+        if (step.view.members() > 2 && !step.view.reaches_majority())
+            progress.observed.deaf_until = step.now;
         if (!progress.task) advance_idle(step, copy, progress);
         if (step.change.has_records()) return;
         if (progress.task != CopyTaskKind::Fetch || progress.aborted) continue;
@@ -150,23 +160,35 @@ void CopyFollower::advance_standby(CopyStep& step, CopyRecord copy, Progress& pr
         return step.put(copy);
     }
     step.put(copy);
-    if (const auto followed = followed_group(step, copy.history))
-        fetch(step, copy, progress, *followed);
+    const auto followed = followed_group(step, copy.history);
+    if (followed && !progress.task) fetch(step, copy, progress, *followed);
+    // The disk may have been exchanged while the agent was down. Without a holder, no round
+    // repairs a damaged copy, but a user may.
+    const bool is_in_doubt = !progress.is_checked || (copy.damaged && !followed);
+    if (is_in_doubt && copy.round != 0 && !progress.task)
+        start(step, copy, progress, CopyTaskKind::Verify);
 }
 
 // Returns true while a takeover is under way.
 bool CopyFollower::take_over(CopyStep& step, CopyRecord& copy, Progress& progress) {
-    auto verdict =
-        judge_takeover({step.view, step.view.self, step.now, step.wall}, copy, progress.fresh_at);
-    if (verdict.allowed && verdict.needs_gateway && step.now >= progress.gateway_until) {
-        if (start(step, copy, progress, CopyTaskKind::CheckGateway)) return true;
-        verdict = {.obstacle = "the standby's default gateway does not answer"};
+    StandbyObservations& observed = progress.observed;
+    observed.now = step.now;
+    observed.wall = step.wall;
+    const auto verdict = judge_takeover(step.view, step.view.self, copy, observed);
+    if (!verdict.needs_gateway) {
+        if (std::exchange(observed.is_link_down, false)) observed.deaf_until = step.now;
+        observed.link_up_since.reset();
+        progress.gateway_until = {};
+    } else if (step.now >= progress.gateway_until) {
+        start(step, copy, progress, CopyTaskKind::CheckGateway);
     }
     copy.takeover_obstacle = verdict.obstacle;
+    const bool is_allowed = verdict.due <= step.now;
     const Duration delay = takeover_delay(step.view, copy, verdict);
-    if (progress.takeover.has_held(verdict.allowed, step.now, delay))
+    if (progress.takeover.has_held(is_allowed, step.now, delay) && !progress.task) {
         promote(step, copy, progress, nullptr);
-    return verdict.allowed;
+    }
+    return is_allowed;
 }
 
 void CopyFollower::fetch(CopyStep& step, CopyRecord copy, Progress& progress,
@@ -181,7 +203,7 @@ void CopyFollower::fetch(CopyStep& step, CopyRecord copy, Progress& progress,
     copy.volumes = group->volumes;
     if (!start(step, copy, progress, CopyTaskKind::Fetch)) return;
     progress.verified_until = {};
-    if (copy.round == 0 && SHOAL_MUTANT(UseIncompleteCopy)) progress.fresh_at = step.now;
+    if (copy.round == 0 && SHOAL_MUTANT(UseIncompleteCopy)) progress.observed.fresh_at = step.now;
     step.put(copy);
 }
 
@@ -195,7 +217,7 @@ void CopyFollower::promote(CopyStep& step, const CopyRecord& copy, Progress& pro
         start(step, copy, progress, CopyTaskKind::Verify);
         return;
     }
-    begin_install(step, copy, moved);
+    begin_install(step, copy, moved, !progress.use);
     if (const auto use = std::exchange(progress.use, std::nullopt))
         step.respond(*use, CopyStatus::Accepted);
 }
@@ -206,12 +228,17 @@ void CopyFollower::finish_task(CopyStep& step, const CopyTaskDone& done) {
     Progress& progress = found->second;
     const CopyTaskKind kind = *std::exchange(progress.task, std::nullopt);
     CopyRecord copy = step.ledger.copies().at(done.copy);
+    if (kind == CopyTaskKind::CheckGateway) note_link(progress.observed, step.now, done);
+    if (kind == CopyTaskKind::Verify || (kind == CopyTaskKind::Fetch && done.error.empty())) {
+        progress.is_checked = true;
+        copy.damaged = !done.error.empty();
+    }
     if (!done.error.empty()) return fail_task(step, copy, progress, kind, done);
     copy.error.clear();
     if (done.size != 0) copy.size = done.size;
     switch (kind) {
         case CopyTaskKind::Fetch:
-            progress.fresh_at = progress.started;
+            progress.observed.fresh_at = progress.started;
             copy.round = copy.attempt;
             copy.as_of = progress.started_wall;
             copy.pause_ms = done.pause_ms;

@@ -3,6 +3,7 @@
 
 #include "placement/copies/copy_ledger.h"
 #include "placement/model/copy_index.h"
+#include "placement/rules/takeover.h"
 
 #include <map>
 #include <optional>
@@ -28,7 +29,8 @@ private:
         WallTime started_wall{};
         bool aborted = false;
         std::map<CopyTaskKind, Instant> retry_at{};  // after a failure
-        std::optional<Instant> fresh_at{};           // the start of the last complete round
+        StandbyObservations observed{};
+        bool is_checked = false;  // This agent has verified the copy, or fetched a round of it.
         Instant verified_until{};
         Instant gateway_until{};
         ConditionTimer takeover{};

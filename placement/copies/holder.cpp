@@ -6,6 +6,7 @@
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/hook_data.h"
 #include "placement/rules/standby_choice.h"
 #include "placement/rules/volume_identity.h"
 
@@ -211,12 +212,15 @@ void GroupHolder::offer_round(const CopyStep& step, GroupRecord& group, Progress
     const auto facts = step.view.facts.find(step.view.self);
     const bool shuts_down =
         facts != step.view.facts.end() && facts->second.availability.departure != Departure::None;
+    const WallTime hook = last_hook_on(step.view, ids_of(group.volumes));
     for (const NodeId& node : group.standbys) {
         const CopyRecord* copy = copy_index(step.view).standby_at(node, group);
         if (copy == nullptr || copy->round < group.round || !step.view.is_present(node)) continue;
         const bool is_due = !progress.offered || step.now - *progress.offered >=
                                                      round_interval(group.options, copy->pause_ms);
-        if (!is_due && shuts_down == progress.synced_for_shutdown) continue;
+        const bool follows_hook = progress.synced_hook < hook && hook <= step.wall;
+        if (!is_due && !follows_hook && shuts_down == progress.synced_for_shutdown) continue;
+        if (follows_hook) progress.synced_hook = hook;
         ++group.round;
         progress.offered = step.now;
         progress.synced_for_shutdown = shuts_down;

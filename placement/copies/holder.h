@@ -28,6 +28,7 @@ private:
         std::optional<Instant> offered{};  // the last periodic round
         Instant drain_at{};                // a move for a drain is not tried again before
         bool synced_for_shutdown = false;
+        WallTime synced_hook{};  // the completion of the last hook that a round has followed
         ConditionTimer unwanted{};
         ConditionTimer split{};
         ConditionTimer healthy{};

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/dependencies.h"
 #include "placement/rules/standby_choice.h"
 
 namespace shoal::placement {
@@ -25,6 +26,16 @@ StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
     const auto obstacle = obstacle_for_group(
         step.view, group.move.to, volumes_arriving(group.move.to, group, companions.groups));
     return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
+}
+
+// During maintenance a move waits for the runs that need its replicas, and in a drain also for
+// those that mount its volumes.
+bool waits_for_run(const CopyStep& step, const GroupRecord& group) {
+    const View& view = step.view;
+    if (!waits_for_runs(view, view.self)) return false;
+    return (view.facts.at(view.self).availability.is_drained() &&
+            run_in_group(step, group) != nullptr) ||
+           running_dependent(view, jobs_mounting(view, ids_of(group.volumes)));
 }
 
 bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups) {
@@ -95,7 +106,7 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
         return;
     }
     caught_up_ = true;
-    if (!companions.have_caught_up) {
+    if (!companions.have_caught_up || waits_for_run(step, group)) {
         // The wait can take hours, in which the target and the standbys must not fall behind.
         if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))
             return;

@@ -32,8 +32,18 @@ void promote_records(const CopyStep& step, std::vector<GroupVolume>& volumes, bo
     for (GroupVolume& volume : volumes) {
         volume.record.version = std::min(version, kVersionMax);
         volume.record.used = volume.record.promoted = true;
-        if (!is_move) volume.record.since = step.wall;
+        if (is_move) continue;
+        volume.record.since = step.wall;
+        volume.record.ancestors.clear();
     }
+}
+
+// The ancestors that a volume has once the standby's copy of it is current.
+std::vector<Ancestor> ancestors_after(const VolumeRecord& copied, WallTime as_of, bool automatic) {
+    auto out = copied.ancestors;
+    out.push_back({copied.since, as_of, automatic});
+    if (out.size() > kAncestorsMax) out.erase(out.begin(), out.end() - kAncestorsMax);
+    return out;
 }
 
 GroupRecord successor_of(GroupRecord group, const CopyRecord& copy) {
@@ -88,7 +98,7 @@ void finish_set_aside(CopyStep& step, CopyRecord copy) {
     step.put(copy);
 }
 
-void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved) {
+void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved, bool automatic) {
     begin_set_aside(step, ids_of(copy.volumes), nullptr);
     for (auto& [id, record] : copy.volumes) {
         if (!copy.linked) record.path.clear();
@@ -101,8 +111,16 @@ void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved) {
         record.job = current->job;
         if (copy.state == CopyState::Standby) record.opened_by = current->opened_by;
     }
+    const auto copied = copy.volumes;
     promote_records(step, copy.volumes, moved != nullptr);
-    if (moved != nullptr) copy.successor = successor_of(*moved, copy);
+    if (moved != nullptr) {
+        copy.successor = successor_of(*moved, copy);
+    } else if (copy.state == CopyState::Standby) {
+        for (std::size_t i = 0; i < copied.size(); ++i) {
+            copy.volumes[i].record.ancestors =
+                ancestors_after(copied[i].record, copy.as_of, automatic);
+        }
+    }
     copy.state = CopyState::Installing;
     copy.takeover_obstacle.clear();
     step.put(copy);

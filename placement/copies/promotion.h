@@ -15,7 +15,7 @@ void begin_set_aside(CopyStep& step, const std::vector<VolumeId>& volumes,
 void finish_set_aside(CopyStep& step, CopyRecord copy);
 
 // `moved` is the group that was transferred to this node, or null for a takeover.
-void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved);
+void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved, bool automatic);
 void finish_install(CopyStep& step, const CopyRecord& copy);
 
 // Takes over with this node's own directories of a group that it has transferred.

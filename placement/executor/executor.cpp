@@ -10,6 +10,7 @@
 #include "placement/rules/batch.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/hook_data.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"
@@ -103,7 +104,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .detail_code = run.detail.code,
             .stumbled_code = run.monitor.stumble().code,
             .started = run.started,
-            .registered = run.handover->callers.registered};
+            .registered = run.handover->callers.registered,
+            .data = run.data};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -127,7 +129,10 @@ void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState stat
     const bool adopted = run.running && run.state == ClaimState::Awarded;
     const Claim* told = adopted ? told_before(id) : nullptr;
     run.since = told != nullptr && told->state == state ? told->since : wall_;
-    if (told != nullptr) run.started = told->started;
+    if (told != nullptr) {
+        run.started = told->started;
+        run.data = told->data;
+    }
     run.state = state;
     run.detail = std::move(detail);
     if (state != ClaimState::Healthy) {
@@ -220,6 +225,8 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         return stop(now, id, StopReason::VolumeMoved, out);
     if (waits_for_another(now, id, out)) return;
     run.started = wall_;
+    run.data.clear();
+    stamp_data(view_, promise->spec, run.data);
     set_state(now, id, ClaimState::Starting, {}, out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;
     const bool is_pod = run.pod || job::is_pod(promise->spec.container);
@@ -392,6 +399,10 @@ void Executor::give_up(Instant now, const ContainerId& id, ClaimState state, boo
     if (has_failed && !of_node && trouble_.empty()) {
         run.monitor.fail(view_, promise.spec, run.detail, true);
     }
+    // A hook may have ended while no agent ran, and may have been the first to use a volume.
+    if (const Claim* told = told_before(id); told != nullptr && run.data.empty())
+        run.data = told->data;
+    stamp_data(view_, promise.spec, run.data);
     std::optional<Claim> claim = claim_of(promise, run);
     claim->of_node = of_node;
     tell(id, state == ClaimState::Complete ? "has completed" : "has failed", run.detail, out);

@@ -18,7 +18,7 @@
 namespace shoal::placement {
 namespace {
 
-constexpr Duration kDepartingWriterPoll = std::chrono::milliseconds{250};
+constexpr Duration kStartPoll = std::chrono::milliseconds{250};
 
 std::vector<VolumeId> volumes_of(const Promise& promise) {
     return volumes_of(promise.spec.container.mounts, promise.slot.index);
@@ -80,6 +80,16 @@ const Promise* previous_writer(const Ledger& ledger, const Promise& next, const 
         }
     }
     return nullptr;
+}
+
+// The first volume with which the host would not start the replica now.
+std::optional<VolumeId> delaying_volume(const View& view, const VolumeBook& own,
+                                        const Promise& promise) {
+    for (const VolumeId& id : volumes_of(promise)) {
+        const VolumeRecord* record = own.find(id);
+        if (record != nullptr && delays_start(view, id, *record)) return id;
+    }
+    return std::nullopt;
 }
 
 // While a copy of a volume is known, only its holder may use it: no node creates an empty one, or
@@ -293,21 +303,34 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
                are_competing_successors(view_, id.slot.job, other.slot.job);
     };
     if (const Promise* writer = previous_writer(ledger_, *promise, competes)) {
-        auto detail =
-            own_words("waits for " + to_string(writer->slot) + " to stop writing to its volume");
-        if (runs_.find(id)->detail != detail)
-            set_state(now, id, ClaimState::Awarded, std::move(detail), out);
-        runs_.change(id).act_at = now + kDepartingWriterPoll;
+        wait_to_start(now, id,
+                      "waits for " + to_string(writer->slot) + " to stop writing to its volume",
+                      out);
         return true;
     }
     const ContainerId before{id.slot, promise->after};
     const Run* other = runs_.find(before);
     if (promise->after == 0 || other == nullptr) return false;
     if (SHOAL_MUTANT(StartBeside)) return false;
+    const auto delayed = delaying_volume(view_, volumes_, *promise);
+    if (delayed && other->running && !other->stopping) {
+        wait_to_start(now, id,
+                      "cannot start with volume " + to_string(*delayed) +
+                          ", so the previous replica keeps running; see 'shoal status'",
+                      out);
+        return true;
+    }
     set_state(now, id, ClaimState::Awarded, own_words("waits for the previous replica to stop"),
               out);
     if (!other->stopping) stop(now, before, StopReason::Replaced, out);
     return true;
+}
+
+void Executor::wait_to_start(Instant now, const ContainerId& id, std::string reason, Effects& out) {
+    auto detail = own_words(std::move(reason));
+    if (runs_.find(id)->detail != detail)
+        set_state(now, id, ClaimState::Awarded, std::move(detail), out);
+    runs_.change(id).act_at = now + kStartPoll;
 }
 
 void Executor::start_successor(Instant now, const ContainerId& over, Effects& out) {

@@ -30,6 +30,14 @@ bool is_left_to_finish(const View& view, const Claim& ours) {
            !SHOAL_MUTANT(StopOutdatedHooks);
 }
 
+// A hook that has not begun does not begin once its release is rolled back or superseded.
+bool is_abandoned_hook(const View& view, const Claim& ours) {
+    const job::Spec* hook = view.spec(ours.slot.job);
+    if (hook == nullptr || !is_of(ours, *hook) || ours.state > ClaimState::Pulling) return false;
+    const job::Spec* service = view.spec(job::service_of_hook(*hook));
+    return service != nullptr && service->hooks.revision != hook->hooks.revision;
+}
+
 }  // namespace
 
 void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effects& out) {
@@ -119,6 +127,7 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
                                             const job::Spec& spec, Run& run) const {
     const Claim ours = claim_of(promise, run);
     if (const auto reason = release_stop_reason(view_, ours)) return reason;
+    if (is_abandoned_hook(view_, ours)) return StopReason::Cancelled;
     const bool yields = SHOAL_MUTANT(YieldToTheOld);
     // Replicas on absent nodes do not count. Neither does the old replica that this one replaces,
     // however long this one takes to get healthy.
@@ -183,6 +192,11 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
     for (auto at = runs.lower_bound({{job, 0}, 0}); at != runs.end() && at->first.slot.job == job;
          ++at) {
         ours.push_back(at->first);
+    }
+    const std::string hooks = job + "/";
+    for (auto at = runs.lower_bound({{hooks, 0}, 0});
+         at != runs.end() && at->first.slot.job.starts_with(hooks); ++at) {
+        if (job::is_hook(ledger_.find(at->first)->spec)) ours.push_back(at->first);
     }
     for (const ContainerId& id : ours) {
         reconsider(now, id, out);

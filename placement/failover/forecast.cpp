@@ -2,7 +2,6 @@
 
 #include "node/job/pod.h"
 #include "placement/coordinator/brake.h"
-#include "placement/copies/takeover.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
@@ -11,6 +10,7 @@
 #include "placement/rules/pins.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/takeover.h"
 #include "placement/rules/upkeep.h"
 #include "placement/rules/waiting.h"
 
@@ -99,6 +99,7 @@ public:
             } else if (job.fate != Fate::StartsEmpty) {
                 job.weaknesses.clear();
             }
+            if (job.stale_standby) add_weakness(job, *job.stale_standby);
         }
         std::erase_if(jobs_, [](const auto& job) {
             return job.second.lost == 0 && job.second.waits_for.empty();
@@ -112,6 +113,7 @@ private:
         NodeId standby{};
         Duration data_loss{};
         bool needs_gateway = false;
+        std::optional<Weakness> staleness{};
     };
 
     // Returns the lost slots. Those with volumes are last, because they get the room that is left.
@@ -173,6 +175,7 @@ private:
                 job.fate = std::max(job.fate, Fate::TakesOver);
                 job.data_loss = std::max(job.data_loss, takeover.data_loss);
                 job.needs_gateway = takeover.needs_gateway;
+                if (takeover.staleness) job.stale_standby = takeover.staleness;
                 return takeover.at;
             }
         }
@@ -190,19 +193,20 @@ private:
     Takeover first_takeover(const GroupRecord& group, JobForecast& job) const {
         using std::chrono::milliseconds;
         Takeover first;
-        const Instant due = loss_.now + holder_patience(after_, group).value_or(Duration{});
         for (const NodeId& node : survivors_) {
             const CopyRecord* copy = copy_index(after_).standby_at(node, group);
             if (copy == nullptr) continue;
             const Duration age = time_until(loss_.wall, copy->as_of, UINT32_MAX);
-            const auto verdict =
-                judge_takeover({after_, node, due, loss_.wall}, *copy, loss_.now - age);
+            const auto verdict = judge_takeover(
+                after_, node, *copy, StandbyObservations{loss_.now, loss_.wall, loss_.now - age});
             if (!verdict.obstacle.empty()) explain_refusal(node, group, verdict, job);
-            const Instant at = due + takeover_delay(after_, *copy, verdict);
-            if (!verdict.allowed || at >= first.at) continue;
+            if (!verdict.is_expected()) continue;
+            const Instant at = verdict.due + takeover_delay(after_, *copy, verdict);
+            if (at >= first.at) continue;
             const auto round =
                 round_interval(group.options, copy->pause_ms) + milliseconds{copy->took_ms};
-            first = {at, node, std::max(age, round), verdict.needs_gateway};
+            first = {at, node, std::max(age, round), verdict.needs_gateway,
+                     stale_standby(before_, group, {node, copy}, loss_.wall)};
         }
         return first;
     }

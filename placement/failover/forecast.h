@@ -40,6 +40,7 @@ struct JobForecast {
     bool needs_gateway = false;  // see TakeoverVerdict
     std::string waits_for{};     // a dependency that is down
     std::vector<Weakness> weaknesses{};
+    std::optional<Weakness> stale_standby{};  // It is a weakness although the takeover happens.
 
     [[nodiscard]] bool is_down() const { return lost != 0 && remaining + replaced == 0; }
 };

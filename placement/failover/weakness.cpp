@@ -5,6 +5,7 @@
 #include "node/job/text.h"
 #include "placement/model/share_permits.h"
 #include "placement/rules/address_status.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
 #include "placement/rules/slots.h"
@@ -90,6 +91,14 @@ CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
     }
 }
 
+// True if a present node has the name of this absent one.
+bool was_replaced(const View& view, const NodeId& absent) {
+    const auto name = view.name_of(absent);
+    return std::ranges::any_of(view.facts, [&](const auto& other) {
+        return other.second.name == name && view.is_present(other.first);
+    });
+}
+
 }  // namespace
 
 Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec,
@@ -99,15 +108,26 @@ Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec
 }
 
 Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
-    const auto absent = std::ranges::find_if(view.peers, [&](const auto& peer) {
-        return !view.is_present(peer.first) && !view.has_left(peer.first);
-    });
-    if (absent != view.peers.end() && absent->second.revoked) {
-        return {std::move(code), std::move(detail), "shoal node forget " + to_short(absent->first)};
+    std::string fix = "add a node; 'shoal token' prints the command";
+    for (const auto& [node, peer] : view.peers) {
+        if (view.is_present(node) || view.has_left(node)) continue;
+        const auto forget = "shoal node forget " + to_short(node);
+        if (peer.revoked || was_replaced(view, node))
+            return {std::move(code), std::move(detail), forget};
+        fix = "bring " + view.name_of(node) + " back, or if it is gone for good: " + forget;
     }
-    return {std::move(code), std::move(detail),
-            absent == view.peers.end() ? "add a node; 'shoal token' prints the command"
-                                       : "bring " + view.name_of(absent->first) + " back"};
+    return {std::move(code), std::move(detail), std::move(fix)};
+}
+
+std::optional<Weakness> stale_standby(const View& view, const GroupRecord& group,
+                                      const Published<CopyRecord>& copy, WallTime now) {
+    const bool is_late = standby_health(group, copy.record, now) == StandbyHealth::Late;
+    if (copy->error.empty() && !is_late) return std::nullopt;
+    const auto standby = "the standby on " + view.name_of(copy.node);
+    return Weakness{"standby-not-ready",
+                    copy->error.empty() ? standby + " is late"
+                                        : standby + " has failed its last round: " + copy->error,
+                    "shoal volume sync " + to_string(group.volumes.front().id)};
 }
 
 Weakness never_copied(const View& view, const std::string& job, const VolumeId& volume) {

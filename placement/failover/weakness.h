@@ -1,8 +1,10 @@
 // What would keep a service down after the loss of a node, and how to remove it.
 #pragma once
 
+#include "placement/model/copy_index.h"
 #include "placement/model/view.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,11 @@ struct Weakness {
 // The volume is a cache or a directory of the system, which standbys exclude.
 [[nodiscard]] Weakness never_copied(const View& view, const std::string& job,
                                     const VolumeId& volume);
+
+// The standby's rounds fail or are late, so a takeover loses more writes the longer that lasts.
+[[nodiscard]] std::optional<Weakness> stale_standby(const View& view, const GroupRecord& group,
+                                                    const Published<CopyRecord>& copy,
+                                                    WallTime now);
 
 // No node could confirm the loss of a volume's holder.
 [[nodiscard]] Weakness without_witness(const View& view);

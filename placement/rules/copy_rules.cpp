@@ -4,6 +4,7 @@
 #include "node/job/one_off.h"
 #include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/takeover.h"
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
@@ -42,16 +43,14 @@ std::string move_wait_reason(const View& view, const GroupRecord& group, const V
            (view.is_present(target) ? " --force" : "");
 }
 
-// How long after its holder's death the copy takes over; nothing if a user has to decide.
-std::optional<Duration> automatic_takeover_after(const View& view,
-                                                 const Published<CopyRecord>& copy) {
-    const auto group = copy_index(view).group(copy->history);
-    const auto holder = group ? view.peers.find(group->node) : view.peers.end();
-    if (!group || holder == view.peers.end() || holder->second.standing != Standing::Dead ||
-        copy->state != CopyState::Standby || !view.is_present(copy.node)) {
-        return std::nullopt;
-    }
-    return holder_patience(view, *group->record);
+TakeoverVerdict expected_takeover(const View& view, const Published<CopyRecord>& copy) {
+    return judge_takeover(view, copy.node, *copy.record, std::nullopt);
+}
+
+bool is_being_installed(const View& view, const VolumeId& volume) {
+    return std::ranges::any_of(copy_index(view).copies_of(volume), [&](const auto& copy) {
+        return copy->state == CopyState::Installing && view.is_present(copy.node);
+    });
 }
 
 // The volume has no present holder, and `copies` is not empty.
@@ -64,18 +63,21 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
     // A copy on the holder is older than its volume, and is available no sooner.
     std::erase_if(copies, [&](const auto& copy) { return copy.node == holder; });
     if (copies.empty()) return text;
-    const auto present = std::find_if(copies.begin(), copies.end(),
-                                      [&](const auto& copy) { return view.is_present(copy.node); });
-    const auto& best = present == copies.end() ? copies.front() : *present;
+    // Standbys that take over come first, and then copies on present nodes.
+    const auto& best = *std::ranges::max_element(copies, {}, [&](const auto& copy) {
+        return std::pair{expected_takeover(view, copy).is_expected(), view.is_present(copy.node)};
+    });
     const auto node = view.name_of(best.node);
-    if (!best->takeover_obstacle.empty()) {
-        text += "; there is no automatic takeover because " + best->takeover_obstacle;
-    } else if (const auto after = automatic_takeover_after(view, best)) {
-        text += "; the standby on " + node +
-                " takes over by itself once that node has been dead for " +
-                std::to_string(std::chrono::ceil<std::chrono::seconds>(*after).count()) + "s";
-        // Without that policy, the takeover is a last resort for which nobody has chosen to wait.
-        if (wants_takeover(view, ids_of(best->volumes))) return text;
+    const auto verdict = expected_takeover(view, best);
+    if (!verdict.obstacle.empty()) {
+        text += "; there is no automatic takeover because " + verdict.obstacle;
+    } else if (verdict.is_expected() && holder) {
+        if (verdict.awaits_reboot) text += "; it has shut down with writes that the standby lacks";
+        text +=
+            "; the standby on " + node + " takes over by itself once that node has been dead for " +
+            std::to_string(std::chrono::ceil<std::chrono::seconds>(verdict.patience).count()) + "s";
+        // Otherwise the takeover is a last resort for which nobody has chosen to wait.
+        if (wants_takeover(view, ids_of(best->volumes)) && !verdict.awaits_reboot) return text;
     }
     const bool is_older = holder && best->state == CopyState::Kept;
     text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
@@ -135,8 +137,8 @@ std::vector<Published<CopyRecord>> usable_copies(const View& view, const VolumeI
         return is_swapping(*copy.record) || !holds_data(view, copy);
     });
     std::sort(copies.begin(), copies.end(), [](const auto& a, const auto& b) {
-        return std::tie(a->state, b->as_of.ms, a->id, a.node) <
-               std::tie(b->state, a->as_of.ms, b->id, b.node);
+        return std::tie(a->damaged, a->state, b->as_of.ms, a->id, a.node) <
+               std::tie(b->damaged, b->state, a->as_of.ms, b->id, b.node);
     });
     return copies;
 }
@@ -159,14 +161,22 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
     }
     if (!has_copy(view, volume)) return {};
     const auto copies = usable_copies(view, volume);
-    const bool is_being_installed =
-        std::ranges::any_of(copy_index(view).copies_of(volume), [&](const auto& copy) {
-            return copy->state == CopyState::Installing && view.is_present(copy.node);
-        });
-    if (copies.empty() || is_being_installed || (holder && view.is_present(*holder))) {
+    if (copies.empty() || is_being_installed(view, volume) ||
+        (holder && view.is_present(*holder))) {
         return "volume " + to_string(volume) + ", which is being replaced by a copy";
     }
     return use_wait_reason(view, volume, copies);
+}
+
+bool is_volume_arriving(const View& view, const VolumeId& volume) {
+    const auto holder = view.holder(volume);
+    const GroupRecord* group = holder ? copy_index(view).group_at(*holder, volume) : nullptr;
+    const bool moves = group != nullptr && group->move.active && view.is_present(*holder) &&
+                       view.is_present(group->move.to) && group->phase == GroupPhase::Sealed;
+    return moves || is_being_installed(view, volume) ||
+           std::ranges::any_of(usable_copies(view, volume), [&](const auto& copy) {
+               return expected_takeover(view, copy).is_expected();
+           });
 }
 
 std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {

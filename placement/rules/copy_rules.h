@@ -28,7 +28,8 @@ struct RoundPlan {
 [[nodiscard]] std::string round_obstacle(const View& view, const VolumeBook& own,
                                          HistoryId history);
 
-// The complete copies of a volume that `volume use` accepts: standbys first, then the newest.
+// The complete copies of a volume that `volume use` accepts: sound ones first, among them
+// standbys, and then the newest.
 [[nodiscard]] std::vector<Published<CopyRecord>> usable_copies(const View& view,
                                                                const VolumeId& volume);
 
@@ -37,6 +38,9 @@ struct RoundPlan {
 
 // What a replica with that volume has to wait for because of a move or a copy; empty: nothing.
 [[nodiscard]] std::string copy_wait_reason(const View& view, const VolumeId& volume);
+
+// True if a move or a takeover is going to provide the volume without a user's help.
+[[nodiscard]] bool is_volume_arriving(const View& view, const VolumeId& volume);
 
 // The time between two rounds, given the pause of the last one.
 [[nodiscard]] Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms);

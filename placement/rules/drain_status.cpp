@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/dependencies.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/slots.h"
@@ -59,6 +60,11 @@ private:
         return other != node_ && view_.is_present(other);
     }
 
+    [[nodiscard]] std::optional<std::string> awaited_run(
+        const std::vector<const job::Spec*>& jobs) const {
+        return waits_for_runs(view_, node_) ? running_dependent(view_, jobs) : std::nullopt;
+    }
+
     // Names the release if `awaited` is one of its replicas that has yet to be healthy.
     [[nodiscard]] std::string release_remark(const Claim& awaited) const {
         if (!is_untried(view_, awaited)) return {};
@@ -101,8 +107,11 @@ private:
 
     [[nodiscard]] Finding of_group(const GroupRecord* group) const {
         if (group != nullptr && group->move.active) {
+            const auto run = awaited_run(jobs_mounting(view_, ids_of(group->volumes)));
             return {view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
-                    "its volume is moving to " + view_.name_of(group->move.to)};
+                    "its volume is moving to " + view_.name_of(group->move.to) +
+                        (run && group->phase == GroupPhase::Open ? " once " + *run + " has finished"
+                                                                 : "")};
         }
         if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
             return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
@@ -119,6 +128,8 @@ private:
         if (auto obstacles = obstacles_to(spec)) {
             return {DrainState::NoPlace, std::move(*obstacles)};
         }
+        if (const auto run = awaited_run({&spec}))
+            return {DrainState::Moving, "it moves once " + *run + " has finished"};
         Finding out{DrainState::Pending, "no other node has taken it"};
         for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
             for (const auto& [owner, claim] : claims) {

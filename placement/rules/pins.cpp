@@ -73,8 +73,10 @@ Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const Vol
     const auto peer = view_.peers.find(holder);
     if (peer == view_.peers.end()) return kNever;
     const Instant lost = lost_at(view_, config_.delays, holder, spec);
-    const bool at_once =
-        peer->second.standing == Standing::Left || may_recreate(view_, spec, id) || lost == kNever;
+    // A run needs nothing of what an earlier one has left in an anonymous volume.
+    const bool is_scratch = implied && (job::has_trigger(spec) || job::is_hook(spec));
+    const bool at_once = peer->second.standing == Standing::Left || is_scratch ||
+                         may_recreate(view_, spec, id) || lost == kNever;
     if (at_once) return lost;
     // After a partition, the others return one by one, so time in a minority does not count.
     const Instant since = std::max(peer->second.since, view_.minority_ended);

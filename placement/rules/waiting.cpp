@@ -159,6 +159,28 @@ bool runs_with_last_good(const View& view, const job::Spec& spec, const After& a
            serving_version(view, after.job) == good;
 }
 
+// A hook that runs again after a takeover must not start before the database has returned, and the
+// later hooks of a service name only the hook before them.
+std::optional<std::string> waits_for_running_dependencies(const View& view, const job::Spec& hook) {
+    const job::Spec* service = view.spec(job::service_of_hook(hook));
+    for (const After& after : service->after) {
+        const job::Spec* other = view.spec(after.job);
+        if (other == nullptr || job::is_own_hook(hook, after.job) || !after.required) continue;
+        if (auto reason = waits_for(view, after)) return reason;
+        const auto is_there = [&](const Held& held) {
+            return has_started(held.claim) &&
+                   (view.is_present(held.node) || !is_live(held.claim.state));
+        };
+        const auto slots = wanted_slots(view, *other);
+        const bool runs =
+            slots.empty() || std::ranges::any_of(slots, [&](const WantedSlot& slot) {
+                return std::ranges::any_of(view.claims_of({after.job, slot.index}), is_there);
+            });
+        if (!runs) return "waiting for " + after.job + " to start";
+    }
+    return std::nullopt;
+}
+
 std::optional<std::string> waits_for_dependency(const View& view, const job::Spec& spec,
                                                 const After& after) {
     if (is_other_revision(view, spec, after)) {
@@ -176,7 +198,10 @@ std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (auto reason = waits_for_service(view, spec)) return reason;
     if (spec.after.empty()) return std::nullopt;
     const std::int64_t run = spec.run.time_ms;
-    if (run == 0 ? view.has_begun(spec) : is_past_dependencies(view, spec)) return std::nullopt;
+    const bool is_pre_start = spec.hooks.kind == job::HookKind::PreStart;
+    const bool has_passed =
+        run == 0 ? view.has_begun(spec) && !is_pre_start : is_past_dependencies(view, spec);
+    if (has_passed) return std::nullopt;
     // A rollback does not wait: the migration of the release that it undoes may have failed.
     const job::ReleaseInfo& release = spec.release;
     if (run == 0 && release.restores != 0 && release.template_gen == spec.template_gen) {
@@ -187,7 +212,8 @@ std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
         const auto one = waits_for_dependency(view, spec, after);
         if (one) text += (text.empty() ? "" : "; ") + *one;
     }
-    if (text.empty()) return std::nullopt;
+    if (text.empty())
+        return is_pre_start ? waits_for_running_dependencies(view, spec) : std::nullopt;
     const auto circle = circle_through(view, spec);
     if (!circle.empty()) text += "; they wait for each other";
     return text;

@@ -1,6 +1,7 @@
 // The forecast of a failover, compared with what whole placements then do.
 #include "placement/failover/forecast.h"
 
+#include "placement/rules/copy_rules.h"
 #include "tests/placement/world.h"
 
 #include <gtest/gtest.h>
@@ -107,6 +108,24 @@ TEST(Forecast, ACopyThatIsTooOldDoesNotTakeOver) {
     EXPECT_EQ(codes_of(forecast_loss(world[0].view(), loss).at("web")), Codes{"standby-not-ready"});
 }
 
+TEST(Forecast, AStandbyWhoseRoundsFailIsAWeaknessAlthoughItTakesOver) {
+    World world{3};
+    deploy_with_copies(world, 3, with_data(OnVolumeLoss::Standby, {.copies = 1}));
+    world.runs(minutes{1});
+    const auto standby = usable_copies(world[0].view(), {"data", 0}).at(0);
+    CopyRecord failing = *standby.record;
+    failing.error = "the disk is full";
+    const auto forecast_with = [&, node = standby.node](const CopyRecord& copy) {
+        world.sees(0, CopyFactSeen{node, copy_key(copy.id), Blob{encode_copy(copy)}});
+        const auto job =
+            forecast_loss(world[0].view(), loss_of(world.id(node_of_web(world)))).at("web");
+        return std::pair{job.fate, codes_of(job)};
+    };
+    EXPECT_EQ(forecast_with(failing), std::pair(Fate::TakesOver, Codes{"standby-not-ready"}));
+    failing.damaged = true;
+    EXPECT_EQ(forecast_with(failing), std::pair(Fate::Waits, Codes{"standby-not-ready"}));
+}
+
 TEST(Forecast, ReplacementsCompeteForTheRoom) {
     World world{2};
     world.submits(job(6));
@@ -172,6 +191,14 @@ TEST(Forecast, ADrainedNodeTakesAnAddressAndTwoHoldersAreAWeakness) {
     EXPECT_EQ(lost_addresses(view, kSelf).size(), 0U);
     address.nodes[kAnn].holds = true;
     EXPECT_EQ(lost_addresses(view, kSelf).at(0).code, "address-split");
+}
+
+TEST(Forecast, AdvisesToForgetANodeThatWasReplaced) {
+    View view{.self = kSelf};
+    view.see(kMorning, PeerChanged{kAnn, Standing::Dead});
+    view.see(FactsSeen{kAnn, facts_of("n1")});
+    view.see(FactsSeen{kSelf, facts_of("n1")});
+    EXPECT_EQ(too_few_nodes("", "", view).fix, "shoal node forget " + to_short(kAnn));
 }
 
 TEST(Forecast, AdvisesToForgetARevokedNode) {

@@ -213,6 +213,18 @@ TEST_F(Pinning, WaitsForAVolumeOfAnImageAsLongAsAHostNeedsToBoot) {
     EXPECT_EQ(asked_of(lone.waits(milliseconds{1200})), (std::vector{kBob, kSelf}));
 }
 
+TEST_F(Pinning, LetsARunStartAtOnceWithoutTheAnonymousVolumeOfALostNode) {
+    View view{.self = kSelf};
+    view.see(kMorning, PeerChanged{kAnn, Standing::Dead});
+    view.see(VolumeSeen{kAnn, kData, record_of(name)});
+    const CoordinatorConfig config{};
+    auto spec = implied(job(1, 1, name));
+    const auto waits = [&] { return Pins{view, config}.of(kMorning + seconds{5}, spec, 0).waits; };
+    EXPECT_NE(waits(), "");
+    spec.schedule.push_back({.cron = "0 2 * * *"});
+    EXPECT_EQ(waits(), "");
+}
+
 TEST_F(Pinning, LeavesAVolumeOfAnImageBehindForAConstraintOnlyWithRecreate) {
     (void)lone.sees_volume(kAnn, kData, record_of(name));
     auto spec = implied(job(1, 1, name));

@@ -1,8 +1,8 @@
 // What an examination of a directory means, and which of two volumes of one name is current.
 #include "placement/rules/volume_identity.h"
 
-#include "placement/copies/takeover.h"
 #include "placement/rules/implied.h"
+#include "placement/rules/takeover.h"
 #include "tests/placement/with_volumes.h"
 
 #include <gtest/gtest.h>
@@ -218,7 +218,7 @@ TEST_F(VolumeIdentity, ACloneThatHasLeftDoesNotHoldBackTheStandbyOfAForgottenNod
     const CopyRecord copy{
         .id = 1, .volumes = {{kData, record}}, .history = 2, .holder = kAnn, .round = 3};
     const auto takes_over = [&] {
-        return judge_takeover({view, kSelf, kMorning}, copy, {}).allowed;
+        return judge_takeover(view, kSelf, copy, StandbyObservations{kMorning}).is_expected();
     };
     view.see(VolumeSeen{kBob, kData, VolumeRecord{.version = kVersionFound, .used = true}});
     view.see(kMorning, PeerChanged{kBob, Standing::Alive});

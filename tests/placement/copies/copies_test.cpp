@@ -92,6 +92,38 @@ TEST_F(CopyRequests, UseNeedsForceWhileTheHolderMayWrite) {
     EXPECT_EQ(world[1].view().holder(data), world.id(1));
 }
 
+TEST_F(CopyRequests, AStandbyVerifiesItsCopyWhenItsAgentStarts) {
+    const auto group = *copy_index(world[1].view()).group(standby().history)->record;
+    world.told(1).clear();
+    world.boots(1);
+    world.sees(1, VolumeSeen{world.id(0), data, group.volumes.at(0).record});
+    world.sees(1, CopyFactSeen{world.id(0), group_key(group.history), Blob{encode_group(group)}});
+    world.runs(seconds{5});
+    EXPECT_EQ(
+        std::ranges::count(all<CopyTask>(world.told(1)), CopyTaskKind::Verify, &CopyTask::kind), 1);
+}
+
+TEST_F(CopyRequests, AReplicaKeepsRunningIfItsSuccessorCannotStart) {
+    const auto version = world[0].volumes().find(data)->version;
+    const auto before = world.containers(0);
+    world.sees(0, VolumeExamined{.volume = data, .version = version});
+    auto next = job_with_standby("db", {"data"});
+    next.template_gen = 2;
+    world.submits(next);
+    world.runs(seconds{10});
+    EXPECT_EQ(world.containers(0), before);
+    world.sees(0, VolumeExamined{.volume = data, .version = version, .directory = {1, true}});
+    world.runs(seconds{10});
+    EXPECT_EQ(world.containers(0).begin()->epoch, 2U);
+}
+
+TEST_F(CopyRequests, AReplicaDoesNotWaitForARestartingNodeThatWasTakenOver) {
+    world.dies(0, Standing::Unreachable);
+    world.sees(1, PeerChanged{world.id(0), Standing::Unreachable, true});
+    EXPECT_EQ(ask(1, {.action = CopyAction::Use, .copy = standby().id}), CopyStatus::Accepted);
+    EXPECT_EQ(world.running("db").at(1), 1U);
+}
+
 TEST_F(CopyRequests, AreNotAdvisedWhileACopyIsBeingInstalled) {
     CopyRecord restored = standby();
     world.sees(1, VolumeSeen{world.id(0), data, std::nullopt});

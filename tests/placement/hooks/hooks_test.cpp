@@ -59,6 +59,19 @@ TEST_F(HookJobs, AHookWaitsUntilItsServiceIsWritten) {
     EXPECT_TRUE(waits_for(view, learns_hook(job::HookKind::PreStart, 3)).has_value());
 }
 
+TEST_F(HookJobs, AHookThatHasNotBegunDoesNotBeginAfterARollback) {
+    const job::Spec hook = learns_hook(job::HookKind::PreStart, 2);
+    for (const auto state : {ContainerState::Pulling, ContainerState::Running}) {
+        LoneExecutor node;
+        (void)node.starts();
+        (void)node.learns(service, 2);
+        (void)node.learns(hook, 2);
+        (void)node.takes(hook, {{0, 1, {}}});
+        (void)node.reports({{hook.name, 0}, 1}, state);
+        EXPECT_EQ(has<StopContainer>(node.learns(good, 3)), state == ContainerState::Pulling);
+    }
+}
+
 TEST_F(HookJobs, AFailedHookFailsTheRelease) {
     Claim claim = claim_of(learns_hook(job::HookKind::PreStart, 2), 0, 1, ClaimState::Failed);
     claim.of_node = true;

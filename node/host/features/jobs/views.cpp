@@ -18,6 +18,7 @@
 #include "node/job/one_off.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
+#include "placement/rules/hook_data.h"
 #include "placement/rules/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/slots.h"
@@ -42,6 +43,11 @@ std::string with_hook_result(const placement::View& view, const job::Spec& spec,
     return state == "starting" && placement::failed_hook(view, spec) ? "failed" : state;
 }
 
+const char* word_for(placement::HookData data) {
+    if (data == placement::HookData::Current) return "";
+    return data == placement::HookData::Uncopied ? "uncopied" : "outdated";
+}
+
 // `shown` is the JSON of the specification. The caller adds the counts and the state.
 api::JobSummary summarize_job(const ClusterView& agent, const job::Spec& spec, const json& shown,
                               WallTime now) {
@@ -52,6 +58,7 @@ api::JobSummary summarize_job(const ClusterView& agent, const job::Spec& spec, c
                         .generation = agent.view().jobs.at(spec.name).gen,
                         .conflict = agent.store().map().conflict(job::key_of(spec.name))};
     if (job::is_hook(spec)) out.hooks = shown.at("hooks");
+    out.hook_data = word_for(placement::judge_hook(agent.view(), spec).data);
     if (spec.ttl_ms != 0) {
         out.expires = show_time(spec.expires);
         out.expired = agent.view().is_expired(spec);
@@ -253,6 +260,8 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
         auto why = says_why || sentence.empty() ? api::with_code(slot.detail) : own_words(sentence);
         if (slot.state != "waiting" && lacks_volumes(view, *spec, index)) {
             why.code.cause = Cause::VolumeUnavailable;
+        } else if (slot.state != "waiting" && awaits_volumes(view, *spec, index)) {
+            why.code.cause = Cause::TakeoverPending;
         }
         out.pending.push_back({index, why, slot.of});
     }

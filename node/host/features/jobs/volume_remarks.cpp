@@ -4,6 +4,7 @@
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/hook_data.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/slots.h"
@@ -159,6 +160,17 @@ void add_missing_volumes(const placement::View& view, const job::Spec& spec, api
     }
 }
 
+void add_outdated_hook(const placement::View& view, const job::Spec& spec, api::Warnings& out) {
+    const auto [data, volume] = placement::judge_hook(view, spec);
+    if (data < placement::HookData::Lost) return;
+    out.push_back({.kind = "hook-outdated",
+                   .text = fmt::format(
+                       "{} is outdated: the data of volume {} was replaced after the hook had run; "
+                       "to run the hooks again: shoal up",
+                       spec.name, to_string(volume)),
+                   .job = spec.name});
+}
+
 }  // namespace
 
 bool has_shut_down(const ClusterView& cluster, const NodeId& node) {
@@ -234,9 +246,17 @@ api::Warnings volume_warnings(const ClusterView& cluster) {
         add_absent_holder(cluster, id, out);
     }
     for (const auto& [name, known] : view.jobs) {
-        if (known.spec) add_missing_volumes(view, *known.spec, out);
+        if (!known.spec) continue;
+        add_missing_volumes(view, *known.spec, out);
+        add_outdated_hook(view, *known.spec, out);
     }
     return out;
+}
+
+bool awaits_volumes(const placement::View& view, const job::Spec& spec, std::uint32_t index) {
+    return std::ranges::any_of(
+        job::volumes_of(spec.container.mounts, index),
+        [&](const job::VolumeId& id) { return placement::is_volume_arriving(view, id); });
 }
 
 bool lacks_volumes(const placement::View& view, const job::Spec& spec, std::uint32_t index) {

@@ -33,4 +33,8 @@ namespace shoal::host {
 [[nodiscard]] bool lacks_volumes(const placement::View& view, const job::Spec& spec,
                                  std::uint32_t index);
 
+// True if a move or a takeover is about to provide a volume of the replica.
+[[nodiscard]] bool awaits_volumes(const placement::View& view, const job::Spec& spec,
+                                  std::uint32_t index);
+
 }  // namespace shoal::host

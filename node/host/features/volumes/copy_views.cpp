@@ -2,9 +2,9 @@
 
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
-#include "placement/copies/takeover.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/takeover.h"
 
 #include <algorithm>
 #include <array>

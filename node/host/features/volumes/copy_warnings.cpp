@@ -1,10 +1,15 @@
+#include "membership/expected_verdict.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
+#include "placement/failover/weakness.h"
+#include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/takeover.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 namespace shoal::host {
@@ -57,6 +62,63 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
     }
 }
 
+// An absent member still counts, so the loss of the holder could not be confirmed.
+void warn_of_missing_witnesses(const Member& member, const NodeId& holder,
+                               const placement::GroupRecord& group, api::Warnings& out) {
+    const auto& view = member.cluster().view();
+    const auto remaining = view.present_peers;  // the present members except the holder
+    const auto& membership = member.cluster().membership();
+    if (remaining == 0 || remaining + 1 == view.members() || !view.is_present(holder) ||
+        !placement::wants_takeover(view, placement::ids_of(group.volumes))) {
+        return;
+    }
+    const auto members = membership.members();
+    const auto lost =
+        std::ranges::find(members, holder, [](const auto& one) { return one.claim.about; });
+    if (lost == members.end()) return;
+    const auto verdict = membership::expected_verdict(members, lost->claim, member.clock().now());
+    const placement::LossEvidence loss{.standing = verdict.standing,
+                                       .members = view.members(),
+                                       .has_majority = 2 * remaining > view.members()};
+    if (placement::doubt_about_loss(loss, group.options).empty()) return;
+    const auto weakness = placement::without_witness(view);
+    const auto& id = group.volumes.front().id;
+    out.push_back({.kind = "takeover-off",
+                   .text = fmt::format("volume {}: automatic takeover is off, because {}; {}",
+                                       to_string(id), weakness.detail, weakness.fix),
+                   .volume = id.name});
+}
+
+// The writes of that earlier data which the volume lacks; empty unless a takeover has replaced it.
+std::string missing_writes(const placement::View& view, const job::VolumeId& id, WallTime since) {
+    const auto holder = view.holder(id);
+    if (!holder) return {};
+    const auto& ancestors = view.volumes.at(id).at(*holder).ancestors;
+    const auto replaced = std::ranges::find(ancestors, since, &placement::Ancestor::since);
+    return replaced == ancestors.end() ? "" : "the writes after " + show_time(replaced->copied);
+}
+
+// Once the former holder has returned, the warning about its kept copy says the same.
+void warn_of_takeovers(const ClusterView& cluster, api::Warnings& out) {
+    const auto& view = cluster.view();
+    for (const auto& [key, group] : placement::copy_index(view).groups()) {
+        const auto& [id, record] = group.volumes.front();
+        const auto missing = missing_writes(view, id, record.since);
+        if (missing.empty() || view.is_present(key.second) || view.has_left(key.second) ||
+            group.phase >= GroupPhase::Replaced) {
+            continue;
+        }
+        const NodeId holder = *view.holder(id);
+        out.push_back({.kind = "taken-over",
+                       .text = fmt::format(
+                           "volume {}: {} has taken over from {}, and lacks {}; they become a "
+                           "kept copy when that node returns",
+                           to_string(id), display_name(cluster, holder),
+                           display_name(cluster, key.second), missing),
+                       .volume = id.name});
+    }
+}
+
 using KeptCopies = std::vector<std::pair<std::string, const placement::CopyRecord*>>;  // by node
 
 // Removing a copy removes all of its volumes.
@@ -71,7 +133,8 @@ std::string other_volumes_of(const KeptCopies& copies, const std::string& volume
     return names.empty() ? "" : ", together with " + join({names.begin(), names.end()}, ", ");
 }
 
-std::string describe_kept_copies(const std::string& volume, const KeptCopies& copies) {
+std::string describe_kept_copies(const placement::View& view, const std::string& volume,
+                                 const KeptCopies& copies) {
     if (copies.size() > 1) {
         return fmt::format(
             "volume {0}: {1} copies of earlier data are kept{2}; if you need none of their "
@@ -81,11 +144,16 @@ std::string describe_kept_copies(const std::string& volume, const KeptCopies& co
     const auto& [node, copy] = copies.front();
     const auto origin = kept_copy_origin(*copy);
     const char* past = origin == "standby" ? "a standby" : "once current there";
+    const auto& [id, record] = copy->volumes.front();
+    const auto writes = origin == "volume" ? missing_writes(view, id, record.since) : "";
     return fmt::format(
-        "volume {0}: {1} keeps a copy that was {2}{4}; if you need none of its writes: "
+        "volume {0}: {1} keeps a copy that was {2}{4}{5}; if you need none of its writes: "
         "shoal volume rm {0} --node {1} --kept --copy {3}",
         volume, node, origin == "found" ? "found or restored" : past,
-        placement::show_copy_id(copy->id), other_volumes_of(copies, volume));
+        placement::show_copy_id(copy->id), other_volumes_of(copies, volume),
+        writes.empty()
+            ? ""
+            : "; only this copy has " + writes + ", and 'shoal volume inspect' shows its path");
 }
 
 void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
@@ -125,8 +193,10 @@ api::Warnings volume_copy_warnings(const Member& member) {
         const bool is_held = view.holder(group.volumes.front().id) == key.second;
         if (is_held && group.phase < GroupPhase::Replaced) {
             warn_of_group(member, key.second, group, out);
+            warn_of_missing_witnesses(member, key.second, group, out);
         }
     }
+    warn_of_takeovers(member.cluster(), out);
     std::map<job::VolumeId, KeptCopies> kept;
     for (const auto& [key, copy] : index.copies()) {
         if (view.has_left(key.second)) continue;
@@ -137,7 +207,7 @@ api::Warnings volume_copy_warnings(const Member& member) {
     }
     for (const auto& [id, copies] : kept) {
         out.push_back({.kind = "kept-copy",
-                       .text = describe_kept_copies(to_string(id), copies),
+                       .text = describe_kept_copies(view, to_string(id), copies),
                        .volume = id.name});
     }
     return out;

@@ -1,0 +1,112 @@
+"""What the commands say and do around an automatic takeover, on real agents with the fake runtime."""
+import json
+import signal
+from concurrent.futures import ThreadPoolExecutor
+
+from harness import ProcessTest, main, until
+
+
+def shop(version, hook="fake/exit:0", database=1, **standby):
+    update = {"update_config": {"delay": "0s", "monitor": "0s"}}
+    protection = {"on_volume_node_loss": "standby", "standby": {"every": "4m", "after": "5s", **standby}}
+    return json.dumps({"name": "shop", "volumes": {"data": {}}, "services": {
+        "db": {"image": f"example/db:{database}", "restart": "always", "volumes": ["data:/data"], "deploy": update,
+               "x-shoal": protection},
+        "web": {"image": f"example/web:{version}", "restart": "always", "depends_on": ["db"], "deploy": update,
+                "pre_start": [{"image": hook}]}}}).encode()
+
+
+class Takeovers(ProcessTest):
+    def shoal(self, node, *words, code=0, **options):
+        ran = node.cli(*words, **options)
+        self.assertEqual(ran.code, code, ran)
+        return ran.out + ran.err
+
+    def up(self, node, text, *words):
+        return self.shoal(node, "up", "-y", *words, "-", stdin=text, timeout=180)
+
+    def hook(self, node):
+        return self.job(node, "shop%2Fweb%2Fpre-1")
+
+    def warning(self, node, kind):
+        warnings = node.api("GET", "/v1/status")[1]["warning_details"]
+        return next((one["text"] for one in warnings if one["kind"] == kind), None)
+
+    def deploy(self, *names, **standby):
+        """Returns the holder, the standby and the other nodes."""
+        nodes = self.cluster(*names)
+        self.up(nodes[0], shop(1, **standby))
+
+        def roles():
+            volume, = (one for one in nodes[0].api("GET", "/v1/volumes?sizes=false")[1] if one["holder"])
+            return [volume["node"], *(one["node"] for one in volume["standbys"] if one["state"] == "ready")]
+        until(lambda: len(roles()) == 2, "the standby is ready", *nodes)
+        first = roles()
+        return sorted(nodes, key=lambda node: first.index(node.name) if node.name in first else 2)
+
+    def test_up_waits_for_a_takeover_and_status_names_the_missing_writes(self):
+        self.without_stall_grace()
+        holder, standby, other = self.deploy("a", "b", "c", after="20s")
+        holder.signal(signal.SIGSTOP)
+        self.all_see([standby, other], holder, "dead")
+        self.up(other, shop(1, database=2, after="20s"))
+        self.assertEqual(self.healthy_on(other, "shop%2Fdb"), [standby.name])
+        self.assertIn("lacks the writes after", self.warning(other, "taken-over"))
+        holder.signal(signal.SIGCONT)
+        until(lambda: "only this copy has the writes after" in (self.warning(other, "kept-copy") or ""),
+              "the kept copy is explained", other)
+
+    def test_a_release_updates_the_standby_and_other_data_outdates_its_hook(self):
+        holder, standby = self.deploy("a", "b")
+        self.assertNotIn("lacks the writes", self.up(holder, shop(2)))
+        self.assertNotIn("hook_data", self.hook(holder))
+        self.shoal(standby, "volume", "use", "-y", "shop_data", "--node", standby.name, "--force")
+        until(lambda: self.warning(holder, "kept-copy"), "the first data is kept", holder)
+        self.assertIsNone(self.warning(standby, "hook-outdated"))
+
+        kept, = (one for row in holder.api("GET", "/v1/volumes?sizes=false")[1] for one in row.get("kept", []))
+        self.shoal(holder, "volume", "use", "-y", "shop_data", "--node", holder.name, "--copy", kept["id"], "--force")
+        self.assertIn("shoal up", self.warning(holder, "hook-outdated"))
+        epoch = self.hook(holder)["slots"][0]["epoch"]
+        self.up(holder, shop(2))
+        self.assertGreater(self.hook(holder)["slots"][0]["epoch"], epoch)
+        self.assertIsNone(self.warning(holder, "hook-outdated"))
+
+    def test_a_replaced_machine_turns_takeover_off_until_it_is_forgotten(self):
+        holder, standby = self.deploy("a", "b", unwitnessed=True)
+        old_id = standby.api("GET", "/v1/status")[1]["id"]
+        standby.kill()
+        self.all_see([holder], standby, "agent-down")
+        successor = self.node("c").start()
+        output = self.shoal(successor, "join", holder.address, "--token-file", "-",
+                            stdin=self.token_of(holder).encode())
+        self.assertIn(f"shoal node forget {old_id[:8]}", " ".join(output.split()))
+        self.assertIn("automatic takeover is off", self.warning(holder, "takeover-off"))
+        self.shoal(holder, "node", "forget", "-y", old_id[:8])
+        until(lambda: not self.warning(holder, "takeover-off"), "the warning ends", holder)
+
+    def test_an_agent_that_restarts_alone_keeps_releasing(self):
+        holder, standby = self.deploy("a", "b", unwitnessed=True)
+        standby.kill()
+        holder.terminate()
+        holder.start()
+        until(lambda: holder.api("GET", "/v1/status")[1]["settled"], "the agent has settled", holder)
+        self.up(holder, shop(1, database=2, unwitnessed=True))
+        self.assertNotIn("isolated", self.shoal(holder, "volume", "ls"))
+
+    def test_a_drain_waits_for_the_migration_and_then_moves_its_database(self):
+        holder, standby = self.deploy("a", "b")
+        self.up(holder, shop(2, hook="example/endless"), "-d")
+        until(lambda: [one["state"] for one in self.hook(holder)["slots"]] == ["healthy"], "the hook runs", holder)
+        with ThreadPoolExecutor() as pool:
+            drain = pool.submit(self.shoal, standby, "node", "drain", holder.name, timeout=180)
+            until(lambda: "once shop/web/pre-1 has finished" in str(holder.api("GET", f"/v1/nodes/{holder.name}/drain")),
+                  "the drain waits for the hook", holder)
+            self.assertEqual(self.healthy_on(holder, "shop%2Fdb"), [holder.name])
+            self.shoal(holder, "rm", "-y", "shop/web/pre-1")
+            drain.result()
+        self.assertEqual(self.healthy_on(holder, "shop%2Fdb"), [standby.name])
+
+
+if __name__ == "__main__":
+    main()
