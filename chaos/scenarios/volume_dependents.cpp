@@ -50,7 +50,7 @@ public:
         start_run();
         job::Spec spec = *view_of(first_).spec("db");
         spec.container.image = "web-2";
-        workload().submit(first_, std::move(spec));
+        workload().submit(first_, std::move(spec), job::ReleaseInfo{.id = {0, 1}});
         expect_replacement_after_run();
     }
 
@@ -85,6 +85,7 @@ private:
         workload().submit(first_, std::move(service));
         expect("D14", "the service does not start", [&] { return !replicas("app").empty(); });
         cluster().run_for(std::chrono::seconds{10});
+        contents().forbid_divergence(nullptr);
         lose(first_);
         expect("D9", "the standby does not take over", [&] { return !replicas("db").empty(); });
         cluster().run_for(std::chrono::seconds{30});

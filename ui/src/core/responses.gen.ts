@@ -251,6 +251,7 @@ export interface JobSummary {
   mode: string;
   ports: string[];
   hooks?: Record<string, unknown>;
+  hook_data?: string;
   state?: string;
   replicas: number;
   healthy: number;
