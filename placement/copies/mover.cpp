@@ -28,13 +28,12 @@ StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
     return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
 }
 
-// During maintenance a move waits for the runs that need its replicas, and in a drain also for
-// those that mount its volumes.
+// During maintenance a move waits for the runs that need its replicas. One that the drain makes by
+// itself also waits for those that mount its volumes, because no command is there to repeat it.
 bool waits_for_run(const CopyStep& step, const GroupRecord& group) {
     const View& view = step.view;
     if (!waits_for_runs(view, view.self)) return false;
-    return (view.facts.at(view.self).availability.is_drained() &&
-            run_in_group(step, group) != nullptr) ||
+    return (moves_with_drain(view, view.self, group) && run_in_group(step, group) != nullptr) ||
            running_dependent(view, jobs_mounting(view, ids_of(group.volumes)));
 }
 

@@ -91,12 +91,27 @@ CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
     }
 }
 
-// True if a present node has the name of this absent one.
-bool was_replaced(const View& view, const NodeId& absent) {
+// True if the absent member is revoked, or a present node has its name.
+bool cannot_return(const View& view, const NodeId& absent) {
     const auto name = view.name_of(absent);
-    return std::ranges::any_of(view.facts, [&](const auto& other) {
-        return other.second.name == name && view.is_present(other.first);
-    });
+    return view.peers.at(absent).revoked || std::ranges::any_of(view.facts, [&](const auto& other) {
+               return other.second.name == name && view.is_present(other.first);
+           });
+}
+
+// Prefers a member that cannot return.
+std::optional<NodeId> absent_member(const View& view) {
+    std::optional<NodeId> out;
+    for (const auto& [node, peer] : view.peers) {
+        if (view.is_present(node) || view.has_left(node)) continue;
+        if (cannot_return(view, node)) return node;
+        out = out.value_or(node);
+    }
+    return out;
+}
+
+std::string forget_command(const NodeId& node) {
+    return "shoal node forget " + to_short(node);
 }
 
 }  // namespace
@@ -108,13 +123,11 @@ Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec
 }
 
 Weakness too_few_nodes(std::string code, std::string detail, const View& view) {
+    const auto absent = absent_member(view);
     std::string fix = "add a node; 'shoal token' prints the command";
-    for (const auto& [node, peer] : view.peers) {
-        if (view.is_present(node) || view.has_left(node)) continue;
-        const auto forget = "shoal node forget " + to_short(node);
-        if (peer.revoked || was_replaced(view, node))
-            return {std::move(code), std::move(detail), forget};
-        fix = "bring " + view.name_of(node) + " back, or if it is gone for good: " + forget;
+    if (absent) {
+        fix = cannot_return(view, *absent) ? forget_command(*absent)
+                                           : "bring " + view.name_of(*absent) + " back";
     }
     return {std::move(code), std::move(detail), std::move(fix)};
 }
@@ -141,8 +154,13 @@ Weakness never_copied(const View& view, const std::string& job, const VolumeId& 
 }
 
 Weakness without_witness(const View& view) {
-    if (view.members() != 2)
-        return too_few_nodes("no-witness", "too few nodes remain to confirm the failure", view);
+    if (view.members() != 2) {
+        auto out = too_few_nodes("no-witness", "too few nodes remain to confirm the failure", view);
+        // A machine may also have been replaced by one with another name.
+        if (const auto absent = absent_member(view); absent && !cannot_return(view, *absent))
+            out.fix += ", or if it is gone for good: " + forget_command(*absent);
+        return out;
+    }
     return {"no-witness",
             "a takeover needs a third node, or your consent that both may write if a cable breaks",
             "x-shoal: {standby: {unwitnessed: true}}"};

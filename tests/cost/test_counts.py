@@ -2,7 +2,7 @@
 
 Callgrind counts the instructions of the agent's loop. The other threads are left out, because the clock decides when
 they merge the journal's files. Timers of the loop can only add to a count, so the least of a few rounds is taken.
-On a busy machine, every round would meet the periodic examination of all volumes, so that is left out too.
+The periodic examination of all volumes is turned off, because on a busy machine it would fall into every round.
 After a failure, SHOAL_COST_KEEP=FOLDER keeps the profiles for callgrind_annotate.
 """
 import os
@@ -18,8 +18,6 @@ FEW, MANY = 80, 800
 GROWTH_MAX = 2
 ROUNDS = 3
 KINDS = 4
-WITHOUT_VOLUME_SWEEPS = ["--toggle-collect=shoal::host::VolumeMonitor::sweep()",
-                         "--toggle-collect=shoal::host::VolumeMonitor::report(*", "--collect-atstart=yes"]
 
 
 def job_of(number):
@@ -49,15 +47,18 @@ def instructions(profile, dump, label, thread="-01"):
 
 
 class Agent:
-    """An agent that is a cluster of its own. Each operation waits until its effects are on disk."""
+    """An agent that is a cluster of its own, under callgrind. Each operation waits until its effects are on disk."""
 
     def __init__(self, test):
         self.test = test
-        self.profile = None
+        self.profile = os.path.join(test.root, "agent")
         self.pipes = "--vgdb-prefix=" + os.path.join(test.root, "vgdb")
         # With a name server, as every node has one that runs containers.
-        self.node = test.node("a", flags=["--face", f"dns=127.0.0.1:{free_port()}"])
-        test.joined(self.node)
+        self.node = test.node("a", flags=["--face", f"dns=127.0.0.1:{free_port()}"],
+                              inside=[*callgrind(self.profile), self.pipes, "--vgdb-poll=100"])
+        self.node.start(env={"SHOAL_TEST_NO_VOLUME_SWEEPS": "1"})
+        test.assertEqual(self.node.cli("init").code, 0)
+        until(lambda: self.ask("GET", "/v1/status")["settled"], "the node bids", self.node)
         self.jobs = self.port = self.dumps = 0
         token = self.ask("POST", "/v1/access/ci", {"role": "deploy", "projects": ["team"]})["token"]
         self.as_team = {"Authorization": "Bearer " + token}
@@ -123,24 +124,14 @@ class Agent:
             counts.append(instructions(self.profile, self.dumps, label) // (2 * KINDS))
         return min(counts)
 
-    def restart(self, inside):
-        self.node.terminate()
-        self.node.inside = inside
-        self.node.start()
-        until(lambda: self.ask("GET", "/v1/status").get("replicas_healthy") == self.jobs,
-              "the agent has adopted all replicas", self.node)
-
     def counts_at(self, jobs):
-        """The jobs are submitted without callgrind, which would take minutes for them."""
-        self.restart([])
         while self.jobs < jobs:
             self.submit(None)
-        self.profile, self.dumps = os.path.join(self.test.root, f"agent-{jobs}"), 0
-        self.restart([*callgrind(self.profile), *WITHOUT_VOLUME_SWEEPS, self.pipes, "--vgdb-poll=100"])
         self.tell_callgrind("instrumentation", "on")
         operations = {"a state change": self.stop_or_start, "a registration": self.register,
                       "a submission": self.submit, "an admission": self.admit}
         counts = {name: self.count(operation, f"{name} {jobs}") for name, operation in operations.items()}
+        self.tell_callgrind("instrumentation", "off")
         return counts
 
 

@@ -47,9 +47,11 @@ class Takeovers(ProcessTest):
     def test_up_waits_for_a_takeover_and_status_names_the_missing_writes(self):
         self.without_stall_grace()
         holder, standby, other = self.deploy("a", "b", "c", after="20s")
+        self.up(other, shop(1, database=2, after="20s"))  # Only the holder bids for this update.
         holder.signal(signal.SIGSTOP)
         self.all_see([standby, other], holder, "dead")
-        self.up(other, shop(1, database=2, after="20s"))
+        until(lambda: "takeover-pending" in self.shoal(other, "explain", "shop/db", "-o", "json"), "it is due", other)
+        self.up(other, shop(1, database=3, after="20s"))
         self.assertEqual(self.healthy_on(other, "shop%2Fdb"), [standby.name])
         self.assertIn("lacks the writes after", self.warning(other, "taken-over"))
         holder.signal(signal.SIGCONT)

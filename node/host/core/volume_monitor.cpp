@@ -5,6 +5,7 @@
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 namespace shoal::host {
@@ -12,6 +13,11 @@ namespace {
 
 constexpr std::chrono::seconds kFirstSweepAfter{1};
 constexpr std::chrono::seconds kSweepIntervalMax{16};
+
+// A test that counts the instructions of other operations turns the sweeps off.
+bool are_sweeps_off() {
+    return std::getenv("SHOAL_TEST_NO_VOLUME_SWEEPS") != nullptr;  // NOLINT(concurrency-mt-unsafe)
+}
 
 }  // namespace
 
@@ -102,7 +108,7 @@ void VolumeMonitor::restart_sweeps() {
 
 void VolumeMonitor::sweep() {
     const auto& records = dependencies_.cluster().volumes().all();
-    if (records.empty() && other_clusters_.empty()) return;
+    if ((records.empty() && other_clusters_.empty()) || are_sweeps_off()) return;
     if (!other_clusters_.empty()) find_other_clusters();
     for (const auto& [id, record] : records) {
         if (!sweeping_.insert(id).second) continue;
