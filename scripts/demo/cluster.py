@@ -70,6 +70,15 @@ class Member:
                     out[int(os.path.basename(path))] = words[-1].decode()
         return out
 
+    def gateway_workers(self) -> list[int]:
+        """The processes of its HAProxy except the master, which leads their process group."""
+        out = []
+        for pid in self.agent.gateway_pids():
+            with contextlib.suppress(ProcessLookupError):
+                if os.getpgid(pid) != pid:
+                    out.append(pid)
+        return out
+
     def tree(self) -> list[int]:
         """Every process of this node: shims, what runs in its containers, the agent, its tunnel and its gateway."""
         out = [self.agent.process.pid] if self.agent.process else []

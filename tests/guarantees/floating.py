@@ -1,6 +1,8 @@
 """A replicated service is called at a floating address, while its holder fails or hands it over."""
 import contextlib
 import json
+import os
+import signal
 import socket
 import subprocess
 import threading
@@ -22,7 +24,7 @@ FIREWALL = "".join(f"table inet agents {{ chain {hook} {{ type filter hook {hook
                    "th dport 7373 drop; th sport 7373 drop; }; }\n" for hook in ("input", "output"))
 LOSSES = {"power-cut": "power cut", "cut": "cut", "partition": "partition", "kill-agent": "agent kill",
           "freeze": "freeze"}
-ACTIONS = sorted([*LOSSES, "drain", "firewall", "move", "reboot", "restart-agent"])
+ACTIONS = sorted([*LOSSES, "drain", "firewall", "hang", "move", "reboot", "restart-agent"])
 
 
 class Floating:
@@ -107,6 +109,18 @@ class Floating:
         subprocess.run([*holder.host.inside, "nft", "-f", "-"], input=FIREWALL.encode(), check=True)
         self.fleet.eventually(check)
         subprocess.run([*holder.host.inside, "nft", "delete table inet agents"], check=True)
+
+    def hang(self, holder):
+        """The address may stay if HAProxy is replaced first."""
+        hung = holder.gateway_workers()
+        for pid in hung:
+            os.kill(pid, signal.SIGSTOP)
+
+        def check():
+            assert not set(hung) & set(holder.gateway_workers()), f"Address: the HAProxy of {holder.name} still hangs"
+            self.answers_from(self.fleet.members)
+
+        self.fleet.eventually(check)
 
     def move(self, holder):
         with self.accepting():

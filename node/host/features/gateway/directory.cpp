@@ -51,8 +51,12 @@ bool Directory::exists() const {
     return host::exists(path_);
 }
 
+pid_t Directory::master_pid() const {
+    return parse_number<pid_t>(trim(read("pid"), " \n")).value_or(0);
+}
+
 bool Directory::has_master() const {
-    const auto pid = parse_number<pid_t>(trim(read("pid"), " \n")).value_or(0);
+    const pid_t pid = master_pid();
     return pid > 1 && ::kill(pid, 0) == 0;
 }
 

@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <sys/types.h>
 
 namespace shoal::host::gateway {
 
@@ -19,6 +20,9 @@ public:
     [[nodiscard]] std::string path_of(const std::string& name) const { return path_ + "/" + name; }
 
     [[nodiscard]] bool exists() const;
+
+    // What the pid file says, or 0.
+    [[nodiscard]] pid_t master_pid() const;
 
     // Whether the process of the pid file is alive.
     [[nodiscard]] bool has_master() const;

@@ -78,7 +78,7 @@ std::string gateway_metrics(const Supervisor& supervisor, WallTime now) {
     if (supervisor.log() == nullptr) return out;
     out += metric_family(
         "shoal_gateway_up", "gauge", "Whether the gateway of this node runs without an error.",
-        fmt::format("shoal_gateway_up {:d}\n", report.is_running && report.status.error.empty()));
+        fmt::format("shoal_gateway_up {:d}\n", report.is_running && supervisor.error().empty()));
     return out + request_metrics(report.snapshot->wanted.table, *supervisor.log());
 }
 

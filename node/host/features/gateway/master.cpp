@@ -9,6 +9,7 @@
 #include <array>
 #include <csignal>
 #include <cstdlib>
+#include <filesystem>
 #include <netinet/in.h>
 #include <poll.h>
 #include <pwd.h>
@@ -25,24 +26,32 @@ namespace {
 constexpr const char* kMasterSocket = "master.sock";
 constexpr std::chrono::seconds kHaproxyTimeout{30};
 
-Result<std::string> exchange_line(const std::string& path, const std::string& line) {
+Error exchange_error(const char* doing, const std::string& path) {
+    const bool is_late = errno == EAGAIN;
+    auto out = io_error(doing, path);
+    if (is_late) out.code = Errc::TimedOut;
+    return out;
+}
+
+Result<std::string> exchange_line(const std::string& path, const std::string& line,
+                                  std::chrono::seconds patience = kHaproxyTimeout) {
     const os::Descriptor socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
     path.copy(address.sun_path, sizeof address.sun_path - 1);
-    const timeval timeout{kHaproxyTimeout.count(), 0};
+    const timeval timeout{patience.count(), 0};
     ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
     ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     const auto request = line + "\n";
     if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
         ::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) {
-        return fail(io_error("connecting to", path));
+        return fail(exchange_error("connecting to", path));
     }
     ::shutdown(socket.get(), SHUT_WR);
     std::string reply;
     std::array<char, 4096> block{};
     for (;;) {
         const auto size = ::recv(socket.get(), block.data(), block.size(), 0);
-        if (size < 0 && errno != EINTR) return fail(io_error("reading from", path));
+        if (size < 0 && errno != EINTR) return fail(exchange_error("reading from", path));
         if (size == 0) return std::string{trim(reply, " \n")};
         reply.append(block.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
     }
@@ -171,6 +180,23 @@ bool Master::is_running() const {
 void Master::stop() {
     if (process_.open()) ::syscall(SYS_pidfd_send_signal, process_.get(), SIGTERM, nullptr, 0);
     process_ = os::Descriptor{};
+}
+
+bool is_worker_silent(const Directory& directory, std::chrono::seconds patience) {
+    const auto reply =
+        exchange_line(directory.path_of(shoal::gateway::kAdminSocket), "show version", patience);
+    return !reply && reply.error().code == Errc::TimedOut;
+}
+
+// The master may hang too, so it is not asked for its ID. Its working directory shows that the ID
+// in the file has not been reused. It leads the process group of its workers.
+bool kill_haproxy(const Directory& directory) {
+    const pid_t master = directory.master_pid();
+    std::error_code error;
+    return master > 1 &&
+           std::filesystem::equivalent("/proc/" + std::to_string(master) + "/cwd", directory.path(),
+                                       error) &&
+           ::kill(-master, SIGKILL) == 0;
 }
 
 shoal::gateway::NodeSetup node_setup(const std::string& address) {

@@ -5,6 +5,7 @@
 #include "node/host/features/gateway/directory.h"
 #include "node/os/descriptor.h"
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -33,6 +34,12 @@ private:
     Directory directory_;
     os::Descriptor process_;  // a pidfd
 };
+
+// Whether a worker has the admin socket open, and leaves a question unanswered for that long.
+[[nodiscard]] bool is_worker_silent(const Directory& directory, std::chrono::seconds patience);
+
+// Kills the master and all its workers. Returns false if it has found none.
+[[nodiscard]] bool kill_haproxy(const Directory& directory);
 
 // How the workers run on this host. `address` is the value of --gateway.
 [[nodiscard]] shoal::gateway::NodeSetup node_setup(const std::string& address);

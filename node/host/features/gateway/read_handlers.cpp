@@ -128,12 +128,12 @@ void show_ca(const Call& call) {
 void show_gateway(const Call& call) {
     const Supervisor& supervisor = supervisor_of(call);
     const Report& report = supervisor.report();
-    const char* state = supervisor.is_off()            ? "off"
-                        : !report.status.error.empty() ? "failed"
-                        : report.is_running            ? "running"
-                                                       : "idle";
+    const char* state = supervisor.is_off()           ? "off"
+                        : !supervisor.error().empty() ? "failed"
+                        : report.is_running           ? "running"
+                                                      : "idle";
     call.respond(answer({{"state", state},
-                         {"error", report.status.error},
+                         {"error", supervisor.error()},
                          {"settings", setting_texts(read_settings(call.member().cluster()))}}));
 }
 

@@ -154,7 +154,9 @@ void Supervisor::refresh() {
     const bool has_earlier_proxy = report_.snapshot->now.ms == 0 && worker_->directory.has_master();
     if (!serves) {
         listeners_.reset();
+        hang_watch_.reset();
     } else if (!listeners_) {
+        hang_watch_ = std::make_shared<HangWatch>(worker_->directory);
         listeners_ = std::make_shared<Listeners>(loop_, member, worker_->directory,
                                                  node_setup(node_.options().gateway));
     }
@@ -202,8 +204,9 @@ void Supervisor::finish(Report report) {
 // Notices what no change of the cluster state announces.
 void Supervisor::tick() {
     tick_alarm_.set_in(kTickInterval, [this] { tick(); });
-    if (progress_.is_busy) return;
     const Member& member = *node_.member();
+    if (hang_watch_) hang_watch_->check(*member.birth().disks);
+    if (progress_.is_busy) return;
     const auto* network = member.sight().network;
     const auto detours = network == nullptr ? decltype(progress_.detours){} : network->detours;
     const auto retry_at = report_.status.retry_at;

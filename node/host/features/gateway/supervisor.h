@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/core/node.h"
+#include "node/host/features/gateway/hang_watch.h"
 #include "node/host/features/gateway/issuer.h"
 #include "node/host/features/gateway/listeners.h"
 #include "node/host/features/gateway/proxy.h"
@@ -37,8 +38,13 @@ public:
 
     [[nodiscard]] const Report& report() const { return report_; }
 
-    // The last snapshot that HAProxy has taken completely; null if it does not run.
-    [[nodiscard]] const Snapshot* served() const { return served_.get(); }
+    [[nodiscard]] bool is_hung() const { return hang_watch_ && hang_watch_->is_hung(); }
+
+    // Why HAProxy does not serve what is wanted; empty if it does, or will soon.
+    [[nodiscard]] std::string error() const { return is_hung() ? kHangText : report_.status.error; }
+
+    // The last snapshot that HAProxy has taken completely; null if it does not run, or hangs.
+    [[nodiscard]] const Snapshot* served() const { return is_hung() ? nullptr : served_.get(); }
 
     // Null while the gateway is not in use on this node.
     [[nodiscard]] const shoal::gateway::AccessLog* log() const;
@@ -71,6 +77,7 @@ private:
     MakeApiServer make_api_server_;
     std::shared_ptr<Worker> worker_;
     std::shared_ptr<Listeners> listeners_;
+    std::shared_ptr<HangWatch> hang_watch_;  // It exists together with the listeners.
     std::shared_ptr<Issuer> issuer_;
     Alarm refresh_alarm_;
     Alarm tick_alarm_;

@@ -78,8 +78,9 @@ json GatewayView::route(const Entry& entry) const {
     out["state"] = state_of(entry);
     out["problems"] = problems_of(entry);
     out["maintenance"] = snapshot_.wanted.maintenance.contains(route.host);
-    const auto& error = supervisor_.report().status.error;
-    if (out["state"] == "failed" && !error.empty()) out["problems"].push_back(error);
+    const auto error = supervisor_.error();
+    if ((out["state"] == "failed" || supervisor_.is_hung()) && !error.empty())
+        out["problems"].push_back(error);
     if (route.tls == job::RouteTls::Auto && certificate_of(route.host) == nullptr &&
         out["problems"].empty()) {
         out["notes"].push_back("requesting a certificate from " +
@@ -213,7 +214,7 @@ json GatewayView::certificates() const {
 api::Warnings GatewayView::warnings() const {
     constexpr std::size_t kWarningsMax = 20;
     api::Warnings out;
-    const auto& error = supervisor_.report().status.error;
+    const auto error = supervisor_.error();
     if (!error.empty()) out.push_back({"gateway", "the gateway of this node: " + error});
     if (const auto node = node_without_dns01(member_, snapshot_.wanted.settings)) {
         out.push_back({"gateway", "the gateway of node " + display_name(member_.cluster(), *node) +
