@@ -2,6 +2,7 @@
 
 #include "node/base/rendezvous.h"
 #include "node/job/text.h"
+#include "placement/addresses/serving_faults.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/slots.h"
 
@@ -26,6 +27,15 @@ std::string why_withdrawn(const NodeFacts& facts) {
     const bool stays =
         !facts.availability.is_drained() && facts.availability.departure == Departure::None;
     return stays ? std::string{} : closed_reason(facts);
+}
+
+std::string why_not_serving(const AddressStep& step) {
+    if (!step.host.is_settled) {
+        return "has not received the cluster state yet, and waits for it up to 60 seconds after "
+               "its start";
+    }
+    if (!step.host.gateway_fault.empty()) return step.host.gateway_fault;
+    return has_better_node(step) ? firewall_problem(step.host.closed_ports) : std::string{};
 }
 
 }  // namespace
@@ -58,11 +68,7 @@ void AddressMachine::assess(const AddressStep& step) {
     state_.candidate = problem.empty();
     if (problem.empty()) problem = why_withdrawn(facts);
     const bool yields_at_once = !problem.empty();
-    if (problem.empty()) {
-        problem = step.host.is_settled ? step.host.gateway_fault
-                                       : "has not received the cluster state yet, and waits for it "
-                                         "up to 60 seconds after its start";
-    }
+    if (problem.empty()) problem = why_not_serving(step);
     if (problem.empty()) served_at_ = step.now;
     state_.yields = yields_at_once || step.now >= served_at_ + kAddressYieldsAfter;
     state_.macs = step.host.macs;
@@ -74,7 +80,8 @@ void AddressMachine::assess(const AddressStep& step) {
         if (problem.empty()) problem = provider_->problem();
     }
     state_.fit = problem.empty() && (!provider_ || provider_->is_working());
-    state_.problem = std::move(problem);
+    // A fit node names its closed ports too, because the others compare theirs with them.
+    state_.problem = state_.fit ? firewall_problem(step.host.closed_ports) : std::move(problem);
 }
 
 bool AddressMachine::is_outdated(const FloatingAddress& address, const NodeId& self) const {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,9 @@ namespace shoal::placement {
 struct AddressHost {
     bool is_settled = false;  // The node has received the cluster state.
     std::string advertised{};
-    std::string obstacle{};       // why it cannot have the address
-    std::string gateway_fault{};  // why routes would not answer there
+    std::string obstacle{};                  // why it cannot have the address
+    std::string gateway_fault{};             // why routes would not answer there
+    std::set<std::uint16_t> closed_ports{};  // A firewall keeps clients from them.
     std::vector<MacAddress> macs{};
     bool is_configured = false;           // An agent has put the address on this host.
     bool is_configured_by_other = false;  // Another program has.

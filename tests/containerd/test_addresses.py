@@ -4,6 +4,8 @@ It runs in a world of its own (scripts/lab).
 """
 import contextlib
 import json
+import os
+import signal
 
 import lab
 from harness import DEADLINE, main
@@ -12,6 +14,7 @@ from lab import FLOATING
 from wired import EXPOSED, OUTSIDE, REFUSED, Wired, call, compose, on_host, server
 
 PORT = 8080
+FIREWALL = "flush ruleset; table inet own { chain forward { type filter hook forward priority 0; policy drop; }; }"
 
 
 class Addresses(Wired):
@@ -83,6 +86,33 @@ class Addresses(Wired):
             self.is_on(self.second)
             self.answers()
         self.is_on()
+
+    def is_unfit(self, member, why):
+        other, = (one for one in self.members if one is not member)
+        self.until(lambda: f"{member.name} {why}" in other.shoal("address", "ls").out, "the other node knows why")
+        self.until(lambda: f"address {FLOATING}: {member.name} {why}" in member.shoal("status").out, "status warns")
+        self.until(lambda: f"this node {why}" in member.agent.read_log(), "the log says why")
+
+    def test_it_leaves_a_node_that_does_not_serve(self):
+        with self.added(FLOATING):
+            self.address("mv", FLOATING, "n1")
+            hung = self.first.gateway_workers()
+            for pid in hung:
+                os.kill(pid, signal.SIGSTOP)
+            self.is_unfit(self.first, "has a gateway that does not respond")
+            self.assertIn("HAProxy does not respond", self.first.shoal("route", "ls").out)
+            self.is_on(self.second)
+
+            on_host(self.second, "nft", FIREWALL)
+            try:
+                self.is_unfit(self.second, f"has a firewall that blocks the TCP port {PORT}")
+                self.is_on(self.first)
+                self.answers()
+                self.assertFalse([pid for pid in hung if pid in self.first.gateway_workers()])
+            finally:
+                on_host(self.second, "nft", "delete table inet own")
+            self.all_are_fit()
+        self.until(lambda: "shoal-probe" not in on_host(self.first, "ip", "link"), "the probes have ended")
 
     def test_an_address_that_cannot_work_is_not_kept(self):
         on_host(self.second, "ip", "address", "add", "10.99.0.77/24", "dev", "eth0")

@@ -34,7 +34,7 @@ ON_A_THREAD = """
     features/imports/docker_check.cpp features/imports/docker_daemon.cpp features/imports/host_paths.cpp
     features/imports/host_paths.h features/imports/records.cpp features/imports/steps.cpp features/imports/survey.cpp
     features/imports/transfer.cpp features/backups/install.cpp
-    copies/file_edits.cpp copies/originals.cpp features/gateway/master.cpp
+    copies/file_edits.cpp copies/originals.cpp features/gateway/master.cpp network/port_probe.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
     containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp

@@ -1,5 +1,7 @@
 #include "node/host/features/addresses/driver.h"
 
+#include "placement/addresses/serving_faults.h"
+
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -20,9 +22,11 @@ placement::AddressMachine::Inputs Driver::inputs() const {
     return {member_.cluster().view(), host_, member_.clock().now(), member_.clock().wall()};
 }
 
-void Driver::update(const HostLinks& links, std::string gateway_fault) {
+void Driver::update(const HostLinks& links, std::string gateway_fault,
+                    const std::set<std::uint16_t>& closed_ports) {
     host_.is_settled = member_.cluster().settled();
     host_.gateway_fault = std::move(gateway_fault);
+    host_.closed_ports = closed_ports;
     host_.is_configured = links.has(address_, true);
     host_.is_configured_by_other = links.has(address_, false);
     host_.obstacle = member_.clock().now() < kernel_error_until_ ? kernel_error_ : "";
@@ -34,6 +38,19 @@ void Driver::update(const HostLinks& links, std::string gateway_fault) {
             host_.obstacle = attached.error().detail;
     }
     carry_out(machine_.advance(inputs()));
+    log_problem();
+}
+
+void Driver::log_problem() {
+    const std::string& problem = state().problem;
+    if (problem == logged_fault_ || has_ended()) return;
+    if (placement::is_serving_fault(problem)) {
+        spdlog::warn("address {}: this node {}", name_, problem);
+        logged_fault_ = problem;
+    } else if (problem.empty()) {
+        spdlog::info("address {}: this node serves its clients again", name_);
+        logged_fault_.clear();
+    }
 }
 
 Result<void> Driver::attach_to_lan(const HostLinks& links) {

@@ -23,7 +23,8 @@ public:
     Driver(asio::io_context& loop, Member& member, const std::string& name);
 
     // Call it first, and then once a second.
-    void update(const HostLinks& links, std::string gateway_fault);
+    void update(const HostLinks& links, std::string gateway_fault,
+                const std::set<std::uint16_t>& closed_ports);
     // Moves the address to this node.
     [[nodiscard]] Result<void> take_over();
     // The agent stops, and the member still exists.
@@ -41,6 +42,7 @@ private:
     void carry_out(const placement::AddressEffect& effect);
     void configure(const placement::AddressEffect& effect);
     void call_provider(std::vector<std::string> arguments);
+    void log_problem();
     void publish_state(const std::optional<placement::AddressState>& state);
 
     Member& member_;
@@ -55,6 +57,7 @@ private:
     Alarm alarm_;
     std::string kernel_error_;  // of the last attempt to add the address
     Instant kernel_error_until_{};
+    std::string logged_fault_;
 };
 
 }  // namespace shoal::host::addresses

@@ -1,12 +1,15 @@
 #include "node/host/features/addresses/feature.h"
 
 #include "node/host/features/addresses/driver.h"
+#include "node/host/features/addresses/port_watch.h"
 #include "node/host/features/addresses/routes.h"
 #include "node/host/features/gateway/feature.h"
 #include "node/host/features/gateway/supervisor.h"
+#include "placement/addresses/serving_faults.h"
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <array>
 
 namespace shoal::host {
@@ -32,12 +35,24 @@ std::vector<std::string> addresses_to_drive(const placement::View& view) {
     return out;
 }
 
+// The fault of the holder comes first, because clients notice it.
+std::string warning_about(const api::FloatingAddress& address) {
+    const api::AddressNode* faulty = nullptr;
+    for (const auto& one : address.nodes) {
+        if (!placement::is_serving_fault(one.problem)) continue;
+        if (faulty == nullptr || one.node == address.node) faulty = &one;
+    }
+    if (faulty == nullptr) return address.note;
+    return faulty->node + " " + faulty->problem + (address.note.empty() ? "" : "; ") + address.note;
+}
+
 }  // namespace
 
 struct AddressesFeature::Drivers {
     Alarm alarm;
     bool changes_host = false;
     std::map<std::string, std::shared_ptr<addresses::Driver>> by_name{};
+    std::shared_ptr<addresses::PortWatch> ports = std::make_shared<addresses::PortWatch>();
 };
 
 AddressesFeature::AddressesFeature(asio::io_context& loop, Node& node,
@@ -67,10 +82,11 @@ void AddressesFeature::end() {
 }
 
 void AddressesFeature::poll() {
-    const Member& member = *node_.member();
+    Member& member = *node_.member();
     const std::weak_ptr<Drivers> weak = drivers_;
     std::erase_if(drivers_->by_name, [](const auto& one) { return one.second->has_ended(); });
     if (drivers_->by_name.empty() && addresses_to_drive(member.cluster().view()).empty()) {
+        drivers_->ports->rest(member);
         return node_.changes().await({std::string{placement::kAddressPrefix}},
                                      node_.changes().now(), std::chrono::years{100}, [this, weak] {
                                          if (!weak.expired()) poll();
@@ -93,8 +109,12 @@ void AddressesFeature::update(const addresses::HostLinks& links) {
         if (!driver) driver = std::make_shared<addresses::Driver>(loop_, member, name);
     }
     for (const auto& [name, driver] : drivers_->by_name) {
-        driver->update(links, gateway_fault(name, driver->state().target));
+        driver->update(links, gateway_fault(name, driver->state().target),
+                       drivers_->ports->closed());
     }
+    const auto is_candidate = [](const auto& one) { return one.second->state().candidate; };
+    if (std::ranges::none_of(drivers_->by_name, is_candidate)) return drivers_->ports->rest(member);
+    drivers_->ports->probe(member, gateway_.supervisor(), links);
 }
 
 std::string AddressesFeature::gateway_fault(const std::string& name,
@@ -106,6 +126,7 @@ std::string AddressesFeature::gateway_fault(const std::string& name,
     const std::string& option = node_.options().gateway;
     if (option != "on" && option != name && option != target)
         return "runs with --gateway " + option;
+    if (gateway_.supervisor().is_hung()) return std::string{placement::kHungGateway};
     return report.is_running ? "" : "has no running gateway";
 }
 
@@ -118,9 +139,10 @@ Result<void> AddressesFeature::take_over(const std::string& name) {
 api::Warnings AddressesFeature::warnings(const Member& member) const {
     api::Warnings out;
     for (const auto& address : addresses::view_all(member.cluster())) {
-        if (address.note.empty()) continue;
-        out.push_back({"floating-address", "address " + address.address + ": " + address.note +
-                                               "; see 'shoal address ls'"});
+        const auto text = warning_about(address);
+        if (text.empty()) continue;
+        out.push_back({"floating-address",
+                       "address " + address.address + ": " + text + "; see 'shoal address ls'"});
     }
     return out;
 }

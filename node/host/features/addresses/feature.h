@@ -1,5 +1,5 @@
 // Floating addresses (placement/addresses/README.md). While the cluster has none, the feature has
-// no socket and no timer.
+// no socket, no link and no timer.
 #pragma once
 
 #include "node/host/router/feature.h"

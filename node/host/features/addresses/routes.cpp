@@ -35,7 +35,8 @@ api::AddressNode view_candidate(const ClusterView& cluster,
     const auto found = address.nodes.find(node);
     if (found == address.nodes.end()) return {name, "checking"};
     const placement::AddressState& state = found->second;
-    if (state.problem.empty()) return {name, state.fit ? "fit" : "checking", {}, state.target};
+    if (state.fit) return {name, "fit", state.problem, state.target};
+    if (state.problem.empty()) return {name, "checking", {}, state.target};
     return {name, state.candidate ? "unfit" : "ineligible", state.problem, state.target};
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/network/rules/service_rules.h"
 
 #include "node/base/ascii.h"
+#include "node/host/network/rules/probe_link.h"
 #include "node/host/network/rules/rules.h"
 
 #include <algorithm>
@@ -337,6 +338,21 @@ std::string hooks_text(const Names& names, const Routing& routing) {
                   entered + "oifname != \"" + names.links + "\" masquerade"});
 }
 
+// The last two chains reset the probes that all other chains have let pass. The probe of a shared
+// port without a replica is not forwarded, and the input chains of others say nothing about it.
+std::string probe_hooks_text(const Routing& routing) {
+    if (routing.floating.empty()) return {};
+    const auto chain = [](const std::string& name, const char* hook, const std::string& match) {
+        return block("chain " + name,
+                     {std::string{"type filter hook "} + hook + "; policy accept",
+                      std::string{"iifname \""} + kProbeLink + "\" " + match + "goto refuse"});
+    };
+    return chain("probe_unused", "input priority -10000",
+                 "tcp sport " + std::to_string(kProbeOfSharedPort) + " ") +
+           chain("probe_input", "input priority 10000", "") +
+           chain("probe_forward", "forward priority 10000", "");
+}
+
 }  // namespace
 
 std::string services_text(const Names& names, const Routing& routing) {
@@ -346,7 +362,7 @@ std::string services_text(const Names& names, const Routing& routing) {
            block("chain refuse",
                  {"meta l4proto tcp reject with tcp reset", "reject with icmp port-unreachable"}) +
            block("chain begun", who_reaches_whom(names, routing)) + hooks_text(names, routing) +
-           "}\n";
+           probe_hooks_text(routing) + "}\n";
 }
 
 }  // namespace shoal::network

@@ -1,0 +1,26 @@
+// Why a candidate does not serve clients although its agent and its gateway run. The texts are
+// values of AddressState::problem, and other nodes read them, so their wording must not change.
+#pragma once
+
+#include "placement/addresses/address_step.h"
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace shoal::placement {
+
+inline constexpr std::string_view kHungGateway = "has a gateway that does not respond";
+
+// "has a firewall that blocks the TCP ports 80, 8080"; empty without ports.
+[[nodiscard]] std::string firewall_problem(const std::set<std::uint16_t>& closed);
+
+// Whether the problem is one of these two.
+[[nodiscard]] bool is_serving_fault(std::string_view problem);
+
+// Whether a fit node serves all ports that this one serves, and at least one more. Only then do
+// closed ports make a node unfit, so they never make all nodes unfit.
+[[nodiscard]] bool has_better_node(const AddressStep& step);
+
+}  // namespace shoal::placement
