@@ -43,6 +43,19 @@ TEST(Change, EndsFlowsToAReplicaThatEnded) {
     EXPECT_FALSE(change.ends(of_another_service));
 }
 
+TEST(Change, EndsDirectConnectionsToAReplicaThatNoServiceHas) {
+    auto direct = flow_to(kAnn);
+    direct.to = kAnn;
+    const Change ended{{sends_to({kAnn, kBob})}, {sends_to({kBob})}};
+    EXPECT_TRUE(ended.ends_direct(direct));
+    EXPECT_FALSE(ended.ends_direct(flow_to(kAnn))) << "it is translated";
+    for (auto other : {sends_to({kAnn}), sends_to({}, {{Protocol::Tcp, kAnn}})}) {
+        other.address = *parse_ipv4("10.199.8.3");
+        const Change renamed{{sends_to({kAnn, kBob}), other}, {sends_to({kBob}), other}};
+        EXPECT_FALSE(renamed.ends_direct(direct));
+    }
+}
+
 TEST(Change, LeavesWhatStaysOpenAndSendsOthersElsewhere) {
     const auto staying = sends_to({kBob}, {{Protocol::Tcp, kAnn}});
     const Change silent{{sends_to({kAnn, kBob})}, {staying}};

@@ -82,7 +82,8 @@ void add_local_fallback_ports(const Mapping& mapping, Isolation& isolation) {
     isolation.fallback.merge(ports);
 }
 
-// Ends the sockets of the containers that began these flows, which the kernel has forgotten.
+// Tells the containers and the clients of shared ports that began these flows, which the kernel has
+// forgotten.
 void tell_callers(const Result<std::vector<Flow>>& ended, const Ways& ways,
                   const RunDirectory& run) {
     std::map<Ipv4, std::vector<Flow>> waiting;  // by who began them
@@ -91,10 +92,14 @@ void tell_callers(const Result<std::vector<Flow>>& ended, const Ways& ways,
         if (flow.answered) waiting[flow.from.address].push_back(flow);
     }
     for (const auto& [container, address] : ways.here) {
-        const auto flows = waiting.find(address);
-        if (flows == waiting.end()) continue;
-        (void)end_connections(run.namespace_path(container), flows->second);
+        const auto flows = waiting.extract(address);
+        if (flows) (void)end_connections(run.namespace_path(container), flows.mapped());
     }
+    std::vector<Flow> outside;
+    for (const auto& [caller, flows] : waiting) {
+        std::ranges::copy_if(flows, std::back_inserter(outside), &Flow::entered);
+    }
+    (void)provoke_resets(outside);
 }
 
 }  // namespace
@@ -222,6 +227,15 @@ void Translator::end_flows(const Change& change, const std::vector<Subnet>& lost
     if (change.ends_any()) {
         const auto ends = [&](const Flow& flow) { return change.ends(flow); };
         tell_callers(forget_flows_within(plan_.services, ends), ways, run_);
+    }
+    // The kernel of this host closes the connections of a replica that has ended here.
+    const auto is_far = [&](const Answerer& one) { return !plan_.subnet.contains(one.at.address); };
+    if (!ways.here.empty() && std::ranges::any_of(change.gone(), is_far)) {
+        const auto ends = [&](const Flow& flow) {
+            return plan_.subnet.contains(flow.from.address) && is_far(flow.answerer) &&
+                   change.ends_direct(flow);
+        };
+        tell_callers(forget_flows(ends), ways, run_);
     }
     if (!lost.empty()) tell_callers(forget_flows_of(lost), ways, run_);
 }

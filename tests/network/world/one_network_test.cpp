@@ -1,5 +1,6 @@
 // Two nodes with a tunnel between them: the host and its neighbour.
 #include "node/host/network/netlink/namespaces.h"
+#include "node/host/network/port_probe.h"
 #include "tests/network/world/world.h"
 
 #include <chrono>
@@ -9,6 +10,7 @@ namespace shoal::network::tests {
 namespace {
 
 using testing::Contains;
+using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::StartsWith;
@@ -165,6 +167,54 @@ TEST_F(OneNetwork, EndsConnectionsByAddressWhenTheirNodeIsDead) {
     serve();
     EXPECT_NE(waiting.get(), "no answer");
     EXPECT_EQ(fetch(web_.namespace_path, "10.192.2.2", 81), "refused");
+}
+
+TEST_F(OneNetwork, EndsDirectAndOutsideConnectionsToAReplicaThatIsGivenUp) {
+    const Mute mute{api_.namespace_path, 80};
+    open_tunnel();
+    around_.entrances = {{kShared, 80, false, api()}};
+    serve();
+    const auto wait = [](const std::string& space, const char* address, std::uint16_t port) {
+        auto out = std::async(std::launch::async, [=] { return fetch(space, address, port); });
+        while (run(space, "ss -Htn state established").empty()) {
+            std::this_thread::yield();
+        }
+        return out;
+    };
+    auto direct = wait(web_.namespace_path, "10.192.2.2", 80);
+    auto outside = wait(kNeighbour, kHostAddress, 8080);
+    nft("table inet own { chain input { type filter hook input priority 0; policy drop; "
+        "ct state established accept; }; }");
+    around_.entrances = {{kShared, 80, false, {"api"}}};
+    ASSERT_TRUE(near_->serve({{"shop", {"web"}, {{"api"}}}}, {ip(kNeighbourAddress)}, around_));
+    EXPECT_EQ(direct.get(), "Software caused connection abort");
+    EXPECT_EQ(outside.get(), "Connection reset by peer");
+}
+
+TEST_F(OneNetwork, AProbeFindsThePortsThatAFirewallCloses) {
+    around_.entrances = {{kShared, 80, false, api()}, {{Protocol::Tcp, 8081}, 80, false, {"down"}}};
+    around_.floating = {ip("192.0.2.50")};
+    serve();
+    PortProbe probe;
+    const ProbedPorts ports{ip(kHostAddress), {80, 443}, {8080, 8081}};
+    const auto closed_by = [&](const std::string& hook, const std::string& rules) {
+        nft("add table inet own; delete table inet own; table inet own { chain own { "
+            "type filter hook " +
+            hook + " priority 0; policy drop; " + rules + " }; }");
+        EXPECT_THAT(probe.closed_ports(ports).value(), IsEmpty()) << "once is not enough";
+        return probe.closed_ports(ports).value();
+    };
+    EXPECT_THAT(closed_by("forward", ""), ElementsAre(8080));
+    EXPECT_THAT(closed_by("forward", "ct status dnat accept;"), IsEmpty());
+    EXPECT_THAT(closed_by("input", "tcp dport 443 accept; reject;"), ElementsAre(80));
+    run(kHost, "ip link delete shoal-probe");
+    EXPECT_FALSE(probe.closed_ports(ports));
+    EXPECT_TRUE(probe.closed_ports(ports));
+    run(kHost, "ip route delete 192.0.0.8");
+    EXPECT_FALSE(probe.closed_ports(ports)) << "the ports are not to blame";
+    around_.floating.clear();
+    serve();
+    EXPECT_EQ(run(kHost, "nft list ruleset").find("probe"), std::string::npos);
 }
 
 TEST_F(OneNetwork, AnswersAtASharedPortEitherWay) {

@@ -1,9 +1,13 @@
 #include "node/host/network/netlink/sockets.h"
 
+#include "node/host/network/netlink/files.h"
 #include "node/host/network/netlink/namespaces.h"
 #include "node/host/network/netlink/netlink.h"
+#include "node/host/network/rules/segments.h"
+#include "node/os/descriptor.h"
 
 #include <arpa/inet.h>
+#include <cerrno>
 #include <limits>
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
@@ -41,6 +45,27 @@ Result<void> end_connections(const std::string& callers, const std::vector<Flow>
         }
         return {};
     });
+}
+
+Result<void> provoke_resets(const std::vector<Flow>& flows) {
+    if (flows.empty()) return {};
+    const os::Descriptor raw{
+        ::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW)};
+    if (!raw.open()) return fail(system_error("opening a raw socket", errno));
+    // Packets to a caller that is gone wait for ARP, and count against the socket meanwhile.
+    const int room = 1 << 28;
+    (void)::setsockopt(raw.get(), SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof room);
+    for (const Flow& flow : flows) {
+        if (flow.answerer.protocol != Protocol::Tcp) continue;
+        const auto packet = segment(flow.to, flow.from, SegmentFlag::Ack);
+        sockaddr_in caller{};
+        caller.sin_family = AF_INET;
+        caller.sin_addr.s_addr = htonl(flow.from.address.value);
+        // A packet that cannot be sent counts as lost.
+        (void)::sendto(raw.get(), packet.data(), packet.size(), 0,
+                       reinterpret_cast<const sockaddr*>(&caller), sizeof caller);
+    }
+    return {};
 }
 
 }  // namespace shoal::network

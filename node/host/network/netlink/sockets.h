@@ -17,4 +17,9 @@ namespace shoal::network {
 [[nodiscard]] Result<void> end_connections(const std::string& callers,
                                            const std::vector<Flow>& flows);
 
+// For callers on any host, after the kernel has forgotten their flows. A reset needs a sequence
+// number that only the caller still knows. So each gets an ACK with a wrong one, and this host
+// resets the connection when the caller's kernel replies with the right one.
+[[nodiscard]] Result<void> provoke_resets(const std::vector<Flow>& flows);
+
 }  // namespace shoal::network

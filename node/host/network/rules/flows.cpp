@@ -67,6 +67,25 @@ Change::Change(const std::vector<Translation>& before, const std::vector<Transla
             sort(one, false);
         if (!lost.ended.empty() || !lost.staying.empty()) lost_[old.address] = std::move(lost);
     }
+    find_gone(after);
+}
+
+void Change::find_gone(const std::vector<Translation>& after) {
+    for (const auto& [address, lost] : lost_) {
+        gone_.insert(lost.ended.begin(), lost.ended.end());
+    }
+    std::erase_if(gone_, [](const Answerer& one) { return one.protocol != Protocol::Tcp; });
+    for (const Translation& fresh : after) {
+        if (gone_.empty()) return;
+        const auto serving = answerers_of(fresh);
+        std::erase_if(gone_, [&](const Answerer& one) {
+            return has(serving, one) || has(fresh.staying, one);
+        });
+    }
+}
+
+bool Change::ends_direct(const Flow& flow) const {
+    return flow.to == flow.answerer.at && has(gone_, flow.answerer);
 }
 
 bool Change::ends_any() const {

@@ -39,13 +39,22 @@ public:
     // this one yet: the caller's next packet then goes to another replica.
     [[nodiscard]] bool ends(const Flow& flow) const;
 
+    // The TCP replicas that have ended, and that no service has any more.
+    [[nodiscard]] const std::set<Answerer>& gone() const { return gone_; }
+
+    // True for a connection that was made to the address of such a replica, without a translation.
+    [[nodiscard]] bool ends_direct(const Flow& flow) const;
+
 private:
+    void find_gone(const std::vector<Translation>& after);
+
     struct Lost {
         std::set<Answerer> ended{};
         std::set<Answerer> staying{};
     };
 
     std::map<Ipv4, Lost> lost_;  // by the address of the service
+    std::set<Answerer> gone_;
 };
 
 // Finds replicas on other nodes that do not answer connections. In a large cluster membership needs
