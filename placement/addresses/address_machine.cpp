@@ -80,8 +80,12 @@ void AddressMachine::assess(const AddressStep& step) {
         if (problem.empty()) problem = provider_->problem();
     }
     state_.fit = problem.empty() && (!provider_ || provider_->is_working());
-    // A fit node names its closed ports too, because the others compare theirs with them.
-    state_.problem = state_.fit ? firewall_problem(step.host.closed_ports) : std::move(problem);
+    const auto& closed = step.host.closed_ports;
+    const auto firewall = firewall_problem(closed);
+    state_.problem = state_.fit ? firewall : std::move(problem);
+    state_.closed_ports.assign(closed.begin(), closed.end());
+    state_.fails_clients =
+        !state_.problem.empty() && (state_.problem == firewall || state_.problem == kHungGateway);
 }
 
 bool AddressMachine::is_outdated(const FloatingAddress& address, const NodeId& self) const {

@@ -1,5 +1,4 @@
-// Why a candidate does not serve clients although its agent and its gateway run. The texts are
-// values of AddressState::problem, and other nodes read them, so their wording must not change.
+// Why a candidate does not serve clients although its agent and its gateway run.
 #pragma once
 
 #include "placement/addresses/address_step.h"
@@ -15,9 +14,6 @@ inline constexpr std::string_view kHungGateway = "has a gateway that does not re
 
 // "has a firewall that blocks the TCP ports 80, 8080"; empty without ports.
 [[nodiscard]] std::string firewall_problem(const std::set<std::uint16_t>& closed);
-
-// Whether the problem is one of these two.
-[[nodiscard]] bool is_serving_fault(std::string_view problem);
 
 // Whether a fit node serves all ports that this one serves, and at least one more. Only then do
 // closed ports make a node unfit, so they never make all nodes unfit.

@@ -222,7 +222,6 @@ private:
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
     void tell_waiting(const std::string& name, const job::Spec& spec, Job& job, Effects& out);
     void hold_back_for_partners(Survey& survey) const;
-    void hold_back_for_runs(Survey& survey) const;
     void line_up(Instant now);
     bool waits_for_turn(Instant now, const SlotId& slot, const NodeId& lost, Job& job,
                         Instant& again) const;

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/coordinator/running_dependents.h"
 #include "placement/coordinator/turns.h"
 #include "placement/rules/batch.h"
 #include "placement/rules/canary.h"
@@ -377,7 +378,14 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
         return survey.rules.upkeep && !is_being_drained(view_, due.old.node);
     });
     hold_back_for_partners(survey);
-    hold_back_for_runs(survey);
+    const Replacing job{survey.spec, survey.rules.held, survey.now, survey.job.held_for_runs};
+    std::erase_if(survey.due, [&](const Due& due) {
+        const auto run = awaited_dependent(view_, job, due);
+        if (run.empty()) return false;
+        survey.job.staying[due.index] = " is not replaced yet: it waits for " + run + " to finish";
+        survey.again = std::min(survey.again, survey.now + kDependentsCheckEvery);
+        return true;
+    });
     const Progress progress{.slots = slots,
                             .under_way = survey.starting > 0,
                             .slowed = survey.slowed,

@@ -80,10 +80,10 @@ void CopyMachine::confirm_volumes(Instant now) {
         if (is_outranked(view_, id)) return false;
         const GroupRecord* group = ledger_.group_with(id);
         if (group == nullptr || !may_have_missed_takeover(view_, *group, now)) return true;
-        // No container starts with an unconfirmed volume, so one that has outlived the previous
-        // agent shows that the group was confirmed since the machine booted.
+        // No container starts with an unconfirmed volume. One that runs has outlived the previous
+        // agent, and shows that the group was confirmed since the machine booted.
         return std::ranges::any_of(group->volumes, [&](const GroupVolume& volume) {
-            return executor_.is_mounted_since_start(volume.id);
+            return executor_.has_running_container(volume.id);
         });
     });
 }

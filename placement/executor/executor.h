@@ -113,8 +113,7 @@ public:
     [[nodiscard]] Token next_token() { return ++last_token_; }
 
     [[nodiscard]] bool may_be_mounted(const VolumeId& id) const;
-    // True if a container with the volume has outlived the previous agent, and still runs.
-    [[nodiscard]] bool is_mounted_since_start(const VolumeId& id) const;
+    [[nodiscard]] bool has_running_container(const VolumeId& id) const;
     void record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record, Effects& out);
 
     void set_wall(WallTime wall) { wall_ = wall; }
@@ -220,7 +219,6 @@ private:
     void release(Instant now, const ContainerId& id, Effects& out);
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
-    void wait_to_start(Instant now, const ContainerId& id, std::string reason, Effects& out);
     void move_displaced_ports(Effects& out);
     void take_volumes(const Promise& promise, Batch& rows);
     void use_volumes(const ContainerId& id, Effects& out);

@@ -302,10 +302,14 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
         return run != nullptr && run->state != ClaimState::Awarded &&
                are_competing_successors(view_, id.slot.job, other.slot.job);
     };
+    const auto poll = [&](std::string reason) {
+        auto detail = own_words(std::move(reason));
+        if (runs_.find(id)->detail != detail)
+            set_state(now, id, ClaimState::Awarded, std::move(detail), out);
+        runs_.change(id).act_at = now + kStartPoll;
+    };
     if (const Promise* writer = previous_writer(ledger_, *promise, competes)) {
-        wait_to_start(now, id,
-                      "waits for " + to_string(writer->slot) + " to stop writing to its volume",
-                      out);
+        poll("waits for " + to_string(writer->slot) + " to stop writing to its volume");
         return true;
     }
     const ContainerId before{id.slot, promise->after};
@@ -314,23 +318,14 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
     if (SHOAL_MUTANT(StartBeside)) return false;
     const auto delayed = delaying_volume(view_, volumes_, *promise);
     if (delayed && other->running && !other->stopping) {
-        wait_to_start(now, id,
-                      "cannot start with volume " + to_string(*delayed) +
-                          ", so the previous replica keeps running; see 'shoal status'",
-                      out);
+        poll("cannot start with volume " + to_string(*delayed) +
+             ", so the previous replica keeps running; see 'shoal status'");
         return true;
     }
     set_state(now, id, ClaimState::Awarded, own_words("waits for the previous replica to stop"),
               out);
     if (!other->stopping) stop(now, before, StopReason::Replaced, out);
     return true;
-}
-
-void Executor::wait_to_start(Instant now, const ContainerId& id, std::string reason, Effects& out) {
-    auto detail = own_words(std::move(reason));
-    if (runs_.find(id)->detail != detail)
-        set_state(now, id, ClaimState::Awarded, std::move(detail), out);
-    runs_.change(id).act_at = now + kStartPoll;
 }
 
 void Executor::start_successor(Instant now, const ContainerId& over, Effects& out) {

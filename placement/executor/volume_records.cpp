@@ -103,7 +103,7 @@ bool Executor::may_be_mounted(const VolumeId& id) const {
     return (facts_.runtime && !listed_) || !ledger_.with_volume(id).empty();
 }
 
-bool Executor::is_mounted_since_start(const VolumeId& id) const {
+bool Executor::has_running_container(const VolumeId& id) const {
     return std::ranges::any_of(ledger_.with_volume(id), [this](const Promise* promise) {
         const Run* run = runs_.find({promise->slot, promise->epoch});
         return run != nullptr && run->running;

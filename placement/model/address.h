@@ -8,6 +8,7 @@
 #include "node/base/time.h"
 #include "placement/model/job_words.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -39,9 +40,10 @@ auto fields(Is<AddressSpec> auto& v) {
 }
 
 struct AddressState {
+    static constexpr std::size_t kReleasedFields = 12;  // see fields_in_use()
     bool candidate = false;
     bool fit = false;       // It is a candidate that can take the address and serve clients.
-    std::string problem{};  // why it is not fit; the text follows the node's name
+    std::string problem{};  // why it is not fit or fails clients; it follows the node's name
     bool holds = false;
     WallTime since{};       // when it began to hold the address
     bool yields = false;    // A fit candidate should take the address from it.
@@ -53,12 +55,16 @@ struct AddressState {
     // With a provider:
     std::string target{};     // what the provider calls this node
     std::string points_to{};  // the target that the provider has last reported to it
+    // Nodes of 0.4.0 skip these:
+    std::vector<std::uint16_t> closed_ports{};  // sorted; its firewall keeps clients from them
+    bool fails_clients = false;                 // The problem is these ports, or a hung gateway.
     friend bool operator==(const AddressState&, const AddressState&) = default;
 };
 
 auto fields(Is<AddressState> auto& v) {
     return std::tie(v.candidate, v.fit, v.problem, v.holds, v.since, v.yields, v.foreign, v.macs,
-                    v.answered, v.requested, v.target, v.points_to);
+                    v.answered, v.requested, v.target, v.points_to, v.closed_ports,
+                    v.fails_clients);
 }
 
 struct FloatingAddress {

@@ -1,7 +1,5 @@
 #include "node/host/features/addresses/driver.h"
 
-#include "placement/addresses/serving_faults.h"
-
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -44,7 +42,7 @@ void Driver::update(const HostLinks& links, std::string gateway_fault,
 void Driver::log_problem() {
     const std::string& problem = state().problem;
     if (problem == logged_fault_ || has_ended()) return;
-    if (placement::is_serving_fault(problem)) {
+    if (state().fails_clients) {
         spdlog::warn("address {}: this node {}", name_, problem);
         logged_fault_ = problem;
     } else if (problem.empty()) {

@@ -1,5 +1,6 @@
 #include "node/host/features/addresses/feature.h"
 
+#include "node/host/core/node_names.h"
 #include "node/host/features/addresses/driver.h"
 #include "node/host/features/addresses/port_watch.h"
 #include "node/host/features/addresses/routes.h"
@@ -36,14 +37,14 @@ std::vector<std::string> addresses_to_drive(const placement::View& view) {
 }
 
 // The fault of the holder comes first, because clients notice it.
-std::string warning_about(const api::FloatingAddress& address) {
-    const api::AddressNode* faulty = nullptr;
-    for (const auto& one : address.nodes) {
-        if (!placement::is_serving_fault(one.problem)) continue;
-        if (faulty == nullptr || one.node == address.node) faulty = &one;
+std::string warning_about(const ClusterView& cluster, const api::FloatingAddress& address) {
+    std::string fault;
+    for (const auto& [node, state] : cluster.view().addresses.at(address.address).nodes) {
+        const bool counts = state.fails_clients && cluster.view().is_present(node);
+        if (counts && (fault.empty() || state.holds))
+            fault = display_name(cluster, node) + " " + state.problem;
     }
-    if (faulty == nullptr) return address.note;
-    return faulty->node + " " + faulty->problem + (address.note.empty() ? "" : "; ") + address.note;
+    return fault + (fault.empty() || address.note.empty() ? "" : "; ") + address.note;
 }
 
 }  // namespace
@@ -139,7 +140,7 @@ Result<void> AddressesFeature::take_over(const std::string& name) {
 api::Warnings AddressesFeature::warnings(const Member& member) const {
     api::Warnings out;
     for (const auto& address : addresses::view_all(member.cluster())) {
-        const auto text = warning_about(address);
+        const auto text = warning_about(member.cluster(), address);
         if (text.empty()) continue;
         out.push_back({"floating-address",
                        "address " + address.address + ": " + text + "; see 'shoal address ls'"});
