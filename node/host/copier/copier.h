@@ -61,11 +61,12 @@ auto fields(Is<ReceiveOptions> auto& v) {
 struct VerifyOptions {
     std::string directory{};
     std::vector<std::string> names{};
-    std::uint64_t round = 0;  // The copy must not have stored a lower number.
+    std::uint64_t round = 0;          // The copy must not have stored a lower number.
+    std::int64_t round_began_ms = 0;  // If it has stored none, it must have been written since.
 };
 
 auto fields(Is<VerifyOptions> auto& v) {
-    return std::tie(v.directory, v.names, v.round);
+    return std::tie(v.directory, v.names, v.round, v.round_began_ms);
 }
 
 // Syncs what the caller has put into `directory`/volumes, and marks it as a complete copy. A volume

@@ -25,6 +25,14 @@ void create_durably(const std::filesystem::path& path) {
     sync_with(::fsync, open_path(path.parent_path(), O_RDONLY).get());
 }
 
+void write_round_file(const std::string& directory, std::uint64_t round) {
+    replace_file(directory + "/round", [&](int file) {
+        FrameFile frames{file};
+        frames.put({Tag::Applied, round});
+        frames.flush();
+    });
+}
+
 }  // namespace
 
 void CopyDirectory::create(const std::string& path) {
@@ -76,12 +84,16 @@ Survey CopyDirectory::mark_complete(std::uint64_t token, std::optional<std::uint
 }
 
 void CopyDirectory::save_round(std::uint64_t round) const {
-    if (round == 0) return;
-    replace_file(path_ + "/round", [&](int file) {
-        FrameFile frames{file};
-        frames.put({Tag::Applied, round});
-        frames.flush();
-    });
+    if (round != 0) write_round_file(path_, round);
+}
+
+// Each round creates the state or the stage. The verdict is stored, because verifying can change
+// the directory's time too.
+void CopyDirectory::require_round_since(std::int64_t wall_ms) const {
+    constexpr std::int64_t kCoarsestTimeSeconds = 2;
+    if (stat_in(directory_.get(), "round")) return;
+    if (stat_of(directory_.get()).st_mtim.tv_sec < wall_ms / 1000 - kCoarsestTimeSeconds)
+        write_round_file(path_, 0);
 }
 
 bool CopyDirectory::is_older_than(std::uint64_t round) const {

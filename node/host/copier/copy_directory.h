@@ -40,6 +40,9 @@ public:
 
     // The node's database can be on another disk, so the copy stores its round too. 0 is unknown.
     void save_round(std::uint64_t round) const;
+    // For a copy of 0.3.0, which has stored no round: if no round has touched it since that time,
+    // it is older than any round from now on.
+    void require_round_since(std::int64_t wall_ms) const;
     [[nodiscard]] bool is_older_than(std::uint64_t round) const;
 
     [[nodiscard]] Descriptor create_stage() const;

@@ -192,6 +192,7 @@ Event verify_copy(const VerifyOptions& options) {
     Event out;
     const auto result = attempt([&] {
         CopyDirectory copy{options.directory};
+        if (options.round != 0) copy.require_round_since(options.round_began_ms);
         const auto found = copy.finish_round();
         if (!copy.state()) throw Failure{"the copy in " + options.directory + " is incomplete"};
         require_volumes(options.directory, options.names);

@@ -19,6 +19,12 @@ std::function<void(Result<void>)> continuing(std::weak_ptr<Worker> weak, Tasks::
     };
 }
 
+WallTime listed_time(const placement::View& view, CopyId copy) {
+    const auto& copies = placement::copy_index(view).copies();
+    const auto found = copies.find({copy, view.self});
+    return found == copies.end() ? WallTime{} : found->second.as_of;
+}
+
 // Volumes whose directories were missing leave a copy without data, which must not be offered.
 void remove_if_empty(const Dependencies& dependencies, CopyId copy) {
     dependencies.disks->run(
@@ -72,7 +78,8 @@ void Tasks::start(const placement::CopyTask& task, const std::shared_ptr<Worker>
             return fetcher_.fetch(task, worker);
         case CopyTaskKind::Verify:
             return worker->start(
-                copier::VerifyOptions{directory, names_of(task.volumes), task.round});
+                copier::VerifyOptions{directory, names_of(task.volumes), task.round,
+                                      listed_time(dependencies_.cluster().view(), task.copy).ms});
         case CopyTaskKind::Install:
         case CopyTaskKind::SetAside:
             return swap(task, 0, worker);
