@@ -18,13 +18,14 @@ Outcome<View> accept_directory(Context& context, const std::string& argument,
     if (!volume) return failed(volume.error());
     const auto& name = volume->name;
     const auto& node = volume->node;
-    const auto sure =
-        confirm(context, wanted,
-                printable(volume->condition == "lost"
-                              ? "its replicas start empty on " + node +
-                                    ", and its standbys and backups are kept"
-                              : "it continues with the data that is on " + node +
-                                    " now, and its jobs restart if that is another directory"));
+    const auto sure = confirm(
+        context, wanted,
+        printable(volume->condition == "lost"
+                      ? "its replicas start empty on " + node +
+                            ", or with the files that are in the directory's place, and its "
+                            "standbys and backups are kept"
+                      : "it continues with the data that is on " + node +
+                            " now, and its jobs restart if that is another directory"));
     if (!sure) return failed(sure.error());
     const auto done = ask_volume_holder(context, wanted, *volume, "accept");
     if (!done) return failed(done.error());

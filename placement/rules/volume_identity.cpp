@@ -32,6 +32,8 @@ VolumeCondition compare_directory(const VolumeRecord& record, const DirectorySta
         return is_reset || SHOAL_MUTANT(RecreateLostVolume) ? VolumeCondition::Reset
                                                             : VolumeCondition::Lost;
     }
+    // The host reports no mount point for what lies in the place of an unmounted directory.
+    if (!known.mount_point.empty() && found.mount_point.empty()) return VolumeCondition::Lost;
     // A directory that was missing at its first examination has no fingerprint either.
     const bool was_lost = record.condition == VolumeCondition::Lost;
     if (known.fingerprint == 0)
@@ -64,6 +66,7 @@ void accept_directory(VolumeRecord& record, const DirectoryState& found, WallTim
     record.since.ms = std::max(now.ms, record.since.ms + 1000);
     if (SHOAL_MUTANT(AcceptRaisesVersion)) ++record.version;
     record.directory = found;
+    record.ancestors.clear();
     record.condition = found.fingerprint == 0 ? VolumeCondition::Reset : VolumeCondition::Sound;
 }
 
@@ -126,6 +129,8 @@ std::uint64_t confirmed_version(const VolumeRecord& record) {
 }
 
 VolumeRecord inherit_record(VolumeRecord record, const NodeId& self) {
+    // The last agent may have used the consent to an empty directory, and died before it heard so.
+    if (record.condition == VolumeCondition::Reset) record.condition = VolumeCondition::Sound;
     if (record.owner.is_zero() || record.owner == self || SHOAL_MUTANT(IgnoreVolumeOwner))
         return record;
     record.version = kVersionFound;

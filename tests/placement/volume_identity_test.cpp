@@ -38,6 +38,21 @@ TEST_F(VolumeIdentity, AMissingOrEmptyDirectoryIsLostUntilTheOriginalReturns) {
     EXPECT_EQ(record.since, kCreated);
 }
 
+TEST_F(VolumeIdentity, ADirectoryWhoseDiskIsUnmountedIsLostWhateverLiesThere) {
+    EXPECT_EQ(examine({7, true, false, "/mnt"}), VolumeCondition::Sound);
+    EXPECT_EQ(examine({8, true}), VolumeCondition::Lost);
+    EXPECT_EQ(examine({8, true, false, "/mnt"}, false), VolumeCondition::Changed);
+    EXPECT_EQ(examine({7, true, false, "/srv"}), VolumeCondition::Sound);
+    EXPECT_EQ(record.directory.mount_point, "/srv");
+    EXPECT_EQ(record.since, kCreated);
+}
+
+TEST_F(VolumeIdentity, AnAcceptedDirectoryHasNoAncestors) {
+    record.ancestors = {{.since = WallTime{1}}};
+    EXPECT_EQ(examine({8, true}), VolumeCondition::Sound);
+    EXPECT_TRUE(record.ancestors.empty());
+}
+
 TEST_F(VolumeIdentity, ACopiedDirectoryIsAcceptedOnlyOnceAllCopiesAreKnown) {
     EXPECT_EQ(examine({8, true}, false), VolumeCondition::Changed);
     EXPECT_EQ(examine({8, true}), VolumeCondition::Sound);
@@ -85,6 +100,13 @@ TEST_F(VolumeIdentity, TheConsentToAnEmptyDirectoryEndsWithTheNextStart) {
     ASSERT_EQ(finds_nothing(true), VolumeCondition::Reset);
     (void)lone.reports(id, ContainerState::Running);
     EXPECT_EQ(finds_nothing(false), VolumeCondition::Reset) << "a repeated report is no start";
+}
+
+TEST_F(VolumeIdentity, TheConsentToAnEmptyDirectoryEndsWithTheAgent) {
+    record.directory = {};
+    record.condition = VolumeCondition::Reset;
+    record = inherit_record(record, kSelf);
+    EXPECT_EQ(examine({}), VolumeCondition::Lost);
 }
 
 TEST_F(VolumeIdentity, AHolderThatWasNeverMetIsNotGivenUp) {

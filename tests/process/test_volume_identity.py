@@ -1,9 +1,11 @@
 """No other directory is taken for a volume: real agents with replaced, cloned and rewound disks."""
+import os
 import shutil
+import subprocess
 from pathlib import Path
 
-from copy_fixtures import ready_standbys, volume, volume_root
-from harness import main, until
+from copy_fixtures import copy_directories, ready_standbys, volume, volume_root
+from harness import NSENTER, UNSHARE, main, until
 from volume_case import VolumeTest
 
 
@@ -37,6 +39,50 @@ class VolumeIdentity(VolumeTest):
               "it runs, with a new standby beside the kept one", *self.nodes)
         self.assertNotEqual(volume(standby)["since"], since)
         self.assertEqual(Path(volume(standby)["kept"][0]["path"], "file").read_text(), "rows")
+
+    def test_a_directory_is_lost_while_its_disk_is_unmounted_whatever_lies_there(self):
+        a, = self.joined(self.node("a", inside=[*UNSHARE, "--mount"]))
+        disk, other, first, second, link = (Path(self.root, name) for name in ("disk", "other", "m 1", "m 2", "link"))
+        for directory in (disk, other, first, second):
+            (directory / "data").mkdir(parents=True)
+            (directory / "data/marker").touch()
+
+        def on_host(*words):
+            subprocess.run([*NSENTER, "--mount", f"--target={a.process.pid}", *words], check=True)
+
+        def starts_in(directory):
+            file = directory / "data/starts"
+            until(lambda: file.exists() and self.healthy_on(a, "db"), f"the replica runs in {directory}", a)
+            self.shoal(a, "stop", "db")
+            file.unlink()
+
+        def point_link_at(directory):
+            link.unlink(missing_ok=True)
+            link.symlink_to(directory)
+
+        def waits_without(mount_point):
+            on_host("umount", mount_point)
+            self.shoal(a, "start", "-d", "db")
+            self.shows(a, ["explain", "db"], "is missing or empty; mount its disk")
+            self.assertFalse((mount_point / "data/starts").exists())
+
+        on_host("mount", "--bind", disk, first)
+        point_link_at(first)
+        self.shoal(a, "run", "-d", "--name", "db", "--restart", "always", "-v", f"{link}/data:/data", "example/db")
+        starts_in(disk)
+        waits_without(first)
+        # The same directory is sound below another mount point, and then depends on that one.
+        on_host("mount", "--bind", disk, second)
+        point_link_at(second)
+        starts_in(disk)
+        # Another directory is only changed while the disk is mounted, so it needs no decision here.
+        on_host("mount", "--bind", other, first)
+        point_link_at(first)
+        self.shoal(a, "start", "-d", "db")
+        starts_in(other)
+        waits_without(first)
+        self.shoal(a, "volume", "accept", "-y", a.api("GET", "/v1/volumes")[1][0]["name"])
+        starts_in(first)
 
     def boot_under_new_identity(self, node):
         """Returns the name of the earlier identity."""
@@ -128,8 +174,21 @@ class VolumeIdentity(VolumeTest):
 
         self.shoal(holder, "leave", "--now", "-y")
         until(lambda: rows() == [(holder.name, "left")], "the holder has left", standby)
+        (copy_directories(standby)[0] / "round").unlink()  # A sound copy of 0.3.0 has none.
         self.shoal(standby, "volume", "use", "data", "--node", standby.name, "-y")
         self.assertEqual(rows(), [(standby.name, "alive")])
+
+    def test_a_copy_of_0_3_0_that_has_missed_rounds_needs_consent(self):
+        holder, standby = self.with_standby("a", "b")
+        self.shoal(holder, "leave", "--now", "-y")
+        until(lambda: standby.standings()[holder.name] == "left", "the holder has left", standby)
+        copy, = copy_directories(standby)
+        (copy / "round").unlink()
+        os.utime(copy, (1, 1))
+        use = ("volume", "use", "data", "--node", standby.name, "-y")
+        self.assertIn("older than its listed age", " ".join(self.shoal(standby, *use, code=6).err.split()))
+        (copy / "accept").touch()
+        self.shoal(standby, *use)
 
     def test_the_record_outlives_the_database(self):
         a, = self.cluster("a")

@@ -5,9 +5,11 @@
 #include "node/host/volumes/directories.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
 #include <linux/magic.h>
+#include <optional>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 
@@ -15,6 +17,36 @@ namespace shoal::host::volumes {
 namespace {
 
 constexpr std::size_t kStoredRecordMax = 1U << 20U;
+constexpr std::size_t kMountPointMax = 255;  // The record of a group repeats it for each volume.
+
+// Unlike a device number, this notices a bind mount, and takes no btrfs subvolume for a mount.
+// Nothing is known before Linux 5.8.
+std::optional<bool> is_mount_point(const std::string& path) {
+    struct statx facts = {};
+    if (::statx(AT_FDCWD, path.c_str(), AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &facts) != 0)
+        return errno == ENOENT || errno == ENOTDIR ? std::optional{false} : std::nullopt;
+    if ((facts.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) == 0) return std::nullopt;
+    return (facts.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+std::optional<std::string> mount_point_of(const std::string& path) {
+    std::error_code error;
+    auto at = std::filesystem::canonical(path, error);
+    if (error) return std::nullopt;
+    while (at.has_relative_path() && is_mount_point(at) == false) {
+        at = at.parent_path();
+    }
+    if (at.native().size() > kMountPointMax || is_mount_point(at) != true) return std::nullopt;
+    return at.native();
+}
+
+// The recorded directory itself may appear below another mount point. Anything else gets none while
+// the recorded one is unmounted.
+std::string mount_point_to_report(const std::string& path, const std::string& recorded,
+                                  bool is_recorded_directory) {
+    if (!is_recorded_directory && !recorded.empty() && is_mount_point(recorded) == false) return {};
+    return mount_point_of(path).value_or(recorded);
+}
 
 // A directory that cannot be read counts as having content.
 bool has_content(const std::string& directory) {
@@ -53,7 +85,8 @@ placement::DirectoryState directory_state(const std::string& path,
     if (::statx(AT_FDCWD, path.c_str(), 0, STATX_TYPE | STATX_INO | STATX_BTIME, &facts) != 0)
         return {};
     const bool is_in_memory = ::statfs(path.c_str(), &system) == 0 && system.f_type == TMPFS_MAGIC;
-    if (!S_ISDIR(facts.stx_mode)) return {1, true, is_in_memory};
+    if (!S_ISDIR(facts.stx_mode))
+        return {1, true, is_in_memory, mount_point_to_report(path, known.mount_point, false)};
     // The number of the device is left out, because it can change at a reboot.
     TraceHash hash;
     hash.add_word(facts.stx_ino);
@@ -62,8 +95,9 @@ placement::DirectoryState directory_state(const std::string& path,
         hash.add_word(facts.stx_btime.tv_nsec);
     }
     const std::uint64_t fingerprint = hash.value() | 2U;
-    const bool had_content = fingerprint == known.fingerprint && known.has_content;
-    return {fingerprint, had_content || has_content(path), is_in_memory};
+    const bool is_known = fingerprint == known.fingerprint;
+    return {fingerprint, (is_known && known.has_content) || has_content(path), is_in_memory,
+            mount_point_to_report(path, known.mount_point, is_known)};
 }
 
 placement::VolumeExamined examine(const std::string& root, const job::VolumeId& id,

@@ -10,6 +10,7 @@ namespace shoal::host::volumes {
 
 // Follows symbolic links. `lost+found` is no content, and all regular files have one fingerprint,
 // because editors replace them. The directory is not read if it is the `known` one with content.
+// Any other has an empty `mount_point` if the known one is no longer a mount point.
 [[nodiscard]] placement::DirectoryState directory_state(
     const std::string& path, const placement::DirectoryState& known = {});
 
