@@ -141,6 +141,7 @@ class FolderEdits(ProcessTest):
         self.write("x" * 800_000, "config/main.conf")
         first = export(0)
         self.assertEqual(apply(first)[0], 200)
+        self.assertEqual(list(self.moved("config").glob(".*")), [], "an unfinished file is not in the volume")
         os.utime(self.project / "config/main.conf", (1, 1))
         self.assertIn("has changed during its transfer", str(apply(export(first["next_piece"]))))
         self.assertEqual((self.moved("config") / "main.conf").read_text(), "first")
@@ -152,7 +153,7 @@ class FolderEdits(ProcessTest):
             (self.project / "config" / name).write_bytes(content)
         self.edits("config", "--apply")
         self.assertEqual([name for name in files if (self.moved("config") / name).read_bytes() != files[name]], [])
-        self.assertEqual(list(self.moved("config").glob(".*")), [])
+        self.assertEqual(list(self.moved("config").parent.glob("**/.*edit*")), [])
         self.up()
 
     def test_a_read_only_directory_that_outgrows_its_job_is_reported(self):

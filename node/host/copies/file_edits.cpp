@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/sendfile.h>
 
 namespace shoal::host::copies {
 namespace {
@@ -105,43 +106,59 @@ void set_owner_and_mode(const os::Descriptor& file, const FileStamp& stamp, cons
          "write", path);
 }
 
-// Each piece gives the unfinished file its final time, so pieces of two versions are never mixed.
-os::Descriptor open_unfinished_file(int parent, const fs::path& path, const FileEdit& edit) {
-    if (edit.offset == 0) {
-        return os::Descriptor{
-            ::openat(parent, kUnfinishedEdit, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
-    }
-    const auto handle = copier::find_in(parent, kUnfinishedEdit);
-    FileStamp expected = edit.after;
-    expected.size = edit.offset;
-    if (!is_same_version(stamp_of(handle), expected))
-        throw copier::Failure{path.filename().string() + " has changed during its transfer"};
-    return copier::reopen(handle.get(), O_WRONLY);
+void set_edited_time(int parent, const char* name, const FileStamp& stamp, const fs::path& path) {
+    const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {stamp.seconds, stamp.nanoseconds}}};
+    must(::utimensat(parent, name, times.data(), AT_SYMLINK_NOFOLLOW) == 0, "write", path);
 }
 
-void replace_edited_file(int parent, const fs::path& path, const FileEdit& edit) {
+// Each piece gives the spool the file's time, so pieces of two versions are never mixed.
+void spool_piece(const std::string& spool, const fs::path& path, const FileEdit& edit) {
+    const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | (edit.offset == 0 ? O_TRUNC : 0);
+    const os::Descriptor file{::open(spool.c_str(), flags, 0600)};
+    must(file.open(), "create", spool);
+    FileStamp expected = edit.after;
+    expected.size = edit.offset;
+    if (edit.offset != 0 && !is_same_version(stamp_of(file), expected))
+        throw copier::Failure{path.filename().string() + " has changed during its transfer"};
+    copier::write_at(file.get(), edit.content, static_cast<std::uint64_t>(edit.offset));
+    set_edited_time(AT_FDCWD, spool.c_str(), edit.after, path);
+}
+
+// The volume can be a file system of its own, so the spool cannot be renamed into it.
+void copy_spool(const std::string& spool, int to, std::int64_t size) {
+    const auto from = copier::open_path(spool, O_RDONLY);
+    for (off_t offset = 0; offset < size;) {
+        const auto rest = static_cast<std::size_t>(size - offset);
+        must(::sendfile(to, from.get(), &offset, rest) > 0, "copy", spool);
+    }
+}
+
+void replace_edited_file(int parent, const fs::path& path, const FileEdit& edit,
+                         const std::string& spool) {
     const auto& stamp = edit.after;
-    if (edit.offset == 0) ::unlinkat(parent, kUnfinishedEdit, 0);
+    ::unlinkat(parent, kUnfinishedEdit, 0);
     if (S_ISLNK(stamp.mode)) {
         must(
             ::symlinkat(to_text(edit.content).c_str(), parent, kUnfinishedEdit) == 0 &&
                 ::fchownat(parent, kUnfinishedEdit, stamp.uid, stamp.gid, AT_SYMLINK_NOFOLLOW) == 0,
             "create", path);
     } else {
-        const auto file = open_unfinished_file(parent, path, edit);
+        const os::Descriptor file{
+            ::openat(parent, kUnfinishedEdit, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
         must(file.open(), "create", path);
-        copier::write_at(file.get(), edit.content, static_cast<std::uint64_t>(edit.offset));
+        if (edit.offset == 0) {
+            copier::write_at(file.get(), edit.content, 0);
+        } else {
+            copy_spool(spool, file.get(), stamp.size);
+        }
         set_owner_and_mode(file, stamp, path);
     }
-    const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {stamp.seconds, stamp.nanoseconds}}};
-    must(::utimensat(parent, kUnfinishedEdit, times.data(), AT_SYMLINK_NOFOLLOW) == 0, "write",
-         path);
-    if (edit.is_unfinished()) return;
+    set_edited_time(parent, kUnfinishedEdit, stamp, path);
     must(::renameat(parent, kUnfinishedEdit, parent, path.filename().c_str()) == 0, "replace",
          path);
 }
 
-void write_edit(const fs::path& path, const FileEdit& edit) {
+void write_edit(const fs::path& path, const FileEdit& edit, const std::string& spool) {
     const auto parent = open_parent_of(path);
     if (S_ISDIR(edit.after.mode)) {
         const auto name = path.filename();
@@ -150,9 +167,18 @@ void write_edit(const fs::path& path, const FileEdit& edit) {
             ::openat(parent.get(), name.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
         set_owner_and_mode(directory, edit.after, path);
     } else {
-        replace_edited_file(parent.get(), path, edit);
+        try {
+            replace_edited_file(parent.get(), path, edit, spool);
+        } catch (const copier::Failure&) {
+            ::unlinkat(parent.get(), kUnfinishedEdit, 0);
+            throw;
+        }
     }
     must(::fsync(parent.get()) == 0, "write", path);
+}
+
+bool is_piece(const FileEdit& edit) {
+    return edit.offset != 0 || edit.is_unfinished();
 }
 
 // The names of the files of which the tree has a third version.
@@ -163,7 +189,6 @@ std::string conflicting_files(const std::string& tree, const FileEdits& edits) {
         if (edit.file.empty() && (found.mode & S_IFMT) != (edit.after.mode & S_IFMT))
             throw copier::Failure{"the original and the volume are different types of file"};
         if (is_same_version(found, edit.before) || is_same_version(found, edit.after)) continue;
-        if (edit.offset != 0 && found.mode == 0) continue;  // The first piece removed another type.
         out.append(out.empty() ? "" : ", ")
             .append(edit.file.empty() ? "the file" : edit.file.substr(1));
     }
@@ -216,16 +241,20 @@ Result<FileEdits> first_patch(const std::string& tree, FileEdits edits, std::uin
 
 bool is_valid_edit(const FileEdit& edit) {
     if (edit.after.mode != 0 && !is_stamped_type(edit.after.mode)) return false;
-    if (edit.offset != 0 && !S_ISREG(edit.after.mode)) return false;
+    if (is_piece(edit) && !S_ISREG(edit.after.mode)) return false;
     const auto& file = edit.file;
     return file.empty() ||
            (file.starts_with('/') && !file.ends_with('/') && file.find('\0') == std::string::npos &&
             fs::path{file}.lexically_normal().string() == file);
 }
 
-Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force) {
+Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force,
+                         const std::string& spool) {
     if (!std::ranges::all_of(edits, is_valid_edit))
         return fail(Errc::Malformed, "the patch has an invalid path or file type");
+    const bool has_piece = std::ranges::any_of(edits, is_piece);
+    if (has_piece && edits.size() != 1)
+        return fail(Errc::Malformed, "the patch has a piece of a file among other edits");
     std::string conflicts;
     auto checked = copier::attempt([&] { conflicts = conflicting_files(tree, edits); });
     if (!checked) return checked;
@@ -234,14 +263,19 @@ Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool f
                                         copier::printable(conflicts) +
                                         ", which may be newer; --force overwrites it");
     }
-    return copier::attempt([&] {
+    const bool continues = std::ranges::any_of(edits, &FileEdit::is_unfinished);
+    auto applied = copier::attempt([&] {
+        if (has_piece) spool_piece(spool, tree + edits.front().file, edits.front());
+        if (continues) return;
         std::for_each(edits.rbegin(), edits.rend(), [&](const FileEdit& edit) {
             remove_other_type(tree + edit.file, edit.after);
         });
         for (const auto& edit : edits) {
-            if (edit.after.mode != 0) write_edit(tree + edit.file, edit);
+            if (edit.after.mode != 0) write_edit(tree + edit.file, edit, spool);
         }
     });
+    if (!applied || !continues) ::unlink(spool.c_str());
+    return applied;
 }
 
 }  // namespace shoal::host::copies

@@ -63,7 +63,9 @@ using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
 [[nodiscard]] bool is_valid_edit(const FileEdit& edit);
 
 // Unless `force` is set, it changes nothing if the tree has a third version of one of the files.
-// It can be repeated after a failure.
-[[nodiscard]] Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force);
+// It can be repeated after a failure. The pieces of a large file are collected in the file `spool`,
+// outside the tree, and only the last one changes the tree.
+[[nodiscard]] Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force,
+                                       const std::string& spool);
 
 }  // namespace shoal::host::copies

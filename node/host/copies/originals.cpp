@@ -101,7 +101,9 @@ Result<void> edit_volume(const std::string& root, const job::VolumeId& id, const
     std::error_code error;
     const auto real = fs::canonical(root, error);
     if (error) return fail(Errc::Io, root + ": " + error.message());
-    return apply_edits(volumes::path_of(real, id), edits, force);
+    // With this prefix, the next start of the agent removes the spool of an abandoned transfer.
+    const auto spool = real / id.name / (".new-edit-" + std::to_string(id.index));
+    return apply_edits(volumes::path_of(real, id), edits, force, spool);
 }
 
 }  // namespace shoal::host::copies
