@@ -4,6 +4,7 @@
 #include "node/base/check.h"
 #include "node/base/version.h"
 #include "store/rocks_queue.h"
+#include "store/rocks_spares.h"
 #include "store/rocks_wiper.h"
 
 #include <rocksdb/db.h>
@@ -221,7 +222,9 @@ private:
             (is_new ? missing : wanted).emplace_back(name, rocksdb::ColumnFamilyOptions{options()});
         }
         rocksdb::DB* db = nullptr;
-        auto status = rocksdb::DB::Open(options(ear_), path_, wanted, &families_, &db);
+        auto own = options(ear_);
+        own.env = spares_.env();
+        auto status = rocksdb::DB::Open(own, path_, wanted, &families_, &db);
         if (!status.ok()) return fail(describe(path_, status));
         db_.reset(db);
         std::vector<rocksdb::ColumnFamilyHandle*> created;
@@ -306,6 +309,7 @@ private:
         if (all.HasDelete()) wiper_->note(all);
         const auto status = db_->Write(how, &all);
         if (status.ok()) {
+            spares_.replenish();
             tell_wiper(backlog_.rows());
             for (const auto& one : group) {
                 tell_wiper(one.batch);
@@ -383,6 +387,7 @@ private:
     std::chrono::milliseconds wipe_after_;
     RowCipher cipher_;
     std::shared_ptr<Ear> ear_ = std::make_shared<Ear>();
+    RocksSpares spares_{path_};
     std::unique_ptr<rocksdb::DB> db_;
     std::vector<rocksdb::ColumnFamilyHandle*> families_;
     std::unique_ptr<RocksWiper> wiper_;

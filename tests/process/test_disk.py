@@ -1,12 +1,14 @@
 """Disks that lie, forget and fill up: an agent says so, or refuses, and never pretends."""
+import contextlib
 import fcntl
 import glob
+import itertools
 import json
 import os
 import resource
 import shutil
 
-from harness import ProcessTest, main, until
+from harness import UNSHARE, ProcessTest, main, until
 
 VALUE = "v" * 60_000
 
@@ -245,6 +247,27 @@ class Full(ProcessTest):
         b.kill()
         b.start()
         until(lambda: self.keys(b) == everything, "b has everything after a kill", b)
+
+    def test_a_job_can_be_removed_without_free_inodes(self):
+        db = os.path.join(self.root, "a", "data", "state", "db")
+        a = self.node("a").start()
+        self.assertEqual(a.cli("init").code, 0)
+        a.kill()
+        saved = shutil.copytree(db, os.path.join(self.root, "db"))
+        a.inside = [*UNSHARE, "--mount", "sh", "-ec",
+                    f'mount -t tmpfs -o nr_inodes=100 none {db}; cp {saved}/* {db}; exec "$@"', "sh"]
+        self.apply(a.start(), name="filler", image="example/filler")
+        db = f"/proc/{a.process.pid}/root{db}"
+        first = set(glob.glob(db + "/*.log"))
+        names = itertools.count()
+        # The database starts a new log after 4 MiB.
+        for _ in range(80):
+            with contextlib.suppress(OSError):
+                for name in names:
+                    os.mknod(f"{db}/filler-{name}")
+            self.assertEqual(self.put(a, "k")[0], 200)
+        self.assertNotEqual(set(glob.glob(db + "/*.log")), first)
+        self.assertEqual(a.cli("rm", "-y", "filler").code, 0)
 
     def test_founding_on_a_full_disk_fails_and_leaves_the_node_idle(self):
         a = self.node("a").start()
