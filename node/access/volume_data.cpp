@@ -58,6 +58,24 @@ Result<void> check_restore(const Grant& grant, const Inventory& inventory,
                            "'; name a new volume PROJECT_NAME, or ask an administrator");
 }
 
+std::vector<WallTime> own_lineages(const placement::View& view, const job::VolumeId& id) {
+    std::vector<WallTime> out;
+    if (const auto holder = view.holder(id)) {
+        const auto& record = view.volumes.at(id).at(*holder);
+        out.push_back(record.since);
+        for (const auto& ancestor : record.ancestors) {
+            out.push_back(ancestor.since);
+        }
+    }
+    for (const auto& copy : placement::copy_index(view).copies_of(id)) {
+        for (const auto& volume : copy->volumes) {
+            if (volume.id == id && !copy->linked) out.push_back(volume.record.since);
+        }
+    }
+    std::erase(out, WallTime{});
+    return out;
+}
+
 std::string owner_of_restored(const Inventory& inventory, const std::string& source,
                               const std::string& target) {
     if (!is_unused_volume(inventory.view, target)) return {};

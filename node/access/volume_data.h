@@ -5,6 +5,7 @@
 #include "placement/model/copy_types.h"
 
 #include <string>
+#include <vector>
 
 namespace shoal::access {
 
@@ -15,6 +16,11 @@ namespace shoal::access {
 // Whether the caller may restore the data of one volume into another. The names have no index.
 [[nodiscard]] Result<void> check_restore(const Grant& grant, const Inventory& inventory,
                                          const std::string& source, const std::string& target);
+
+// The times that identify the data whose backups belong to whoever has the volume now: its present
+// data, its copies, and what takeovers have replaced with a standby of the same data.
+[[nodiscard]] std::vector<WallTime> own_lineages(const placement::View& view,
+                                                 const job::VolumeId& id);
 
 // Returns the project that gets a new volume with the data of `source`: the one that has the
 // source, if the target is named after it. Otherwise it returns an empty string.

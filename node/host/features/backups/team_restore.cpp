@@ -2,7 +2,6 @@
 
 #include "node/access/volume_data.h"
 #include "node/api/json.h"
-#include "placement/model/copy_index.h"
 
 #include <set>
 
@@ -11,21 +10,6 @@ namespace {
 
 std::string without_index(const std::string& volume) {
     return parse_volume(volume).value_or(VolumeId{volume, 0}).name;
-}
-
-// The times that identify the data of the volume and of its copies.
-std::set<std::string> present_lineages(const placement::View& view, const VolumeId& id) {
-    std::set<std::string> out;
-    if (const auto holder = view.holder(id)) {
-        out.insert(show_time(view.volumes.at(id).at(*holder).since));
-    }
-    for (const auto& copy : placement::copy_index(view).copies_of(id)) {
-        for (const auto& volume : copy->volumes) {
-            if (volume.id == id && !copy->linked) out.insert(show_time(volume.record.since));
-        }
-    }
-    out.erase(show_time(WallTime{}));
-    return out;
 }
 
 }  // namespace
@@ -49,7 +33,9 @@ Result<Task> choose_team_backup(Task task, const VolumeId& volume) {
     std::set<std::string> lineages;
     const auto allowed = task.worker->on_loop<void>([&](Member& member) {
         const auto& view = member.cluster().view();
-        lineages = present_lineages(view, volume);
+        for (const WallTime since : access::own_lineages(view, volume)) {
+            lineages.insert(show_time(since));
+        }
         // An older holder would not record the owner of the new volume.
         if (view.is_below(view.holder(volume).value_or(view.self), kProjectReleaseLevel))
             task.here = true;
