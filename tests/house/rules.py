@@ -44,6 +44,7 @@ ON_A_THREAD = """
     logs/time_index.cpp network/netlink/files.cpp network/netlink/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp
     registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
     features/backups/restore.cpp features/backups/source.cpp features/backups/worker.cpp
+    features/backups/link_targets.cpp
     copies/copy_files.cpp core/audit_files.cpp dns/propagation.cpp providers/provider.cpp
     volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp
     volumes/identity.cpp volumes/trash.cpp""".split()

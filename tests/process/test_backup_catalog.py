@@ -7,12 +7,13 @@ import time
 import urllib.request
 from pathlib import Path
 
-from backup_case import PASSWORD, BackupTest
+from backup_case import PASSWORD
 from harness import free_port, main, until
 from sftp_server import SftpServer
+from volume_case import VolumeTest
 
 
-class BackupCatalog(BackupTest):
+class BackupCatalog(VolumeTest):
     def counted(self, node):
         return self.row(node, "rows").get("backup", {}).get("id")
 
@@ -106,15 +107,27 @@ class BackupCatalog(BackupTest):
         self.assertNotIn("earlier data", self.backup(a, "restore", "rows.0", "--id", good["id"], "-y").err)
         self.assertEqual((self.path(a, "rows") / "file").read_text(), "good")
 
-    def test_a_later_backup_of_replaced_data_is_not_the_default(self):
-        a, = self.cluster("a")
-        self.init(a, self.target)
-        self.run_job(a, "db", ["rows"], {})
-        current = self.saved(a, "rows", "current")
+    def test_a_lost_holder_hides_no_backup_with_its_record_its_lock_or_a_later_one_of_replaced_data(self):
+        holder, standby = self.with_standby("a", "b")
+        self.init(holder, self.target)
+        current = self.saved(holder, "data", "current")["id"]
         later = int(time.time() + 60) * 1000
-        self.restic("rows", "backup", "--stdin", "--host=shoal",
-                    f"--tag=run={later},volume=rows.0,since=2020-01-01T00:00:00.000Z")
-        self.assertIn(current["id"], self.backup(a, "try", "rows").out)
+        self.restic("data", "backup", "--stdin", "--host=shoal",
+                    f"--tag=run={later},volume=data.0,since=2020-01-01T00:00:00.000Z")
+        holder.kill()
+        until(lambda: standby.cli("node", "forget", "-y", holder.name).code == 0, "the holder is forgotten", standby)
+        until(lambda: self.healthy_on(standby, "db") == [standby.name], "the standby takes over", standby)
+        self.assertEqual(self.row(standby, "data").get("backup", {}).get("id"), current)
+
+        # This holds an exclusive lock while it waits for the new password.
+        repository, = self.target.glob("*/data.0")
+        with subprocess.Popen(["restic", "-q", "--no-cache", "-r", repository, "key", "passwd"], stdin=subprocess.PIPE,
+                              env={**os.environ, "RESTIC_PASSWORD": PASSWORD}, stderr=subprocess.DEVNULL) as locker:
+            try:
+                until(lambda: list(repository.glob("locks/" + "?" * 64)), "the repository is locked")
+                self.assertIn(current, self.backup(standby, "try", "data").out)
+            finally:
+                locker.kill()
 
     def test_a_new_cluster_names_the_old_one_and_what_it_does_not_restore(self):
         a, old = (self.cluster(name)[0] for name in ("a", "old"))

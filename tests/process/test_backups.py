@@ -116,6 +116,10 @@ class Backups(BackupTest):
         self.assertNotIn("backup", self.row(a, volume))
         a.kill()
         (photos / "file").write_text("saved")
+        links = {"latin": "caf\udce9", "other\udce9": "caf\udce8", "replacement": "caf\ufffd"}
+        (photos / "links").mkdir()
+        for name, target in {**links, **{f"links/{i}": "\udce9" * 1200 for i in range(30)}}.items():
+            (photos / name).symlink_to(target)
         day.touch()
         a.start()
         until(lambda: self.row(a, volume).get("backup", {}).get("id"), "the missed backup is made", a)
@@ -131,9 +135,16 @@ class Backups(BackupTest):
             has_waited = not restore.done()
             ready.touch()
         self.assertIn(f"the host directory {photos} on a is unchanged", restore.result().err)
+        self.assertEqual({name: os.readlink(self.path(a, volume) / name) for name in links}, links)
+        self.assertEqual(self.path(a, volume).stat().st_mtime_ns, photos.stat().st_mtime_ns)
+        wrong = [one for one in (self.path(a, volume) / "links").iterdir() if "\ufffd" in os.readlink(one)]
+        self.assertEqual(f"({len(wrong)} in all)" in " ".join(restore.result().err.split()), bool(wrong))
+        self.assertLessEqual(len(wrong), 3)
         self.assertTrue(has_waited, "the command waits for the replica")
         self.assertEqual(self.healthy_on(a, "shop/db"), ["a"])
         self.assertEqual([(one / "file").read_text() for one in (self.path(a, volume), photos)], ["saved", "later"])
+        (photos / "file").write_text("edited")
+        self.assertIn(f"changed {photos}/file", a.cli("volume", "edits", volume).out)
 
         repository, = self.target.glob(f"*/{volume}.0")
         (repository / "config").unlink()

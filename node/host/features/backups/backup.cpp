@@ -4,6 +4,7 @@
 #include "node/host/core/volume_monitor.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
+#include "node/host/features/backups/link_targets.h"
 #include "node/host/features/backups/source.h"
 #include "node/host/features/backups/state_schedule.h"
 #include "node/host/sys/files.h"
@@ -263,6 +264,8 @@ private:
             auto tags = group_tags();
             tags.push_back("since=" + show_time(plan_.lineages[i]));
             tags.push_back(fmt::format("order={}", order));
+            const auto links = link_tags(path);
+            tags.insert(tags.end(), links.begin(), links.end());
             const auto made = repository(id).save(path, time_, tags);
             if (!made) return fail(made.error());
             tags.push_back(fmt::format("run={}", time_.ms));

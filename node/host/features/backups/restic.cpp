@@ -35,7 +35,9 @@ struct KnownFailure {
 // restic 0.14 exits with 1 for all of these. The first that matches counts.
 constexpr auto kKnownFailures = std::to_array<KnownFailure>({
     {"wrong password", Errc::Malformed, "the password does not open the target"},
-    {"already locked", Errc::Conflict, "another restic has locked the repository"},
+    {"already locked", Errc::Conflict,
+     "another restic has locked the repository; if its machine is lost, that lock expires after 30 "
+     "minutes"},
     {"Host key verification failed", Errc::Io, "the server's host key is not the known one"},
     {"Permission denied (", Errc::Io, "the server refuses the SSH key"},
     {"no space left", Errc::Full, "a disk is full"},
@@ -392,8 +394,8 @@ Result<void> Repository::restore(const std::string& id, const std::string& path)
     if (!stats) return fail(stats.error());
     const auto size = last_json_line(*stats).value("total_size", std::uint64_t{0});
     if (auto room = check_room(scratch.path, size); !room) return room;
-    // The cache would hide damage in the target.
-    Words command{"restore", id, "--no-cache", "--verify", "--target=" + scratch.path};
+    // The cache would hide damage in the target, and a lost machine may have left a lock.
+    Words command{"restore", id, "--no-cache", "--no-lock", "--verify", "--target=" + scratch.path};
     if (run({"restore", "--help"}).value_or("").find("--sparse") != std::string::npos) {
         command.emplace_back("--sparse");
     }

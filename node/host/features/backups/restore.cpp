@@ -1,7 +1,9 @@
 // Restores one group into a new copy, and makes that copy current.
+#include "node/host/copier/system.h"
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/install.h"
+#include "node/host/features/backups/link_targets.h"
 #include "node/host/features/backups/team_restore.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
@@ -105,6 +107,20 @@ Result<void> make_empty_root(const std::string& path, const std::string& attribu
     return {};
 }
 
+// A doubtful link does not fail the restore, because the other files are needed all the same.
+Result<void> download_volume(const Task& task, const Backup& backup, const std::string& path,
+                             Report& report) {
+    auto done = task.repository(backup.cluster, backup.volume).restore(backup.snapshot.id, path);
+    if (!done) return done;
+    const auto doubtful = repair_links(path, backup.snapshot);
+    if (doubtful.empty()) return {};
+    report.note(fmt::format(
+        "volume {}: symbolic links may have a wrong target, because restic has replaced the bytes "
+        "that are not UTF-8 with U+FFFD: {} ({} in all)",
+        job::to_string(backup.volume), copier::printable(doubtful.front()), doubtful.size()));
+    return {};
+}
+
 Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Report& report) {
     Volumes restored;
     for (const auto& backup : run) {
@@ -121,8 +137,8 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
     const auto parent = scratch.path + "/volumes/";
     if (::mkdir(parent.c_str(), 0700) != 0) return fail(io_error("creating", parent));
     for (std::size_t i = 0; i < run.size(); ++i) {
-        const auto done = task.repository(run[i].cluster, run[i].volume)
-                              .restore(run[i].snapshot.id, parent + job::to_string(restored[i]));
+        const auto done =
+            download_volume(task, run[i], parent + job::to_string(restored[i]), report);
         if (!done) return fail(done.error());
     }
     // The download may have taken hours.

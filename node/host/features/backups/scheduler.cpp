@@ -8,13 +8,37 @@
 #include <algorithm>
 
 namespace shoal::host::backup {
+namespace {
+
+// A forgotten node takes its records with it. So each node with the volume or a copy of it repeats
+// the record of the last backup, and all withdraw theirs once the volume is removed.
+agent::HostFacts changed_backup_records(const placement::View& view) {
+    const auto& index = placement::copy_index(view);
+    const auto is_own = [&](const auto& copy) { return copy.node == view.self; };
+    agent::HostFacts out;
+    for (const auto& [id, records] : index.backups()) {
+        if (id == placement::state_backup_id()) continue;
+        const auto own = records.find(view.self);
+        const auto copies = index.copies_of(id);
+        if (own != records.end() && !view.holder(id) && copies.empty())
+            out.facts.push_back({placement::backup_key(id), std::nullopt});
+        if (view.holder(id) != view.self && std::ranges::none_of(copies, is_own)) continue;
+        const auto* last = placement::backup_of(view, id);
+        if (last == nullptr || (own != records.end() && own->second == *last)) continue;
+        out.facts.push_back({placement::backup_key(id), Blob{placement::encode_backup(*last)}});
+    }
+    return out;
+}
+
+}  // namespace
 
 void Scheduler::watch(Changes& changes) {
-    changes.await({std::string{agent::kJobPrefix}, std::string{agent::kVolumePrefix},
-                   std::string{placement::kBackupPrefix}, agent::secret_key(kTargetSecret)},
-                  changes.now(), std::chrono::years{100}, [weak = weak_from_this(), &changes] {
-                      if (const auto self = weak.lock()) self->watch(changes);
-                  });
+    changes.await(
+        {std::string{agent::kJobPrefix}, std::string{agent::kVolumePrefix},
+         std::string{placement::kBackupPrefix}, agent::secret_key(kTargetSecret), "node/"},
+        changes.now(), std::chrono::years{100}, [weak = weak_from_this(), &changes] {
+            if (const auto self = weak.lock()) self->watch(changes);
+        });
     check();
 }
 
@@ -62,19 +86,10 @@ void Scheduler::check() {
     alarm_.set_in(std::chrono::milliseconds{std::min(wait, 10 * kMinuteMs)}, [this] { check(); });
 }
 
-// Withdraws the records of removed volumes, and removes the local copies that are not read any
-// more.
+// Updates this node's records, and removes the local copies that are not read any more.
 void Scheduler::tidy(const std::vector<Plan>& own) {
-    const auto& view = member_.cluster().view();
-    const auto& index = placement::copy_index(view);
-    agent::HostFacts withdrawn;
-    for (const auto& [id, records] : index.backups()) {
-        if (id == placement::state_backup_id()) continue;
-        if (records.contains(view.self) && !view.holder(id) && index.copies_of(id).empty()) {
-            withdrawn.facts.push_back({placement::backup_key(id), std::nullopt});
-        }
-    }
-    if (!withdrawn.facts.empty()) member_.publish(std::move(withdrawn));
+    auto records = changed_backup_records(member_.cluster().view());
+    if (!records.facts.empty()) member_.publish(std::move(records));
     Words wanted;
     for (const auto& plan : own) {
         if (plan.options.from == job::BackupSource::Copy) wanted.push_back(plan.key());
