@@ -86,6 +86,24 @@ Request original_request(const std::string& wanted, const Volume& volume, const 
     return out;
 }
 
+// Finds a conflict before the first patch changes the volume. Any other failure is left to the
+// transfer, because nodes of 0.4.0 refuse these requests.
+Outcome<void> refuse_conflicting_edits(Context& context, const std::string& wanted,
+                                       const Volume& volume, const std::string& source) {
+    for (std::uint64_t piece = 0;;) {
+        const auto outline = context.client.call_at(
+            source,
+            original_request(wanted, volume, "/export", {{"piece", piece}, {"check", true}}));
+        if (!outline) return {};
+        const auto checked =
+            ask_volume_holder(context, wanted, volume, "patch",
+                              {{"patch", text_at(outline->body, "patch")}, {"check", true}});
+        if (!checked && checked.error().exit == Exit::Conflict) return failed(checked.error());
+        piece = count_at(outline->body, "next_piece");
+        if (!checked || piece == 0) return {};
+    }
+}
+
 // Each applied patch is dismissed, so a command that is repeated continues with the remaining
 // files.
 Outcome<void> transfer_edits(Context& context, const std::string& wanted, const Volume& volume,
@@ -124,7 +142,11 @@ Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
         return dismiss(Json::object(), "has edits that are now dismissed:" + lines);
     if (!arguments.apply)
         return fmt::format("has edits that volume {} lacks:{}", volume.name, lines);
-    const auto applied = transfer_edits(context, wanted, volume, original.node_id, arguments.force);
+    Outcome<void> applied;
+    if (!arguments.force)
+        applied = refuse_conflicting_edits(context, wanted, volume, original.node_id);
+    if (applied)
+        applied = transfer_edits(context, wanted, volume, original.node_id, arguments.force);
     if (!applied) return failed(applied.error());
     return fmt::format(
         "has edits that are now in volume {}:{}\nuse 'shoal restart' to make "

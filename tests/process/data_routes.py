@@ -54,6 +54,8 @@ class DataRouteExamples:
         os.mkdir(os.path.join(path, "new"))
         self.ask(home, "GET /v1/originals/{name}", name)
         patch = {"patch": self.ask(home, "POST /v1/originals/{name}/export", name, body={"piece": 0})["patch"]}
+        outline = self.ask(home, "POST /v1/originals/{name}/export", name, body={"check": True})["patch"]
+        self.ask(away, "POST /v1/volumes/{name}/patch", name, body={"patch": outline, "check": True})
         self.ask(away, "POST /v1/volumes/{name}/patch", name, body={**patch, "force": True})
         self.ask(home, "POST /v1/originals/{name}/dismiss", name, body={**patch, "forget": True})
         home.kill()

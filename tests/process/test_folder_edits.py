@@ -151,6 +151,10 @@ class FolderEdits(ProcessTest):
         files = {name: os.urandom(size) for name, size in sizes.items()}
         for name, content in files.items():
             (self.project / "config" / name).write_bytes(content)
+        (self.moved("config") / "z").write_text("own")
+        self.assertIn("its own version of z", self.edits("config", "--apply", code=6))
+        self.assertEqual(sorted(os.listdir(self.moved("config"))), ["main.conf", "old", "starts", "z"])
+        (self.moved("config") / "z").unlink()
         self.edits("config", "--apply")
         self.assertEqual([name for name in files if (self.moved("config") / name).read_bytes() != files[name]], [])
         self.assertEqual(list(self.moved("config").parent.glob("**/.*edit*")), [])

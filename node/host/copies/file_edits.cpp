@@ -239,30 +239,41 @@ Result<FileEdits> first_patch(const std::string& tree, FileEdits edits, std::uin
     return out;
 }
 
+FileEdits outline_of_edits(const FileEdits& edits, std::size_t first) {
+    FileEdits out;
+    for (std::size_t i = first, size = 0; i < edits.size() && size < kEditBytesMax; ++i) {
+        size += kEditOverhead + edits[i].file.size();
+        out.push_back(edits[i]);
+    }
+    return out;
+}
+
 bool is_valid_edit(const FileEdit& edit) {
     if (edit.after.mode != 0 && !is_stamped_type(edit.after.mode)) return false;
-    if (is_piece(edit) && !S_ISREG(edit.after.mode)) return false;
+    if (edit.offset != 0 && !S_ISREG(edit.after.mode)) return false;
     const auto& file = edit.file;
     return file.empty() ||
            (file.starts_with('/') && !file.ends_with('/') && file.find('\0') == std::string::npos &&
             fs::path{file}.lexically_normal().string() == file);
 }
 
-Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force,
-                         const std::string& spool) {
+Result<void> check_edits(const std::string& tree, const FileEdits& edits, bool force) {
     if (!std::ranges::all_of(edits, is_valid_edit))
         return fail(Errc::Malformed, "the patch has an invalid path or file type");
-    const bool has_piece = std::ranges::any_of(edits, is_piece);
-    if (has_piece && edits.size() != 1)
-        return fail(Errc::Malformed, "the patch has a piece of a file among other edits");
     std::string conflicts;
     auto checked = copier::attempt([&] { conflicts = conflicting_files(tree, edits); });
-    if (!checked) return checked;
-    if (!force && !conflicts.empty()) {
-        return fail(Errc::Conflict, "the volume has its own version of " +
-                                        copier::printable(conflicts) +
-                                        ", which may be newer; --force overwrites it");
-    }
+    if (!checked || force || conflicts.empty()) return checked;
+    return fail(Errc::Conflict, "the volume has its own version of " +
+                                    copier::printable(conflicts) +
+                                    ", which may be newer; --force overwrites it");
+}
+
+Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force,
+                         const std::string& spool) {
+    const bool has_piece = std::ranges::any_of(edits, is_piece);
+    if (has_piece && (edits.size() != 1 || !S_ISREG(edits.front().after.mode)))
+        return fail(Errc::Malformed, "the patch lacks the content of a file");
+    if (auto checked = check_edits(tree, edits, force); !checked) return checked;
     const bool continues = std::ranges::any_of(edits, &FileEdit::is_unfinished);
     auto applied = copier::attempt([&] {
         if (has_piece) spool_piece(spool, tree + edits.front().file, edits.front());

@@ -59,8 +59,14 @@ using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
 [[nodiscard]] Result<FileEdits> first_patch(const std::string& tree, FileEdits edits,
                                             std::uint32_t piece);
 
+// As many edits from `first` on as fit into a request, without their contents.
+[[nodiscard]] FileEdits outline_of_edits(const FileEdits& edits, std::size_t first);
+
 // Whether the edit stays inside its tree, and makes a regular file, a directory, a link or nothing.
 [[nodiscard]] bool is_valid_edit(const FileEdit& edit);
+
+// Fails as apply_edits() would before its first change. It needs no contents.
+[[nodiscard]] Result<void> check_edits(const std::string& tree, const FileEdits& edits, bool force);
 
 // Unless `force` is set, it changes nothing if the tree has a third version of one of the files.
 // It can be repeated after a failure. The pieces of a large file are collected in the file `spool`,

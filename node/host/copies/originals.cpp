@@ -42,6 +42,13 @@ Result<void> write_original(const std::string& root, const job::VolumeId& id,
     return write_private_file(path, wire::encode(record));
 }
 
+Result<std::string> tree_of_volume(const std::string& root, const job::VolumeId& id) {
+    std::error_code error;
+    const auto real = fs::canonical(root, error);
+    if (error) return fail(Errc::Io, root + ": " + error.message());
+    return volumes::path_of(real, id);
+}
+
 }  // namespace
 
 // A failure must not hold up a move or a takeover.
@@ -96,14 +103,19 @@ Result<void> forget_original(const std::string& root, const job::VolumeId& id) {
     return {};
 }
 
+Result<void> check_volume_edits(const std::string& root, const job::VolumeId& id,
+                                const FileEdits& edits, bool force) {
+    return tree_of_volume(root, id).and_then(
+        [&](const std::string& tree) { return check_edits(tree, edits, force); });
+}
+
 Result<void> edit_volume(const std::string& root, const job::VolumeId& id, const FileEdits& edits,
                          bool force) {
-    std::error_code error;
-    const auto real = fs::canonical(root, error);
-    if (error) return fail(Errc::Io, root + ": " + error.message());
+    const auto tree = tree_of_volume(root, id);
+    if (!tree) return fail(tree.error());
     // With this prefix, the next start of the agent removes the spool of an abandoned transfer.
-    const auto spool = real / id.name / (".new-edit-" + std::to_string(id.index));
-    return apply_edits(volumes::path_of(real, id), edits, force, spool);
+    const auto spool = fs::path{*tree}.replace_filename(".new-edit-" + std::to_string(id.index));
+    return apply_edits(*tree, edits, force, spool);
 }
 
 }  // namespace shoal::host::copies

@@ -24,7 +24,9 @@ void record_original(const std::string& root, const job::VolumeId& id);
                                          const FileEdits& edits);
 [[nodiscard]] Result<void> forget_original(const std::string& root, const job::VolumeId& id);
 
-// For the volume's holder. See apply_edits().
+// For the volume's holder. See check_edits() and apply_edits().
+[[nodiscard]] Result<void> check_volume_edits(const std::string& root, const job::VolumeId& id,
+                                              const FileEdits& edits, bool force);
 [[nodiscard]] Result<void> edit_volume(const std::string& root, const job::VolumeId& id,
                                        const FileEdits& edits, bool force);
 

@@ -51,6 +51,25 @@ std::optional<copies::FileEdits> read_patch(FieldReader& body) {
     return std::nullopt;
 }
 
+json view_patch(const copies::FileEdits& edits, std::size_t next_piece, bool more) {
+    return {{"patch", api::to_base64(to_text(wire::encode(edits)))},
+            {"next_piece", next_piece},
+            {"more", more}};
+}
+
+Result<json> export_patch(const copies::OriginalEdits& found, std::uint32_t piece) {
+    const auto edits = copies::first_patch(found.path, found.edits, piece);
+    if (!edits) return fail(edits.error());
+    const auto next = !edits->empty() && edits->front().is_unfinished() ? piece + 1 : 0;
+    return view_patch(*edits, next, next != 0 || edits->size() < found.edits.size());
+}
+
+json export_outline(const copies::OriginalEdits& found, std::size_t first) {
+    const auto edits = copies::outline_of_edits(found.edits, first);
+    const bool more = first + edits.size() < found.edits.size();
+    return view_patch(edits, more ? first + edits.size() : 0, more);
+}
+
 Result<void> check_editable(const ClusterView& cluster, const VolumeId& id) {
     const auto* record = cluster.volumes().find(id);
     const auto name = "volume " + to_string(id);
@@ -77,9 +96,10 @@ void export_original_edits(const Call& call) {
     std::string wrong;
     FieldReader body{call.body, wrong};
     const auto piece = body.number("piece", UINT32_MAX);
+    const bool check = body.flag("check");
     body.refuse_unread();
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
-    const auto work = [piece, trusted = call.caller.is_trusted(),
+    const auto work = [piece, check, trusted = call.caller.is_trusted(),
                        allowed = call.node.options().allow_bind](
                           const std::string& root, const VolumeId& id) -> Result<json> {
         const auto found = copies::edits_of_original(root, id);
@@ -91,12 +111,8 @@ void export_original_edits(const Call& call) {
             return fail(Errc::Denied, "remote callers may not read " + found->path +
                                           "; run the command on the node that has it");
         }
-        const auto edits = copies::first_patch(found->path, found->edits, piece);
-        if (!edits) return fail(edits.error());
-        const auto next = !edits->empty() && edits->front().is_unfinished() ? piece + 1 : 0;
-        return json{{"patch", api::to_base64(to_text(wire::encode(*edits)))},
-                    {"next_piece", next},
-                    {"more", next != 0 || edits->size() < found->edits.size()}};
+        if (check) return export_outline(*found, piece);
+        return export_patch(*found, piece);
     };
     answer_from_original(call, work);
 }
@@ -106,6 +122,7 @@ void import_original_edits(const Call& call) {
     FieldReader body{call.body, wrong};
     const auto edits = read_patch(body);
     const bool force = body.flag("force");
+    const auto work = body.flag("check") ? copies::check_volume_edits : copies::edit_volume;
     body.refuse_unread();
     const auto id = parse_volume_name(call.name);
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
@@ -119,8 +136,8 @@ void import_original_edits(const Call& call) {
     const auto& parts = member.copies().dependencies();
     parts.disks->run(
         {volumes::place_of(*id), "editing a volume"},
-        [root = parts.volume_root, id, edits, force] {
-            return copies::edit_volume(root, *id, *edits, force);
+        [root = parts.volume_root, id, edits, force, work] {
+            return work(root, *id, *edits, force);
         },
         [&member, id, respond = call.respond](Result<void> done) {
             // A move that has begun meanwhile may have missed the edits.
