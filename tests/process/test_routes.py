@@ -178,6 +178,7 @@ class Routes(DataRouteExamples, RouteTest):
         unseen = {one for one in told - self.routes.seen if "." not in one[0] and one[0] not in ELSEWHERE}
         unseen.remove(("Volume", "target"))  # It needs an image with a VOLUME: see test_volume_recovery.py.
         unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
+        unseen.remove(("JobSummary", "hook_data"))  # See test_takeovers.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
         # See test_failover.py.

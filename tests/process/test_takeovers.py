@@ -69,6 +69,7 @@ class Takeovers(ProcessTest):
         kept, = (one for row in holder.api("GET", "/v1/volumes?sizes=false")[1] for one in row.get("kept", []))
         self.shoal(holder, "volume", "use", "-y", "shop_data", "--node", holder.name, "--copy", kept["id"], "--force")
         self.assertIn("shoal up", self.warning(holder, "hook-outdated"))
+        self.assertEqual(self.hook(holder)["hook_data"], "outdated")
         epoch = self.hook(holder)["slots"][0]["epoch"]
         self.up(holder, shop(2))
         self.assertGreater(self.hook(holder)["slots"][0]["epoch"], epoch)
