@@ -11,7 +11,7 @@
 #include "placement/copies/copy_machine.h"
 #include "placement/model/state_backup.h"
 #include "placement/rules/copy_groups.h"
-#include "placement/rules/hook_data.h"
+#include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 #include "chaos/scenarios/release_oracle.h"
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 
 #include <algorithm>
 #include <chrono>

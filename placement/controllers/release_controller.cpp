@@ -1,6 +1,6 @@
 #include "placement/controllers/release_controller.h"
 
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/member_progress.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"

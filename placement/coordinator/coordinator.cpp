@@ -2,7 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/model/routine_start.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
 #include "placement/rules/reload_rules.h"
@@ -67,10 +67,10 @@ void Coordinator::wake(const std::string& job) {
     if (dependents == view_.dependents.end()) return;
     for (const auto& name : dependents->second) {
         wake_if_waiting(name);
-        // The hooks of a service wait for its dependencies, too.
+        // The later hooks of a service wait for the dependencies of the first one, too.
         const job::Spec* dependent = view_.spec(name);
-        if (dependent == nullptr || dependent->hooks.revision == 0) continue;
-        const std::string hooks = name + "/";
+        if (dependent == nullptr || !job::is_hook(*dependent)) continue;
+        const std::string hooks = job::service_of_hook(*dependent) + "/";
         for (auto at = view_.jobs.lower_bound(hooks);
              at != view_.jobs.end() && at->first.starts_with(hooks); ++at) {
             wake_if_waiting(at->first);

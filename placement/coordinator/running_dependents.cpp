@@ -1,6 +1,6 @@
 #include "placement/coordinator/running_dependents.h"
 
-#include "placement/rules/dependencies.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/reload_rules.h"
 
 #include <algorithm>

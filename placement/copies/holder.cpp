@@ -6,7 +6,7 @@
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
-#include "placement/rules/hook_data.h"
+#include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/standby_choice.h"
 #include "placement/rules/volume_identity.h"
 

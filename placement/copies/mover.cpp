@@ -3,7 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
-#include "placement/rules/dependencies.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/standby_choice.h"
 
 namespace shoal::placement {

@@ -10,7 +10,7 @@
 #include "placement/rules/batch.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/hook_data.h"
+#include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"

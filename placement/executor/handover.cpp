@@ -1,7 +1,7 @@
 #include "placement/executor/handover.h"
 
 #include "node/job/pod.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/upkeep.h"
 

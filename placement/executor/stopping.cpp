@@ -6,7 +6,7 @@
 #include "placement/rules/canary.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"

@@ -141,7 +141,7 @@ auto fields(Is<SelfRegistration> auto& v) {
     return std::tie(v.names, v.linger_ms);
 }
 
-// The data of a volume on which a pre_start hook has run (rules/hook_data.h).
+// The data of a volume on which a pre_start hook has run (rules/hooks/hook_data.h).
 struct DataStamp {
     VolumeId volume{};
     WallTime since{};  // see VolumeRecord

@@ -2,7 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/dependencies.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/slots.h"

@@ -1,7 +1,8 @@
 #include "placement/rules/waiting.h"
 
 #include "placement/rules/handover.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/dependencies.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/released_secret.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
@@ -159,24 +160,29 @@ bool runs_with_last_good(const View& view, const job::Spec& spec, const After& a
            serving_version(view, after.job) == good;
 }
 
-// A hook that runs again after a takeover must not start before the database has returned, and the
-// later hooks of a service name only the hook before them.
+// False while all replicas that have started are on absent nodes.
+bool is_there(const View& view, const job::Spec& spec) {
+    const auto counts = [&](const Held& held) {
+        return has_started(held.claim) &&
+               (view.is_present(held.node) || !is_live(held.claim.state));
+    };
+    const auto slots = wanted_slots(view, spec);
+    return slots.empty() || std::ranges::any_of(slots, [&](const WantedSlot& slot) {
+               return std::ranges::any_of(view.claims_of({spec.name, slot.index}), counts);
+           });
+}
+
+// A hook that runs again after a takeover must not start before the database has returned. Only the
+// first hook of a service names that, and each later one names the hook before it.
 std::optional<std::string> waits_for_running_dependencies(const View& view, const job::Spec& hook) {
-    const job::Spec* service = view.spec(job::service_of_hook(hook));
-    for (const After& after : service->after) {
-        const job::Spec* other = view.spec(after.job);
-        if (other == nullptr || job::is_own_hook(hook, after.job) || !after.required) continue;
-        if (auto reason = waits_for(view, after)) return reason;
-        const auto is_there = [&](const Held& held) {
-            return has_started(held.claim) &&
-                   (view.is_present(held.node) || !is_live(held.claim.state));
-        };
-        const auto slots = wanted_slots(view, *other);
-        const bool runs =
-            slots.empty() || std::ranges::any_of(slots, [&](const WantedSlot& slot) {
-                return std::ranges::any_of(view.claims_of({after.job, slot.index}), is_there);
-            });
-        if (!runs) return "waiting for " + after.job + " to start";
+    for (const job::Spec* earlier : with_dependencies(view, hook)) {
+        if (!job::is_own_hook(hook, earlier->name)) continue;
+        for (const After& after : earlier->after) {
+            const job::Spec* other = view.spec(after.job);
+            if (other == nullptr || !after.required) continue;
+            if (auto reason = waits_for(view, after)) return reason;
+            if (!is_there(view, *other)) return "waiting for " + after.job + " to start";
+        }
     }
     return std::nullopt;
 }

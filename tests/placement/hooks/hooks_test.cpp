@@ -1,7 +1,7 @@
 // When hook jobs run and count, and how the executor runs the hooks of a container.
 #include "placement/controllers/release_controller.h"
 #include "placement/rules/accept.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/waiting.h"
 #include "tests/placement/lone_executor.h"

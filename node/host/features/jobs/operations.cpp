@@ -12,7 +12,7 @@
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/preparation.h"
 #include "node/job/route_rules.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/waiting.h"

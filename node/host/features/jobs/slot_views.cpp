@@ -10,7 +10,7 @@
 #include "node/host/sys/clock.h"
 #include "node/job/port_range.h"
 #include "placement/model/claim.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/slots.h"

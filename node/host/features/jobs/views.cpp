@@ -18,8 +18,8 @@
 #include "node/job/one_off.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
-#include "placement/rules/hook_data.h"
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_data.h"
+#include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/slots.h"
 

@@ -4,7 +4,7 @@
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
-#include "placement/rules/hook_data.h"
+#include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/slots.h"

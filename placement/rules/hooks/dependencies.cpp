@@ -1,4 +1,4 @@
-#include "placement/rules/dependencies.h"
+#include "placement/rules/hooks/dependencies.h"
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"

@@ -1,4 +1,4 @@
-#include "placement/rules/hook_jobs.h"
+#include "placement/rules/hooks/hook_jobs.h"
 
 #include "node/base/mutant.h"
 #include "placement/rules/pace.h"

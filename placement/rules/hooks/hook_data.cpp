@@ -1,8 +1,8 @@
-#include "placement/rules/hook_data.h"
+#include "placement/rules/hooks/hook_data.h"
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/dependencies.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/slots.h"
 
