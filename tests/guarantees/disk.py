@@ -62,7 +62,8 @@ class Disk:
             self._control(FITHAW)
 
     @contextlib.contextmanager
-    def full(self):
+    def full(self, but=0):
+        """Leaves `but` bytes free."""
         with tempfile.TemporaryFile(dir=self.path) as filler:
             size, step = 0, SIZE
             while step >= 4096:
@@ -71,6 +72,7 @@ class Disk:
                     size += step
                 except OSError:
                     step //= 2
+            filler.truncate(max(0, size - but))
             yield
 
     def _copy(self):

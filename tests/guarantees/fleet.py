@@ -192,6 +192,17 @@ def reboot(_, node):
 
 
 @contextlib.contextmanager
+def reboot_with_link_down(_, node):
+    """After a clean shutdown, the other nodes hear as little of the machine as after a power cut."""
+    node.shut_down()
+    for disk in node.disks:
+        disk.sync()
+    node.cut_power()
+    yield
+    node.power_on()
+
+
+@contextlib.contextmanager
 def cut_link(_, node):
     node.host.cut()
     yield
@@ -216,4 +227,5 @@ def revoke(fleet, node):
 
 
 FAULTS = {"agent kill": kill_agent, "agent restart": restart_agent, "freeze": freeze_agent, "proxy kill": kill_proxies,
-          "power cut": cut_power, "reboot": reboot, "cut": cut_link, "partition": partition, "revocation": revoke}
+          "power cut": cut_power, "reboot": reboot, "reboot with link down": reboot_with_link_down,
+          "cut": cut_link, "partition": partition, "revocation": revoke}
