@@ -3,8 +3,10 @@ import itertools
 import pathlib
 import re
 import unittest
+from types import SimpleNamespace
 
 from data.checker import Checker, records_in
+from failover import verdicts
 from project_releases.migrations import running_migrations
 from violations import KNOWN_FAULTS, KnownFault, Violation, known_fault
 
@@ -119,6 +121,52 @@ class Migrations(unittest.TestCase):
                 self.running_after(line)
 
 
+class Takeovers(unittest.TestCase):
+    """The forecast is from the time 100, the power cut lasts from 102 to 103, and max_loss is 15."""
+    TAKES_OVER, WAITS = verdicts.Forecast(100, 0, "takes-over", 6), verdicts.Forecast(100, 4, "waits", 0)
+
+    @staticmethod
+    def rows(*times):
+        return [SimpleNamespace(number=time, sent=time - 0.1, acknowledged=time) for time in times]
+
+    def judge(self, forecast, *lost):
+        verdicts.judge_takeover(self.rows(*lost), forecast, max_loss=15, cut=102, off=103)
+
+    def test_the_rows_between_forecast_and_power_cut_may_be_lost_too(self):
+        self.judge(self.TAKES_OVER)
+        self.judge(self.TAKES_OVER, 94, 101, 103)
+
+    def test_a_loss_beyond_the_forecast(self):
+        with self.assertRaisesRegex(Violation, "^True forecast"):
+            self.judge(self.TAKES_OVER, 93, 101)
+
+    def test_a_loss_beyond_max_loss(self):
+        self.judge(self.WAITS, 87, 101)
+        with self.assertRaisesRegex(Violation, "^Bounded loss"):
+            self.judge(self.WAITS, 86, 101)
+
+    def test_a_lost_row_from_after_the_power_cut(self):
+        with self.assertRaisesRegex(Violation, "^Bounded loss"):
+            self.judge(self.TAKES_OVER, 101, 120)
+
+    def test_a_reboot_that_loses_a_row(self):
+        verdicts.judge_no_loss([], "Clean reboots")
+        with self.assertRaisesRegex(Violation, "^Clean reboots"):
+            verdicts.judge_no_loss(self.rows(101), "Clean reboots")
+
+    def test_a_refusal_of_a_copy_that_cannot_be_too_old(self):
+        verdicts.judge_refusal(self.TAKES_OVER, max_loss=15, seen=110)
+        verdicts.judge_refusal(self.WAITS, max_loss=15, seen=104)
+        with self.assertRaisesRegex(Violation, "^True forecast"):
+            verdicts.judge_refusal(self.TAKES_OVER, max_loss=15, seen=104)
+
+    def test_an_approved_standby_whose_rounds_fail(self):
+        verdicts.judge_failing_standby(self.WAITS._replace(weaknesses=("standby-not-ready",)))
+        for forecast in (self.TAKES_OVER, self.WAITS):
+            with self.assertRaisesRegex(Violation, "^True forecast"):
+                verdicts.judge_failing_standby(forecast)
+
+
 class Lists(unittest.TestCase):
     def test_a_known_fault_needs_its_action_and_its_message(self):
         faults = [KnownFault("move", "^No loss", "")]
@@ -130,7 +178,7 @@ class Lists(unittest.TestCase):
         self.assertEqual(len(KNOWN_FAULTS), 0, "lower this number with each fix, and never raise it")
 
     def test_the_manual_states_each_guarantee_that_a_failure_names(self):
-        code = "".join(path.read_text() for folder in ("data", "project_releases")
+        code = "".join(path.read_text() for folder in ("data", "failover", "project_releases")
                        for path in HERE.glob(f"{folder}/*.py"))
         named = set(re.findall(r'(?:Violation\(|expect\(| f)"([A-Z][a-z ]+)[":]', code))
         stated = set(re.findall(r"\*\*([\w ]+)\.\*\*", (HERE / "../../docs/guarantees.md").read_text()))
