@@ -86,18 +86,21 @@ def replace_machine(run, draw):
         assert not forecast.takes_over, f"True forecast: the old machine is still a member, but it is: {forecast}"
 
     node = draw.choice(run.fleet.members)
-    if node is run.holder:
-        run.cut_holder(draw)
-        run.settle()
+    was_holder = node is run.holder
     run.fleet.note(f"  {node.name}: is replaced")
-    node.replace_disks()
-    node.power_on()
+    if was_holder:
+        run.cut_holder(draw, then=node.replace_disks)
+        run.holder = run.database_node()
+    else:
+        node.replace_disks()
+        node.power_on()
     token = run.holder.shoal("token", "-q").out.strip().encode()
     run.fleet.eventually(lambda: node.shoal("join", run.holder.host.address, "--token-file", "-", stdin=token))
     node.load(run.fleet.images)
     run.fleet.eventually(check_off)
     words = run.fleet.eventually(advice)
-    if draw.random() < 0.3:
+    # A standby on the destroyed machine is not made anew so soon, but a former holder leaves none.
+    if was_holder and draw.random() < 0.5:
         run.fleet.eventually(run.check_standby, time.time())
         run.cut_holder(draw)
     Command(run.fleet, run.holder, *words, "-y").expect("Visible waiting", 0)

@@ -106,6 +106,8 @@ class Failover:
                 assert job(member, name)["release"]["steady"], f"Recovery: {member.name} sees {name} change"
             address, = get(member, "/v1/addresses")
             assert {node["state"] for node in address["nodes"]} == {"fit"}, f"Address: {member.name} sees {address}"
+            ways = member.ways()
+            assert {link["way"] for link in ways} == {"tunnel"}, f"Recovery: {member.name} lacks a tunnel: {ways}"
 
     def check_standby(self, wall):
         """Every member must list a round that began after that time."""
