@@ -7,6 +7,7 @@ import signal
 import subprocess
 
 import kernel
+import lab
 import run
 from cluster import Failed, Member
 from containerd_process import Containerd
@@ -95,3 +96,10 @@ class Machine(Member):
         for disk, image in zip(self.disks, images or [empty_image() for _ in self.disks]):
             disk.replace(image)
         self.mount()
+
+    def replace(self):
+        """Gives it empty disks, and removes the old links, whose routes would occupy the other nodes' subnets."""
+        self.replace_disks()
+        for link in set(self.host.links()) - {"lo", "eth0"}:
+            with contextlib.suppress(subprocess.CalledProcessError):  # A container's link can end by itself.
+                lab.ip("-netns", self.host.namespace, "link", "delete", link)

@@ -89,10 +89,10 @@ def replace_machine(run, draw):
     was_holder = node is run.holder
     run.fleet.note(f"  {node.name}: is replaced")
     if was_holder:
-        run.cut_holder(draw, then=node.replace_disks)
+        run.cut_holder(draw, then=node.replace)
         run.holder = run.database_node()
     else:
-        node.replace_disks()
+        node.replace()
         node.power_on()
     token = run.holder.shoal("token", "-q").out.strip().encode()
     run.fleet.eventually(lambda: node.shoal("join", run.holder.host.address, "--token-file", "-", stdin=token))
