@@ -70,6 +70,10 @@ class Failover:
         """The node on which the database has started last, by its own record."""
         return self.fleet.node(self.fleet.recorded("databases")[-1][1])
 
+    def machine(self, listed):
+        """While a replaced machine is still a member, its successor is listed like n1~7a14."""
+        return self.fleet.node(listed.partition("~")[0])
+
     def listing(self, node):
         current = [one for one in node.ask("volume", "ls") if one["holder"]]
         assert len(current) == 1, f"True listing: {node.name} lists {current}"
@@ -119,7 +123,7 @@ class Failover:
             fresh = [one["node"] for one in entry["standbys"] if (one["state"], one["standing"]) == ("ready", "alive")
                      and datetime.fromisoformat(one["since"]).timestamp() > wall]
             assert fresh, f"Recovery: {member.name} lists no updated standby: {entry}"
-        self.standby = self.fleet.node(fresh[0])
+        self.standby = self.machine(fresh[0])
 
     def check_protected(self):
         forecast = self.forecast()
@@ -173,7 +177,7 @@ class Failover:
         `then` runs as soon as the node is off. `guarantee` is broken if the site takes no writes after a takeover.
         """
         holder = self.holder
-        complete = {one["node"] for one in self.listing(holder)["standbys"] if one["usable"]}
+        complete = {self.machine(one["node"]) for one in self.listing(holder)["standbys"] if one["usable"]}
         forecast, cut = self.operators_forecast(draw), time.monotonic()
         with self.fleet.suffering("power cut", holder):
             off = time.monotonic()
@@ -184,7 +188,7 @@ class Failover:
             if self.has_moved():
                 self.judge_takeover(forecast, cut, off)
                 # On three nodes, a first round can finish between the forecast and the power cut.
-                if not forecast.takes_over and self.database_node().name in complete:
+                if not forecast.takes_over and self.database_node() in complete:
                     raise Violation("True forecast", f"a standby has taken over, but the forecast was: {forecast}")
                 self.fleet.eventually(self.client.check_writes, off, guarantee)
                 return forecast
