@@ -72,7 +72,8 @@ class Disk:
                     size += step
                 except OSError:
                     step //= 2
-            filler.truncate(max(0, size - but))
+            if but:
+                filler.truncate(max(0, size - but))
             yield
 
     def _copy(self):
