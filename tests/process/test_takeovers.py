@@ -103,7 +103,8 @@ class Takeovers(ProcessTest):
         until(lambda: [one["state"] for one in self.hook(holder)["slots"]] == ["healthy"], "the hook runs", holder)
         with ThreadPoolExecutor() as pool:
             drain = pool.submit(self.shoal, standby, "node", "drain", holder.name, timeout=180)
-            until(lambda: "once shop/web/pre-1 has finished" in str(holder.api("GET", f"/v1/nodes/{holder.name}/drain")),
+            path = f"/v1/nodes/{holder.name}/drain"
+            until(lambda: "once shop/web/pre-1 has finished" in str(holder.api("GET", path)),
                   "the drain waits for the hook", holder)
             self.assertEqual(self.healthy_on(holder, "shop%2Fdb"), [holder.name])
             self.shoal(holder, "rm", "-y", "shop/web/pre-1")
