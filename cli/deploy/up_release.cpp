@@ -28,7 +28,8 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
     if (context.talkative()) context.world.err << done.text << std::flush;
     auto settled = wait_until_settled(context, done.awaited, Ending::Project, done.rollout);
     if (settled && *settled == Exit::Ok) {
-        wait_for_standbys(context, done.names);
+        const auto confirmed = confirm_hook_data(context, bringing_up(file), done.names);
+        if (!confirmed) return failed(confirmed.error());
         settled = wait_for_routes(context, routed_jobs(file.project, done.names));
     }
     if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {

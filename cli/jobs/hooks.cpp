@@ -116,20 +116,30 @@ void keep_running_hooks(Context& context, std::vector<Step>& steps) {
     });
 }
 
-void wait_for_standbys(Context& context, const std::vector<std::string>& jobs) {
+Outcome<void> confirm_hook_data(Context& context, const std::string& wanted,
+                                const std::vector<std::string>& jobs) {
     const auto deadline = context.world.now() + kStandbyWait;
     for (const auto& name : jobs) {
         if (std::ranges::count(name, '/') < 2) continue;  // It is no hook job.
-        for (;;) {
-            const auto job = fetch_job(context.client, name, "check the standbys");
-            if (!job || job->hook_data != "uncopied") break;
-            if (context.world.now() < deadline && context.world.pause(kStandbyPoll)) continue;
-            warn(context,
-                 "a standby still lacks the writes of " + printable(name) +
-                     ", so the hook would run again after a takeover; see 'shoal volume ls'");
-            break;
+        const auto read = [&] {
+            const auto job = fetch_job(context.client, name, wanted);
+            return job ? job->hook_data : std::string{};
+        };
+        auto data = read();
+        while (data == "uncopied" && context.world.now() < deadline &&
+               context.world.pause(kStandbyPoll)) {
+            data = read();
         }
+        if (data == "outdated") {
+            return failed({Exit::Conflict, wanted,
+                           "the data on which " + name + " ran was replaced during the release",
+                           "shoal up, to run the hooks again"});
+        }
+        if (data.empty()) continue;
+        warn(context, "a standby still lacks the writes of " + printable(name) +
+                          ", so the hook would run again after a takeover; see 'shoal volume ls'");
     }
+    return {};
 }
 
 void skip_waiting_verify_jobs(std::vector<Job>& jobs) {

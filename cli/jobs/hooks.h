@@ -27,7 +27,9 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now);
 void keep_running_hooks(Context& context, std::vector<Step>& steps);
 
 // Waits a short time until the standbys have the writes of the hooks among these jobs, or warns.
-void wait_for_standbys(Context& context, const std::vector<std::string>& jobs);
+// It fails if the data of a hook was replaced since it ran.
+[[nodiscard]] Outcome<void> confirm_hook_data(Context& context, const std::string& wanted,
+                                              const std::vector<std::string>& jobs);
 
 // Removes the replicas from each verify job that has not started while its service awaits a
 // verdict. The verdict includes its result, and a release that is held never starts it.

@@ -50,11 +50,14 @@ std::string Reasons::sentence(const std::string& job, const api::Slot& slot) con
 }
 
 bool Reasons::nobody_bids() const {
-    return std::ranges::any_of(known_, [](const auto& entry) {
+    // The other jobs of the lost node are being placed too, and their last bids say nothing.
+    const bool is_recovering = std::ranges::any_of(known_, [](const auto& entry) {
+        return std::ranges::any_of(entry.second.pending, awaits_takeover);
+    });
+    return std::ranges::any_of(known_, [&](const auto& entry) {
         if (!entry.second.remark.empty()) return false;  // All its slots have a node.
         if (std::ranges::any_of(entry.second.pending, cannot_get_volumes)) return true;
-        if (std::ranges::any_of(entry.second.pending, awaits_takeover)) return false;
-        return !entry.second.nodes.empty() &&
+        return !is_recovering && !entry.second.nodes.empty() &&
                std::ranges::none_of(entry.second.nodes, &api::Bid::bids);
     });
 }

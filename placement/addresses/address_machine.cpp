@@ -82,7 +82,7 @@ void AddressMachine::assess(const AddressStep& step) {
     state_.fit = problem.empty() && (!provider_ || provider_->is_working());
     const auto& closed = step.host.closed_ports;
     const auto firewall = firewall_problem(closed);
-    state_.problem = state_.fit ? firewall : std::move(problem);
+    state_.problem = state_.fit ? firewall : problem;
     state_.closed_ports.assign(closed.begin(), closed.end());
     state_.fails_clients =
         !state_.problem.empty() && (state_.problem == firewall || state_.problem == kHungGateway);

@@ -69,12 +69,8 @@ void Coordinator::wake(const std::string& job) {
         wake_if_waiting(name);
         // The later hooks of a service wait for the dependencies of the first one, too.
         const job::Spec* dependent = view_.spec(name);
-        if (dependent == nullptr || !job::is_hook(*dependent)) continue;
-        const std::string hooks = job::service_of_hook(*dependent) + "/";
-        for (auto at = view_.jobs.lower_bound(hooks);
-             at != view_.jobs.end() && at->first.starts_with(hooks); ++at) {
-            wake_if_waiting(at->first);
-        }
+        if (dependent != nullptr && job::is_hook(*dependent))
+            std::ranges::for_each(sibling_hooks(view_, name), wake_if_waiting);
     }
 }
 

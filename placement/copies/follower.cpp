@@ -165,7 +165,7 @@ void CopyFollower::advance_standby(CopyStep& step, CopyRecord copy, Progress& pr
     // The disk may have been exchanged while the agent was down. Without a holder, no round
     // repairs a damaged copy, but a user may.
     const bool is_in_doubt = !progress.is_checked || (copy.damaged && !followed);
-    if (is_in_doubt && copy.round != 0 && !progress.task)
+    if (is_in_doubt && copy.round != 0 && !progress.task && !SHOAL_MUTANT(SkipVerification))
         start(step, copy, progress, CopyTaskKind::Verify);
 }
 

@@ -172,6 +172,23 @@ bool is_there(const View& view, const job::Spec& spec) {
            });
 }
 
+// A hook that runs again after a takeover may find a later one still at work.
+std::optional<std::string> waits_for_later_hook(const View& view, const job::Spec& hook) {
+    for (const auto& [slot, claims] : view.claims.below(job::service_of_hook(hook))) {
+        const job::Spec* other = view.spec(slot.job);
+        if (other == nullptr || other->name == hook.name ||
+            std::ranges::count(with_dependencies(view, *other), hook.name, &job::Spec::name) == 0) {
+            continue;
+        }
+        for (const auto& [owner, claim] : claims) {
+            if (is_at_work(claim) && view.is_present(owner.first) && is_of(claim, *other) &&
+                other->hooks.kind == job::HookKind::PreStart)
+                return "waiting for " + slot.job + " to finish";
+        }
+    }
+    return std::nullopt;
+}
+
 // A hook that runs again after a takeover must not start before the database has returned. Only the
 // first hook of a service names that, and each later one names the hook before it.
 std::optional<std::string> waits_for_running_dependencies(const View& view, const job::Spec& hook) {
@@ -184,7 +201,7 @@ std::optional<std::string> waits_for_running_dependencies(const View& view, cons
             if (!is_there(view, *other)) return "waiting for " + after.job + " to start";
         }
     }
-    return std::nullopt;
+    return waits_for_later_hook(view, hook);
 }
 
 std::optional<std::string> waits_for_dependency(const View& view, const job::Spec& spec,
@@ -202,9 +219,9 @@ std::optional<std::string> waits_for_dependency(const View& view, const job::Spe
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (auto reason = waits_for_handover(view, spec)) return reason;
     if (auto reason = waits_for_service(view, spec)) return reason;
-    if (spec.after.empty()) return std::nullopt;
-    const std::int64_t run = spec.run.time_ms;
     const bool is_pre_start = spec.hooks.kind == job::HookKind::PreStart;
+    if (spec.after.empty() && !is_pre_start) return std::nullopt;
+    const std::int64_t run = spec.run.time_ms;
     const bool has_passed =
         run == 0 ? view.has_begun(spec) && !is_pre_start : is_past_dependencies(view, spec);
     if (has_passed) return std::nullopt;

@@ -94,7 +94,7 @@ class Takeovers(ProcessTest):
         holder.terminate()
         holder.start()
         until(lambda: holder.api("GET", "/v1/status")[1]["settled"], "the agent has settled", holder)
-        self.up(holder, shop(1, database=2, unwitnessed=True))
+        self.assertIn("a standby still lacks the writes", self.up(holder, shop(2, database=2, unwitnessed=True)))
         self.assertNotIn("isolated", self.shoal(holder, "volume", "ls"))
 
     def test_a_drain_waits_for_the_migration_and_then_moves_its_database(self):

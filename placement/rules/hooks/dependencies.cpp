@@ -55,7 +55,13 @@ std::vector<const job::Spec*> with_dependents(const View& view,
                                               std::vector<const job::Spec*> jobs) {
     return reachable_jobs(view, std::move(jobs), [&](const job::Spec& from, const auto& visit) {
         const auto dependents = view.dependents.find(from.name);
-        if (dependents != view.dependents.end()) std::ranges::for_each(dependents->second, visit);
+        if (dependents == view.dependents.end()) return;
+        // The index also has the job's hooks and rivals.
+        for (const auto& name : dependents->second) {
+            const job::Spec* other = view.spec(name);
+            if (other != nullptr && std::ranges::count(other->after, from.name, &After::job) != 0)
+                visit(name);
+        }
     });
 }
 

@@ -41,24 +41,24 @@ std::vector<Held> completions_of(const View& view, const job::Spec& hook) {
     return out;
 }
 
-bool lacks_on_standby(const View& view, const VolumeId& id, WallTime completed) {
+HookData judge_standbys(const View& view, const VolumeId& id, WallTime completed) {
     const NodeId holder = *view.holder(id);
     const GroupRecord* group = copy_index(view).group_at(holder, id);
-    if (group == nullptr || group->options.copies == 0 || !view.is_present(holder)) return false;
-    return std::ranges::any_of(group->standbys, [&](const NodeId& node) {
+    HookData worst = HookData::Current;
+    if (group == nullptr || group->options.copies == 0) return worst;
+    for (const NodeId& node : group->standbys) {
         const CopyRecord* copy = copy_index(view).standby_at(node, *group);
-        return copy != nullptr && copy->round != 0 && view.is_present(node) &&
-               copy->as_of < completed;
-    });
+        if (copy == nullptr || copy->round == 0 || completed <= copy->as_of) continue;
+        const bool can_fetch = view.is_present(node) && view.is_present(holder);
+        worst = std::max(worst, can_fetch ? HookData::Uncopied : HookData::StandbyAbsent);
+    }
+    return worst;
 }
 
 HookData judge_stamp(const View& view, const DataStamp& stamp, WallTime completed) {
     const VolumeRecord* record = current_record(view, stamp.volume);
     if (record == nullptr) return HookData::Current;
-    if (record->since == stamp.since) {
-        return lacks_on_standby(view, stamp.volume, completed) ? HookData::Uncopied
-                                                               : HookData::Current;
-    }
+    if (record->since == stamp.since) return judge_standbys(view, stamp.volume, completed);
     const auto& ancestors = record->ancestors;
     const auto own = std::ranges::find(ancestors, stamp.since, &Ancestor::since);
     if (own == ancestors.end()) {

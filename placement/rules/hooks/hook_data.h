@@ -18,9 +18,10 @@ void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>&
 // From the best to the worst.
 enum class HookData : std::uint8_t {
     Current,
-    Uncopied,  // A standby still lacks the hook's writes.
-    Lost,      // Automatic takeovers have lost them, so the hook runs again.
-    Outdated,  // A user has chosen other data, and perhaps wants its earlier schema.
+    Uncopied,       // A standby still lacks the hook's writes.
+    StandbyAbsent,  // The same, and that standby cannot fetch them now.
+    Lost,           // Automatic takeovers have lost them, so the hook runs again.
+    Outdated,       // A user has chosen other data, and perhaps wants its earlier schema.
 };
 
 struct HookResult {

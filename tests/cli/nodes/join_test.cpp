@@ -33,8 +33,8 @@ TEST_F(Join, SendsSeedsAndTokenAndWaitsForTheFirstMember) {
     const auto ran = run({"join", "10.0.0.1:7373", "seed", "--token-file", "-"}, "shoal1-abc");
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(ran.out, "member of cluster c4ca, 2 nodes alive\n");
-    EXPECT_THAT(node_.lines(),
-                ElementsAre("POST /v1/join", "GET /v1/status", "GET /v1/status", "GET /v1/nodes"));
+    EXPECT_THAT(node_.lines(), ElementsAre("POST /v1/join", "GET /v1/status", "GET /v1/status",
+                                           "GET /v1/nodes", "GET /v1/nodes"));
     EXPECT_EQ(sent(),
               (nlohmann::json{{"seeds", {"10.0.0.1:7373", "seed"}}, {"token", "shoal1-abc"}}));
 }
@@ -47,7 +47,7 @@ TEST_F(Join, TakesTheTokenFromAFileOrTheEnvironmentTrimmed) {
     EXPECT_EQ(run({"join", "a", "--token-file", file}).exit, Exit::Ok);
     EXPECT_EQ(sent()["token"], "shoal1-file");
     EXPECT_EQ(run({"join", "a", "-q"}).out, "");
-    EXPECT_EQ(nlohmann::json::parse(node_.asked()[3].body)["token"], "shoal1-environment");
+    EXPECT_EQ(nlohmann::json::parse(node_.asked()[4].body)["token"], "shoal1-environment");
 }
 
 TEST_F(Join, AsksForTheTokenOnATerminal) {

@@ -1,6 +1,7 @@
 // When hook jobs run and count, and how the executor runs the hooks of a container.
 #include "placement/controllers/release_controller.h"
 #include "placement/rules/accept.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/waiting.h"
@@ -70,6 +71,19 @@ TEST_F(HookJobs, AHookThatHasNotBegunDoesNotBeginAfterARollback) {
         (void)node.reports({{hook.name, 0}, 1}, state);
         EXPECT_EQ(has<StopContainer>(node.learns(good, 3)), state == ContainerState::Pulling);
     }
+}
+
+TEST_F(HookJobs, AHookThatRunsAgainWaitsForALaterOne) {
+    const job::Spec first = learns_hook(job::HookKind::PreStart, 2);
+    job::Spec second = first;
+    second.name = "web/pre-2";
+    second.after.push_back({.job = first.name, .condition = After::Condition::Complete});
+    learns(second);
+    shows(claim_of(second, 0, 1));
+    EXPECT_EQ(waits_for(view, first), "waiting for web/pre-2 to finish");
+    EXPECT_FALSE(running_dependent(view, {view.spec("web")})) << "a hook does not need its service";
+    shows(claim_of(second, 0, 1, ClaimState::Complete));
+    EXPECT_FALSE(waits_for(view, first));
 }
 
 TEST_F(HookJobs, AFailedHookFailsTheRelease) {

@@ -45,7 +45,8 @@ std::string with_hook_result(const placement::View& view, const job::Spec& spec,
 
 const char* word_for(placement::HookData data) {
     if (data == placement::HookData::Current) return "";
-    return data == placement::HookData::Uncopied ? "uncopied" : "outdated";
+    if (data == placement::HookData::Uncopied) return "uncopied";
+    return data == placement::HookData::StandbyAbsent ? "standby-absent" : "outdated";
 }
 
 // `shown` is the JSON of the specification. The caller adds the counts and the state.
