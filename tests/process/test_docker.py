@@ -45,7 +45,8 @@ class DockerApi(DockerTest):
         self.assertEqual(node_program("docker.js", docker.path, self.replica_on(a, "shop/web")[0]), (0, ""))
         self.apply(a, name="broken", image="fake/missing", restart="never")
         until(lambda: "/broken-0" in docker.names(filters(status=["exited"])), "it has failed to start", b)
-        self.assertEqual(docker.get("/containers/broken-0/json")["State"]["ExitCode"], 128)
+        # The other node tries it too, and the replica has no exit code meanwhile.
+        until(lambda: docker.get("/containers/broken-0/json")["State"]["ExitCode"] == 128, "it has Docker's code", b)
 
     def test_a_name_that_two_jobs_give_is_refused(self):
         a, = self.with_sockets("a")
