@@ -14,7 +14,7 @@ namespace shoal::placement {
 // For how long a check of a copy or of the default gateway counts.
 inline constexpr Duration kCopyCheckLasts = std::chrono::seconds{5};
 
-// What only the standby knows.
+// The observations that only the standby can make.
 struct StandbyObservations {
     Instant now{};
     WallTime wall{};
@@ -41,7 +41,7 @@ struct TakeoverVerdict {
                                              const CopyRecord& copy,
                                              const std::optional<StandbyObservations>& observed);
 
-// What the remaining nodes know of a holder's loss.
+// The evidence that the remaining nodes have of a holder's loss.
 struct LossEvidence {
     Standing standing = Standing::Dead;
     bool left_out = false;  // see PeerChanged

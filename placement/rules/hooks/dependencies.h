@@ -1,4 +1,4 @@
-// What jobs need through `after`, directly or through other jobs.
+// The dependencies of jobs through `after`, both direct and indirect.
 #pragma once
 
 #include "placement/model/view.h"

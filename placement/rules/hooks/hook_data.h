@@ -26,14 +26,14 @@ enum class HookData : std::uint8_t {
 
 struct HookResult {
     HookData data = HookData::Current;
-    VolumeId volume{};  // the one that is not current
+    VolumeId volume{};  // the volume whose data is not current
 };
 
 // The result is Current unless the job is a pre_start job that is in force and has completed.
 [[nodiscard]] HookResult judge_hook(const View& view, const job::Spec& hook);
 
 // Removes the completed claims whose data is Lost from the view, so that every rule takes the hook
-// for one that has yet to run. Returns true if there were any.
+// for a job that has yet to run. Returns true if there were any such claims.
 bool forget_lost_results(View& view, const std::string& hook);
 
 // When the latest of the hooks that have run on these volumes completed; zero if there is none.

@@ -21,7 +21,7 @@ public:
 
     [[nodiscard]] bool exists() const;
 
-    // What the pid file says, or 0.
+    // The process ID in the pid file, or 0.
     [[nodiscard]] pid_t master_pid() const;
 
     // Whether the process of the pid file is alive.

@@ -40,7 +40,7 @@ public:
 
     [[nodiscard]] bool is_hung() const { return hang_watch_ && hang_watch_->is_hung(); }
 
-    // Why HAProxy does not serve what is wanted; empty if it does, or will soon.
+    // Why HAProxy does not serve the wanted routes; empty if it does, or will soon.
     [[nodiscard]] std::string error() const { return is_hung() ? kHangText : report_.status.error; }
 
     // The last snapshot that HAProxy has taken completely; null if it does not run, or hangs.

@@ -1,4 +1,4 @@
-// What the probe of ports (port_probe.h) and the rules that answer it have in common.
+// The constants that the probe of ports (port_probe.h) shares with the rules that answer it.
 #pragma once
 
 #include "node/host/network/rules/ipv4.h"
