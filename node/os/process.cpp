@@ -170,6 +170,10 @@ void Process::send_signal(int signal) const {
     if (pid_ > 0) (void)::kill(pid_, signal);
 }
 
+void Process::kill_group() const {
+    if (pid_ > 0) (void)::kill(-pid_, SIGKILL);
+}
+
 bool Process::exits_within(milliseconds timeout, OnSignal on_signal) const {
     if (pid_ < 0) return true;
     const auto deadline = steady_clock::now() + timeout;

@@ -103,6 +103,9 @@ public:
     [[nodiscard]] std::ifstream read_pipe() const;
 
     void send_signal(int signal) const;
+    // Kills the process group that the child leads, if any. It works until wait() is called, even
+    // if the child has exited.
+    void kill_group() const;
     [[nodiscard]] bool exits_within(std::chrono::milliseconds timeout,
                                     OnSignal on_signal = OnSignal::KeepWaiting) const;
     // Closes the pipe and blocks until the process has exited. Later calls return the same status.

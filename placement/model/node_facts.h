@@ -42,6 +42,7 @@ struct NodeFacts {
     std::vector<std::string> share_servers{};  // whose shares all jobs may mount (--allow-mount)
     std::string architecture{};                // see node/job/platform.h
     std::string disk_warning{};                // which disks are filling; empty: none
+    bool lacks_memory_controller = false;      // Its kernel cannot limit a container's memory.
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
@@ -49,7 +50,7 @@ auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
                     v.availability, v.strict_permits, v.share_servers, v.architecture,
-                    v.disk_warning);
+                    v.disk_warning, v.lacks_memory_controller);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

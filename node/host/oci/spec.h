@@ -31,6 +31,8 @@ struct HostFacts {
     std::vector<std::string> sensors{};              // folders that tell what others compute
     bool default_net_raw = true;  // false: a container has NET_RAW only if its job adds it
     bool io_weights = true;       // the kernel has block I/O weights for cgroups
+    // Raspberry Pi OS boots without it. runc then fails on any memory setting.
+    bool memory_controller = true;
 };
 
 [[nodiscard]] HostFacts detect_host(const std::string& cgroups = "/sys/fs/cgroup",
