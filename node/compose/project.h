@@ -30,6 +30,9 @@ struct Source {
     std::vector<std::string> services{};  // named on the command line: their profiles are enabled
     std::vector<Path> ignored{};          // the paths of --allow-ignored
     bool routes_from_labels = false;      // as `x-shoal: {routes: labels}` at the top level
+    // Whether COMPOSE_PROJECT_NAME holds the name of the project. Releases up to 0.4.0 left it
+    // alone.
+    bool sets_name_variable = true;
 };
 
 // What named the project: a person (-p or COMPOSE_PROJECT_NAME), the file's `name`, or its folder.

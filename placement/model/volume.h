@@ -67,6 +67,7 @@ auto fields(Is<Ancestor> auto& v) {
 }
 
 inline constexpr std::size_t kAncestorsMax = 8;
+inline constexpr std::size_t kVolumeProjectsMax = 8;
 
 // A node's statement that it holds a volume, in its origin log and in its ledger under
 // "volume/<name>/<index>". Only the node that has the directory writes it.
@@ -90,12 +91,14 @@ struct VolumeRecord {
     // The last takeovers that have led to this data, the oldest first. Any other replacement of the
     // data clears the list.
     std::vector<Ancestor> ancestors{};
+    // The first projects whose replicas have run with it. Nodes up to 0.4.0 record none.
+    std::vector<std::string> projects{};
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
     return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by, v.promoted,
-                    v.owner, v.directory, v.condition, v.rewound, v.ancestors);
+                    v.owner, v.directory, v.condition, v.rewound, v.ancestors, v.projects);
 }
 
 struct GroupVolume {

@@ -404,8 +404,8 @@ static Table table_of(Volume& v) {
     return table("Volume", base<VolumeLocation>(v), ROW(name), ROW(volume).as("volume"), ROW(index),
                  ROW(state), ROW(condition).optional(), ROW(holder), ROW(used),
                  ROW(recoverable).optional(), ROW(since), ROW(job), ROW(target).if_set(),
-                 ROW(slots), ROW(path).if_set(), ROW(expires).if_set(), ROW(size),
-                 ROW(size_is_whole), ROW(standbys), ROW(kept), ROW(tasks), ROW(replicas),
+                 ROW(slots), ROW(projects).if_set(), ROW(path).if_set(), ROW(expires).if_set(),
+                 ROW(size), ROW(size_is_whole), ROW(standbys), ROW(kept), ROW(tasks), ROW(replicas),
                  ROW(group).when(!v.group.id.empty()), ROW(move).when(!v.move.group.empty()),
                  ROW(backup));
 }

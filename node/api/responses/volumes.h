@@ -82,7 +82,8 @@ struct Volume : VolumeLocation {
     std::string job{};  // the owner of an anonymous volume
     std::string target{};
     std::vector<std::string> slots{};
-    std::string path{};  // set for a host directory
+    std::vector<std::string> projects{};  // that have run with it; nodes up to 0.4.0 record none
+    std::string path{};                   // set for a host directory
     std::string expires{};
     std::optional<std::uint64_t> size{};
     std::optional<bool> size_is_whole{};

@@ -610,6 +610,7 @@ export interface Volume extends VolumeLocation {
   job: string;
   target?: string;
   slots: string[];
+  projects?: string[];
   path?: string;
   expires?: string;
   size?: number;
