@@ -214,6 +214,11 @@ enum class Mutant : std::uint8_t {
     IgnoreSidecarReadiness,  // only the main container decides whether a pod is ready
     IgnoreOrderedStart,      // a slot does not wait for the lower ones
     OrderReplacements,       // the replacement of a lost slot waits for the lower ones
+    StartCompanionEarly,     // a companion does not wait until the containers before it are ready
+    RepeatCompanion,         // an agent that restarts runs a finished companion again
+    // dependencies after a boot
+    BootAtOnce,       // a node that has booted starts replicas before their dependencies
+    EndlessBootWait,  // it waits without a limit for a dependency that never gets healthy
     // registrations of replicas
     ReplaceUnregistered,  // a replica replaces another one before it has registered
     SkipLinger,           // a replica stops as soon as its registrations are withdrawn

@@ -174,6 +174,10 @@ void each_member(Is<PodContainer> auto& container, auto&& see) {
     see(Member{"memory_reservation", "memory that the node reserves; default: the limit"}, form::Size{}, container.reservation.memory_bytes);
     see(Member{"init", "run an init process as PID 1"}, form::Plain{}, container.init);
     see(Member{"process", "as the job's process, without host name, network and DNS settings"}, form::Sparse{}, container.process);
+    constexpr bool kIsRead = !std::is_const_v<std::remove_reference_t<decltype(container)>>;
+    if (kIsRead || container.restart != CompanionRestart::AsJob) see(Member{"restart", "restart policy of a companion: always, on-failure or never; the default, job, is always if the job's policy is, and otherwise on-failure", "", "", 6}, form::words<CompanionRestart>({{"job", CompanionRestart::AsJob}, {"always", CompanionRestart::Always}, {"on-failure", CompanionRestart::OnFailure}, {"never", CompanionRestart::Never}}), container.restart);
+    if (kIsRead || !container.after.empty()) see(Member{"after", "containers that must be ready before a companion starts: the main container, or earlier companions", "", "", 6}, form::Plain{}, container.after);
+    if (kIsRead || container.must_complete) see(Member{"must_complete", "the companion, and so the replica, is ready only when it has exited with status 0", "", "", 6}, form::Plain{}, container.must_complete);
 }
 
 void each_member(Is<ServicePort> auto& port, auto&& see) {

@@ -121,6 +121,13 @@ enum class ContainerRole : std::uint8_t {
     return role <= ContainerRole::Init;
 }
 
+// When a companion that has ended is started again.
+enum class CompanionRestart : std::uint8_t { AsJob = 0, Always = 1, OnFailure = 2, Never = 3 };
+
+[[nodiscard]] constexpr bool valid(CompanionRestart policy) {
+    return policy <= CompanionRestart::Never;
+}
+
 // An additional container of each replica (pod.h).
 struct PodContainer {
     std::string name{};
@@ -133,13 +140,19 @@ struct PodContainer {
     Resources reservation{};
     bool init = false;
     ProcessWish process{};
+    // The remaining fields apply only to companions.
+    CompanionRestart restart = CompanionRestart::AsJob;
+    std::vector<std::string> after{};  // it starts only while these containers are ready
+    bool must_complete = false;        // it is ready only when it has exited with status 0
     Rest rest{};
     friend bool operator==(const PodContainer&, const PodContainer&) = default;
+
+    static constexpr std::size_t kReleasedFields = 10;  // see fields_in_use()
 };
 
 auto fields(Is<PodContainer> auto& v) {
     return std::tie(v.name, v.role, v.image, v.entrypoint, v.command, v.environment, v.need,
-                    v.reservation, v.init, v.process, v.rest);
+                    v.reservation, v.init, v.process, v.restart, v.after, v.must_complete, v.rest);
 }
 
 // All that shapes one replica: its hash says whether a change restarts anything.

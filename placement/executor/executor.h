@@ -50,6 +50,7 @@ struct ExecutorConfig {
     Duration say_again = std::chrono::seconds{10};     // claims for which the log had no room
     Duration disk_distrust =
         std::chrono::seconds{2};  // no bids after the journal refused a promise
+    Duration boot_patience = std::chrono::minutes{2};  // with dependencies that are starting
     std::size_t tickets_max = 4096;
     Ledger::PortRange ports{};
 };

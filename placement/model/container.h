@@ -107,11 +107,13 @@ struct StartContainer {
     bool in_pod = false;
     // In a pod, containers with a lower number stop first. The runtime records it for a shutdown.
     std::uint32_t stop_order = 0;
+    // The jobs that its job comes after, directly or not. They are recorded for a shutdown too.
+    std::vector<std::string> dependencies{};
     friend bool operator==(const StartContainer&, const StartContainer&) = default;
 };
 
 auto fields(Is<StartContainer> auto& v) {
-    return std::tie(v.id, v.container, v.host_ports, v.in_pod, v.stop_order);
+    return std::tie(v.id, v.container, v.host_ports, v.in_pod, v.stop_order, v.dependencies);
 }
 
 // The evidence a container is stopped on. There is no other reason to stop one; silence is none.

@@ -60,6 +60,8 @@ struct Promise {
     std::uint32_t post_start_passed = 0;  // hooks that have passed since the container started
     // If it is not 0, a reload has begun: the container's files may differ from those of `spec`.
     std::uint32_t reload_signal = 0;
+    // The exit statuses of the companions that have ended and are not started again.
+    std::map<std::string, std::int32_t> finished{};
     friend bool operator==(const Promise&, const Promise&) = default;
 
     static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
@@ -68,7 +70,7 @@ struct Promise {
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
                     v.reason, v.after, v.attempts, v.stop_first, v.post_start_passed,
-                    v.reload_signal);
+                    v.reload_signal, v.finished);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);
