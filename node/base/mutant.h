@@ -203,6 +203,10 @@ enum class Mutant : std::uint8_t {
     IgnoreGroupAwards,  // a member avoids only those others whose claims have arrived
     IgnoreTurns,        // all members are updated at once
     TurnAfterFailure,   // the next member is updated although the release of one has failed
+    // volume groups
+    ScatterVolumes,      // a new volume ignores the nodes of the volumes that it is connected to
+    IgnoreBoundMembers,  // a new volume ignores where the other jobs of its group can run
+    GatherTooEarly,      // a new volume is placed before all jobs and permits have arrived
     // pods and probes
     StartPodAtOnce,          // a container starts before the one before it has had its turn
     RepeatInit,              // an agent that restarts runs the init containers again

@@ -34,6 +34,8 @@
 
 namespace shoal::placement {
 
+class Gathering;
+
 class Coordinator {
 public:
     Coordinator(const View& view, const CoordinatorConfig& config, Random random);
@@ -178,6 +180,8 @@ private:
         bool waits = false;                              // for other jobs
         std::uint32_t placed_slots = 0;                  // see ordered_start.h
         Instant held_for_runs = kNever;  // since when running dependents have delayed an update
+        Instant gathers_until = kNever;  // the end of the wait for the rest of its volume group
+        std::size_t project_size = 0;    // the number of jobs in its project when that wait began
         Rank rank{};
         std::optional<Rest> rest{};
         Request status_request = 0;
@@ -216,6 +220,7 @@ private:
     [[nodiscard]] bool has_failed(const job::Spec& spec, std::uint32_t index) const;
     [[nodiscard]] Spread spread_of(Instant now, const job::Spec& spec, const Job& job,
                                    const std::vector<Need>& missing) const;
+    [[nodiscard]] Gathering gathering_of(Instant now, const job::Spec& spec, Job& job) const;
     [[nodiscard]] Need update_of(const Survey& survey, const Due& due) const;
     [[nodiscard]] std::string only_there(Instant now, const job::Spec& spec,
                                          const Need& need) const;

@@ -31,6 +31,11 @@ public:
     // All volumes of a slot have to be on one node.
     [[nodiscard]] Pin of(Instant now, const job::Spec& spec, std::uint32_t index) const;
 
+    // The node that holds the volume for this job, or has just been awarded it. Empty if the job
+    // would create the volume.
+    [[nodiscard]] std::optional<NodeId> node_of(Instant now, const job::Spec& spec,
+                                                const VolumeId& id) const;
+
     // The slot was awarded to that node. It counts as the holder of the slot's volumes until it
     // says itself that it is, or for as long as that may take.
     void expect(Instant now, const NodeId& node, const job::Spec& spec, std::uint32_t index);
