@@ -183,9 +183,10 @@ bool CopyFollower::take_over(CopyStep& step, CopyRecord& copy, Progress& progres
         start(step, copy, progress, CopyTaskKind::CheckGateway);
     }
     copy.takeover_obstacle = verdict.obstacle;
-    const bool is_allowed = verdict.due <= step.now;
+    const bool is_near = verdict.delay_begins() <= step.now;
     const Duration delay = takeover_delay(step.view, copy, verdict);
-    if (progress.takeover.has_held(is_allowed, step.now, delay) && !progress.task) {
+    const bool is_allowed = verdict.due <= step.now;
+    if (progress.takeover.has_held(is_near, step.now, delay) && is_allowed && !progress.task) {
         promote(step, copy, progress, nullptr);
     }
     return is_allowed;

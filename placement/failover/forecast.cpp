@@ -201,7 +201,7 @@ private:
                 after_, node, *copy, StandbyObservations{loss_.now, loss_.wall, loss_.now - age});
             if (!verdict.obstacle.empty()) explain_refusal(node, group, verdict, job);
             if (!verdict.is_expected()) continue;
-            const Instant at = verdict.due + takeover_delay(after_, *copy, verdict);
+            const Instant at = verdict.delay_begins() + takeover_delay(after_, *copy, verdict);
             if (at >= first.at) continue;
             const auto round =
                 round_interval(group.options, copy->pause_ms) + milliseconds{copy->took_ms};

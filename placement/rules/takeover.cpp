@@ -11,8 +11,6 @@
 namespace shoal::placement {
 namespace {
 
-// After a partition has healed, the holder needs a moment to refute its death.
-constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 constexpr Duration kTakeoverStagger = std::chrono::seconds{10};
 // With the default stall-grace, a hung host is dead this long after the suspicion at the latest.
 constexpr Duration kHangVerdictMax = std::chrono::seconds{65};

@@ -13,6 +13,8 @@ namespace shoal::placement {
 
 // For how long a check of a copy or of the default gateway counts.
 inline constexpr Duration kCopyCheckLasts = std::chrono::seconds{5};
+// After a partition has healed, the holder needs a moment to refute its death.
+inline constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 
 // The observations that only the standby can make.
 struct StandbyObservations {
@@ -34,6 +36,9 @@ struct TakeoverVerdict {
     Duration confirmation{};       // how much longer than usual it must have been allowed
 
     [[nodiscard]] bool is_expected() const { return due != kNever; }
+
+    // When takeover_delay() begins. Its time to settle overlaps with the patience.
+    [[nodiscard]] Instant delay_begins() const { return due - kTakeoverSettles; }
 };
 
 // Without `observed`, the obstacle that the standby has published stands for its observations.
@@ -54,7 +59,7 @@ struct LossEvidence {
 [[nodiscard]] std::string doubt_about_loss(const LossEvidence& loss,
                                            const job::StandbyOptions& options);
 
-// How long a takeover must have been allowed. Standbys with a newer round go first.
+// How long the verdict must have stood. Standbys with a newer round go first.
 [[nodiscard]] Duration takeover_delay(const View& view, const CopyRecord& copy,
                                       const TakeoverVerdict& verdict);
 

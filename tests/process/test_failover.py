@@ -59,7 +59,7 @@ class Failover(ProcessTest):
         self.up(*fixes)
         self.forecast(holder, {"shop/db": "takes-over", "shop/web": "continues"})
         database = self.shoal("doctor", "--failover", holder, "--json").json()["nodes"][0]["jobs"][0]
-        self.assertEqual((database["after_ms"], {holder, database["to"]}), (35_000, {"a", "b"}))
+        self.assertEqual((database["after_ms"], {holder, database["to"]}), (33_000, {"a", "b"}))
         self.assertGreaterEqual(database["data_loss_ms"], 60_000)
 
     def test_what_standbys_leave_out_needs_other_fixes(self):
