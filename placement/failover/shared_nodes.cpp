@@ -47,11 +47,17 @@ private:
         const std::set<std::string>& members) const {
         std::map<NodeId, MembersOnNode> out;
         for (const auto& name : members) {
+            std::map<NodeId, MembersOnNode> own;
             for (const auto& [slot, claims] : view_.claims_of_job(name)) {
                 for (const auto& [owner, claim] : claims) {
                     if (is_live(claim.state) && view_.is_present(owner.first))
-                        out[owner.first].emplace(member_name(view_, slot), slot);
+                        own[owner.first].emplace(member_name(view_, slot), slot);
                 }
+            }
+            // A service with replicas on several nodes does not fail with any of them.
+            if (own.size() > 1 && !is_own_cluster(view_, name)) continue;
+            for (auto& [node, here] : own) {
+                out[node].merge(here);
             }
         }
         return out;

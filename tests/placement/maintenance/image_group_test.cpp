@@ -257,6 +257,15 @@ TEST_F(GroupView, ARebalanceSeparatesMembersEvenOntoFullerNodes) {
     EXPECT_EQ(plan.moves[0].from, kAnn);
 }
 
+TEST_F(GroupView, AServiceWithAReplicaOnAnotherNodeIsNotReported) {
+    const auto spread = group_member("a", 1, false);
+    run(spread, kAnn);
+    run(group_member("b", 1, false), kAnn);
+    ASSERT_EQ(shared_nodes(view).size(), 1U);
+    view.see(ClaimSeen{kSelf, {spread.name, 1}, 1, claim_of(spread, 1, 1, ClaimState::Healthy)});
+    EXPECT_THAT(shared_nodes(view), testing::IsEmpty());
+}
+
 TEST_F(GroupView, MembersWithVolumesOnOneNodeAreReportedWithTheMove) {
     run(group_member("db1"), kAnn);
     run(group_member("db2"), kAnn);
