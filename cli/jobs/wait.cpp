@@ -194,7 +194,7 @@ private:
             return ends_with(messages().crashing(context_, settling_.crashing()));
         }
         look_into_pending();
-        if (is_hopeless()) return ends_with(messages().not_settled(Exit::NotPlaced));
+        if (is_hopeless()) return ends_with(messages().not_settled(Exit::NotPlaced, rolls_back_));
         if (now() >= deadline) return ends_with(too_late());
         return std::nullopt;
     }
@@ -294,7 +294,7 @@ private:
 
     Failure too_late() {
         reasons_.ask(ahead_);
-        return messages().not_settled(exit_if_late());
+        return messages().not_settled(exit_if_late(), rolls_back_);
     }
 
     Exit interrupted() {

@@ -191,13 +191,12 @@ Failure WaitMessages::crashing(Context& context, const std::string& name) const 
             std::move(more)};
 }
 
-Failure WaitMessages::not_settled(Exit exit) const {
+Failure WaitMessages::not_settled(Exit exit, bool rolls_back) const {
     if (still_serving() == 0) return {exit, wanted(), state_of_things(), hint()};
-    return stuck_update(exit,
-                        exit != Exit::Unhealthy
-                            ? "the update has not finished, and continues in the background"
-                            : "the update failed",
-                        "shoal explain " + lacking());
+    std::string headline =
+        exit == Exit::Unhealthy ? "the update failed" : "the update has not finished";
+    if (exit != Exit::Unhealthy && !rolls_back) headline += ", and continues in the background";
+    return stuck_update(exit, headline, "shoal explain " + lacking());
 }
 
 std::string WaitMessages::interrupted() const {

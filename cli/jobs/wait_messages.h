@@ -31,7 +31,7 @@ public:
     [[nodiscard]] Failure crashing(Context& context, const std::string& name) const;
 
     // The error for replicas that are not placed, are unhealthy or are late, as `exit` specifies.
-    [[nodiscard]] Failure not_settled(Exit exit) const;
+    [[nodiscard]] Failure not_settled(Exit exit, bool rolls_back) const;
 
     // The line to print when the user interrupts the wait.
     [[nodiscard]] std::string interrupted() const;
