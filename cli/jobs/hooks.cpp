@@ -69,6 +69,27 @@ void start_hook_revision(const std::vector<Step*>& group, WallTime now) {
     }
 }
 
+Failure outdated_hook(const std::string& wanted, const std::string& hook) {
+    return {Exit::Conflict, wanted,
+            "the data on which " + hook + " ran was replaced during the release",
+            "shoal up, to run the hooks again"};
+}
+
+// Only `up` creates hook jobs, so only a service of a project has any.
+Outcome<std::vector<JobLine>> hook_jobs_of(Context& context,
+                                           const std::vector<std::string>& services) {
+    const auto is_in_project = [](const std::string& name) {
+        return name.find('/') != std::string::npos;
+    };
+    if (std::ranges::none_of(services, is_in_project)) return std::vector<JobLine>{};
+    auto jobs = fetch_jobs(context.client, "find the hook jobs");
+    if (!jobs) return failed(jobs.error());
+    std::erase_if(*jobs, [&](const JobLine& job) {
+        return std::ranges::count(services, service_of_hook(job)) == 0;
+    });
+    return jobs;
+}
+
 }  // namespace
 
 std::string service_of_hook(const api::JobSummary& job) {
@@ -130,14 +151,20 @@ Outcome<void> confirm_hook_data(Context& context, const std::string& wanted,
                context.world.pause(kStandbyPoll)) {
             data = read();
         }
-        if (data == "outdated") {
-            return failed({Exit::Conflict, wanted,
-                           "the data on which " + name + " ran was replaced during the release",
-                           "shoal up, to run the hooks again"});
-        }
+        if (data == "outdated") return failed(outdated_hook(wanted, name));
         if (data.empty()) continue;
         warn(context, "a standby still lacks the writes of " + printable(name) +
                           ", so the hook would run again after a takeover; see 'shoal volume ls'");
+    }
+    return {};
+}
+
+Outcome<void> require_current_hooks(Context& context, const std::string& wanted,
+                                    const std::vector<std::string>& services) {
+    const auto hooks = hook_jobs_of(context, services);
+    if (!hooks) return failed(hooks.error());
+    for (const api::JobSummary& hook : *hooks) {
+        if (hook.hook_data == "outdated") return failed(outdated_hook(wanted, hook.name));
     }
     return {};
 }
@@ -165,15 +192,9 @@ void remove_hook_jobs(std::vector<std::string>& names, const std::vector<JobLine
 }
 
 Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::string>& services) {
-    // Only `up` creates hook jobs, so only a service of a project has any.
-    const auto is_in_project = [](const std::string& name) {
-        return name.find('/') != std::string::npos;
-    };
-    if (std::ranges::none_of(services, is_in_project)) return {};
-    const auto all = fetch_jobs(context.client, "find the hook jobs");
-    if (!all) return failed(all.error());
-    for (const api::JobSummary& job : *all) {
-        if (std::ranges::count(services, service_of_hook(job)) == 0) continue;
+    const auto hooks = hook_jobs_of(context, services);
+    if (!hooks) return failed(hooks.error());
+    for (const api::JobSummary& job : *hooks) {
         const auto answer = send(context, removal_request(job.name));
         if (!answer) return failed(answer.error());
         if (context.talkative())

@@ -31,6 +31,10 @@ void keep_running_hooks(Context& context, std::vector<Step>& steps);
 [[nodiscard]] Outcome<void> confirm_hook_data(Context& context, const std::string& wanted,
                                               const std::vector<std::string>& jobs);
 
+// Fails if a hook of one of these services is outdated, so that their release must not continue.
+[[nodiscard]] Outcome<void> require_current_hooks(Context& context, const std::string& wanted,
+                                                  const std::vector<std::string>& services);
+
 // Removes the replicas from each verify job that has not started while its service awaits a
 // verdict. The verdict includes its result, and a release that is held never starts it.
 void skip_waiting_verify_jobs(std::vector<Job>& jobs);

@@ -3,6 +3,7 @@
 
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/named_jobs.h"
@@ -107,6 +108,8 @@ Outcome<Exit> pause_releases(Context& context, const ReleaseArguments& arguments
 // Resumes or promotes the releases, and waits for them unless `-d` was given.
 Outcome<Exit> continue_releases(Context& context, const ReleaseArguments& arguments,
                                 const std::vector<std::string>& names, const std::string& verb) {
+    const auto current = require_current_hooks(context, verb + " " + join(names, " "), names);
+    if (!current) return failed(current.error());
     const auto done = write_releases(context, names, verb);
     if (!done) return failed(done.error());
     if (arguments.detach) {

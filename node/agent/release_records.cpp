@@ -163,6 +163,8 @@ void begin_release(store::StoreView store, const placement::View& view, const Cl
     release.template_gen = accepted.template_gen;
     if (stored != nullptr && placement::differ_in_secrets(*stored, accepted))
         release.changes_secrets = true;
+    release.drops_hooks = stored != nullptr && release.restores != 0 &&
+                          (job::has_pre_start(*stored) || stored->release.drops_hooks);
 }
 
 // Records that a job which returns was absent from the releases since its removal.

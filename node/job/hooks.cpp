@@ -95,6 +95,11 @@ std::string verify_job_of(const std::string& service) {
     return service + "/verify";
 }
 
+bool has_pre_start(const Spec& spec) {
+    const auto is_own = [&](const After& after) { return is_own_hook(spec, after.job); };
+    return !is_hook(spec) && std::ranges::any_of(spec.after, is_own);
+}
+
 void detach_hooks(Spec& service) {
     std::erase_if(service.after,
                   [&](const After& after) { return is_own_hook(service, after.job); });

@@ -69,6 +69,9 @@ auto fields(Is<ReleaseHooks> auto& v) {
 
 [[nodiscard]] std::string verify_job_of(const std::string& service);
 
+// Whether the job is a service that waits for pre_start jobs.
+[[nodiscard]] bool has_pre_start(const Spec& spec);
+
 // Makes a service independent of its hook jobs: it waits for none of them, and none of them starts.
 void detach_hooks(Spec& service);
 

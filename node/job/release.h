@@ -96,6 +96,7 @@ struct ReleaseInfo {
     std::uint64_t template_gen = 0;  // that the release gave the job
     bool changes_secrets = false;
     bool starts_here = false;  // New replicas prefer `node`, whose addresses their clients know.
+    bool drops_hooks = false;  // of a rollback: the job had pre_start hooks, and now has none
     Rest rest{};
     friend bool operator==(const ReleaseInfo&, const ReleaseInfo&) = default;
 
@@ -104,7 +105,7 @@ struct ReleaseInfo {
 
 auto fields(Is<ReleaseInfo> auto& v) {
     return std::tie(v.number, v.id, v.at, v.node, v.user, v.message, v.first, v.restores,
-                    v.template_gen, v.changes_secrets, v.starts_here, v.rest);
+                    v.template_gen, v.changes_secrets, v.starts_here, v.drops_hooks, v.rest);
 }
 
 [[nodiscard]] Result<void> validate(const ReleaseInfo& release);

@@ -44,6 +44,14 @@ class Takeovers(ProcessTest):
         first = roles()
         return sorted(nodes, key=lambda node: first.index(node.name) if node.name in first else 2)
 
+    def use_standby(self, standby, holder):
+        self.shoal(standby, "volume", "use", "-y", "shop_data", "--node", standby.name, "--force")
+        until(lambda: self.warning(holder, "kept-copy"), "the first data is kept", holder)
+
+    def use_kept_copy(self, node):
+        kept, = (one for row in node.api("GET", "/v1/volumes?sizes=false")[1] for one in row.get("kept", []))
+        self.shoal(node, "volume", "use", "-y", "shop_data", "--node", node.name, "--copy", kept["id"], "--force")
+
     def test_up_waits_for_a_takeover_and_status_names_the_missing_writes(self):
         self.without_stall_grace()
         holder, standby, other = self.deploy("a", "b", "c", after="20s")
@@ -62,18 +70,34 @@ class Takeovers(ProcessTest):
         holder, standby = self.deploy("a", "b")
         self.assertNotIn("lacks the writes", self.up(holder, shop(2)))
         self.assertNotIn("hook_data", self.hook(holder))
-        self.shoal(standby, "volume", "use", "-y", "shop_data", "--node", standby.name, "--force")
-        until(lambda: self.warning(holder, "kept-copy"), "the first data is kept", holder)
+        self.use_standby(standby, holder)
         self.assertIsNone(self.warning(standby, "hook-outdated"))
 
-        kept, = (one for row in holder.api("GET", "/v1/volumes?sizes=false")[1] for one in row.get("kept", []))
-        self.shoal(holder, "volume", "use", "-y", "shop_data", "--node", holder.name, "--copy", kept["id"], "--force")
+        self.use_kept_copy(holder)
         self.assertIn("shoal up", self.warning(holder, "hook-outdated"))
         self.assertEqual(self.hook(holder)["hook_data"], "outdated")
         epoch = self.hook(holder)["slots"][0]["epoch"]
         self.up(holder, shop(2))
         self.assertGreater(self.hook(holder)["slots"][0]["epoch"], epoch)
         self.assertIsNone(self.warning(holder, "hook-outdated"))
+
+    def test_other_data_after_a_rollback_draws_a_warning_until_the_hooks_have_run(self):
+        holder, standby = self.deploy("a", "b")
+        self.up(holder, shop(2))
+        self.shoal(holder, "rollback", "-y", "shop")
+        self.assertIsNone(self.warning(holder, "hook-outdated"))
+        self.use_standby(standby, holder)  # Its last round began before the rollback.
+        self.assertIn("shop/web was rolled back", self.warning(standby, "hook-outdated"))
+        self.up(standby, shop(1))
+        self.assertIsNone(self.warning(standby, "hook-outdated"))
+
+    def test_canaries_are_not_promoted_onto_data_without_their_migration(self):
+        holder, standby = self.deploy("a", "b")
+        self.shoal(holder, "scale", "shop/web=2")
+        self.up(holder, shop(2), "--canary", "1")
+        self.use_standby(standby, holder)
+        self.use_kept_copy(holder)
+        self.assertIn("shop/web/pre-1 ran was replaced", self.shoal(holder, "promote", "shop", code=6))
 
     def test_a_replaced_machine_turns_takeover_off_until_it_is_forgotten(self):
         holder, standby = self.deploy("a", "b", unwitnessed=True)

@@ -80,11 +80,8 @@ HookResult judge_completion(const View& view, const Claim& claim) {
     return worst;
 }
 
-}  // namespace
-
-void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>& stamps) {
-    if (hook.hooks.kind != job::HookKind::PreStart) return;
-    for (const job::Spec* spec : with_dependencies(view, hook)) {
+void stamp_volumes(const View& view, const job::Spec& user, std::vector<DataStamp>& stamps) {
+    for (const job::Spec* spec : with_dependencies(view, user)) {
         for (const WantedSlot& slot : wanted_slots(view, *spec)) {
             for (const VolumeId& id : volumes_of(spec->container.mounts, slot.index)) {
                 const VolumeRecord* record = current_record(view, id);
@@ -96,6 +93,38 @@ void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>&
             }
         }
     }
+}
+
+// The `since` of the data that the volume had at that time; zero if the record does not know it.
+WallTime data_at(const VolumeRecord& record, WallTime time) {
+    if (record.since <= time) return record.since;
+    WallTime out{};
+    for (const Ancestor& ancestor : record.ancestors) {
+        if (ancestor.since <= time) out = ancestor.since;
+    }
+    return out;
+}
+
+}  // namespace
+
+void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>& stamps) {
+    if (hook.hooks.kind == job::HookKind::PreStart) stamp_volumes(view, hook, stamps);
+}
+
+std::optional<VolumeId> replaced_since_rollback(const View& view, const job::Spec& service) {
+    const job::Spec* wish = view.wish(service.name);
+    if (service.hooks.revision != 0 || wish == nullptr) return std::nullopt;
+    // An automatic rollback leaves the failed release stored, with its hooks.
+    if (!wish->release.drops_hooks && !job::has_pre_start(*wish)) return std::nullopt;
+    std::vector<DataStamp> stamps;
+    stamp_volumes(view, service, stamps);
+    for (DataStamp& stamp : stamps) {
+        stamp.since = data_at(*current_record(view, stamp.volume), wish->release.at);
+        // A replica that was added later has a volume on which no hook has run.
+        if (stamp.volume.index == 0 && judge_stamp(view, stamp, wish->release.at) >= HookData::Lost)
+            return stamp.volume;
+    }
+    return std::nullopt;
 }
 
 HookResult judge_hook(const View& view, const job::Spec& hook) {

@@ -32,6 +32,11 @@ struct HookResult {
 // The result is Current unless the job is a pre_start job that is in force and has completed.
 [[nodiscard]] HookResult judge_hook(const View& view, const job::Spec& hook);
 
+// A rollback removes the hook jobs of a service, and their claims with them. This returns a volume
+// that has lost some of the data that it had at the rollback, and perhaps a migration with it.
+[[nodiscard]] std::optional<VolumeId> replaced_since_rollback(const View& view,
+                                                              const job::Spec& service);
+
 // Removes the completed claims whose data is Lost from the view, so that every rule takes the hook
 // for a job that has yet to run. Returns true if there were any such claims.
 bool forget_lost_results(View& view, const std::string& hook);

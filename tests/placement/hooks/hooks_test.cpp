@@ -1,5 +1,6 @@
 // When hook jobs run and count, and how the executor runs the hooks of a container.
 #include "placement/controllers/release_controller.h"
+#include "placement/coordinator/running_dependents.h"
 #include "placement/rules/accept.h"
 #include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/hooks/hook_jobs.h"
@@ -84,6 +85,25 @@ TEST_F(HookJobs, AHookThatRunsAgainWaitsForALaterOne) {
     EXPECT_FALSE(running_dependent(view, {view.spec("web")})) << "a hook does not need its service";
     shows(claim_of(second, 0, 1, ClaimState::Complete));
     EXPECT_FALSE(waits_for(view, first));
+}
+
+TEST_F(HookJobs, AnUpdateOfADependencyWaitsThreeMinutesForAHook) {
+    view.facts[kSelf] = facts_of("self");
+    job::Spec database = job(1, 2, "db");
+    database.release.template_gen = database.template_gen;
+    learns(database);
+    job::Spec hook = learns_hook(job::HookKind::PreStart, 2);
+    hook.after.push_back({.job = "db"});
+    learns(hook);
+    shows(claim_of(hook, 0, 1));
+    const Due due{.old = {kSelf, claim_of(job(1, 1, "db"), 0, 1, ClaimState::Healthy)}};
+    Instant waits_since = kNever;
+    const auto awaited_at = [&](Duration time) {
+        return awaited_dependent(view, {database, false, kMorning + time, waits_since}, due);
+    };
+    EXPECT_EQ(awaited_at(std::chrono::seconds{0}), hook.name);
+    EXPECT_EQ(awaited_at(std::chrono::seconds{179}), hook.name);
+    EXPECT_EQ(awaited_at(std::chrono::seconds{180}), "");
 }
 
 TEST_F(HookJobs, AFailedHookFailsTheRelease) {

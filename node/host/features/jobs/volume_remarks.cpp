@@ -161,6 +161,15 @@ void add_missing_volumes(const placement::View& view, const job::Spec& spec, api
 }
 
 void add_outdated_hook(const placement::View& view, const job::Spec& spec, api::Warnings& out) {
+    if (const auto replaced = placement::replaced_since_rollback(view, spec)) {
+        return out.push_back(
+            {.kind = "hook-outdated",
+             .text = fmt::format("{} was rolled back, and the data of volume {} was then replaced, "
+                                 "so it may lack the work of the hooks; to run them: shoal up, "
+                                 "with the file of the version that you want",
+                                 spec.name, to_string(*replaced)),
+             .job = spec.name});
+    }
     const auto [data, volume] = placement::judge_hook(view, spec);
     if (data < placement::HookData::Lost) return;
     out.push_back({.kind = "hook-outdated",
