@@ -27,6 +27,9 @@ inline constexpr std::uint32_t kMemberListLevel = 4;
 inline constexpr std::uint32_t kTreeLevel = 4;
 // Level 5 releases the jobs of a project together, and knows more settings of routes and probes.
 inline constexpr std::uint32_t kProjectReleaseLevel = 5;
+// Level 6 knows containers without a network, and files that belong to a container's user.
+inline constexpr std::uint32_t kNoNetworkLevel = 6;
+inline constexpr std::uint32_t kUserOwnedLevel = 6;
 // Level 6 is open: no release has it, so new fields and states belong to it. A rule for older
 // nodes names the level that it needs and never kLevel, or it would change with the next level.
 inline constexpr std::uint32_t kLevel = 6;

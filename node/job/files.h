@@ -35,6 +35,7 @@ struct File {
     bool secret = false;      // nobody is shown what is in it
     StoredContent stored{};   // instead of `content`; set by the accepting node
     std::string container{};  // of a pod; empty: the main container
+    bool user_owned = false;  // It belongs to the container's user if that could not read it.
     Rest rest{};
     friend bool operator==(const File&, const File&) = default;
 
@@ -47,7 +48,7 @@ struct File {
 
 auto fields(Is<File> auto& v) {
     return std::tie(v.target, v.content, v.uid, v.gid, v.mode, v.secret, v.stored, v.container,
-                    v.rest);
+                    v.user_owned, v.rest);
 }
 
 inline constexpr std::size_t kFilesMax = 64;

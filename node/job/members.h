@@ -97,6 +97,22 @@ void see_container(auto& item, auto&& see) {
     see(Member{"container", "name of an entry of the job's containers; default: the main container", "", "", 4}, form::Plain{}, item.container);
 }
 
+// This member is written only where it is set, so other files look as in older releases.
+void see_user_owned(auto& item, auto&& see) {
+    if (std::is_const_v<std::remove_reference_t<decltype(item)>> && !item.user_owned) return;
+    see(Member{"user_owned", "give the file to the container's user if that user could not read it otherwise", "", "", 6}, form::Plain{}, item.user_owned);
+}
+
+// One member stands for two fields. The level of "none" is in newer.cpp.
+void see_network(auto& wish, auto&& see) {
+    NetworkMode mode = network_mode(wish);
+    see(Member{"network", "network mode: default; host to use the node's network, where service names do not resolve; or none for a loopback interface only", "--network", "NETWORK", 2}, form::words<NetworkMode>({{"default", NetworkMode::Own}, {"host", NetworkMode::Host}, {"none", NetworkMode::None}}), mode);
+    if constexpr (!std::is_const_v<std::remove_reference_t<decltype(wish)>>) {
+        wish.host_network = mode == NetworkMode::Host;
+        wish.no_network = mode == NetworkMode::None;
+    }
+}
+
 void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     constexpr form::Plain kPlain;
     see(Member{"user", "user to run as: USER or USER:GROUP, names or numbers; default: the image's user", "-u,--user", "USER"}, kPlain, wish.user);
@@ -108,6 +124,7 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"stop_signal", "signal that stops the container, such as SIGINT, INT or 2; default: the image's", "--stop-signal", "SIGNAL"}, kPlain, wish.stop_signal);
     see(Member{"tty", "allocate a pseudo-terminal", "--tty"}, kPlain, wish.tty);
     see(Member{"stdin_open", "keep standard input open, although nothing is written to it; without a terminal, an init process holds it"}, kPlain, wish.stdin_open);
+    see(Member{"attach_stdin", "start the program when a client connects to its standard input, as 'run --rm -i' does", "", "", 6}, kPlain, wish.attach_stdin);
     see(Member{"read_only", "mount the container's root file system read-only", "--read-only"}, kPlain, wish.read_only);
     see(Member{"tmpfs", "mount a tmpfs: PATH or PATH:size=64m,mode=1777,exec; noexec unless exec is given", "--tmpfs", "PATH[:OPTIONS]"}, kPlain, wish.tmpfs);
     see(Member{"shm_size", "size of /dev/shm; default 64 MiB", "--shm-size", "SIZE"}, form::Size{}, wish.shm_size);
@@ -116,7 +133,8 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"no_new_privileges", "prevent setuid programs from gaining privileges", "--no-new-privileges"}, form::NewPrivileges{}, wish);
     see(Member{"seccomp", "seccomp profile: default, or unconfined to disable system call filtering", "--seccomp", "PROFILE", 2}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
     see(Member{"apparmor", "AppArmor profile that is loaded on the node, or unconfined; default: shoal-default where the node has AppArmor", "--apparmor", "PROFILE", 4}, kPlain, wish.apparmor);
-    see(Member{"network", "network mode: default, or host to use the node's network, where service names do not resolve", "--network", "NETWORK", 2}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_network);
+    see_network(wish, see);
+    see(Member{"pid", "PID namespace: default, or host to see the node's processes, which needs the same permission as --privileged", "--pid", "NAMESPACE", 6}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_pid);
     see(Member{"devices", "add a host device, a directory of devices, or a GPU such as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]", 2}, kPlain, wish.devices);
     see(Member{"privileged", "give the container all capabilities and devices, and disable seccomp", "--privileged"}, kPlain, wish.privileged);
     see(Member{"sysctls", "set a kernel parameter: net.* (not with --network host), fs.mqueue.*, kernel.shm*, kernel.msg* or kernel.sem", "--sysctl", "NAME=VALUE"}, kPlain, wish.sysctls);
@@ -323,6 +341,7 @@ void each_member(Is<File> auto& file, auto&& see) {
     see(Member{"gid", "group ID of the file"}, form::Plain{}, file.gid);
     see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, file.mode);
     see(Member{"secret", "treat the file as a secret, whose content is never shown"}, form::Plain{}, file.secret);
+    see_user_owned(file, see);
     see_container(file, see);
 }
 
@@ -332,6 +351,7 @@ void each_member(Is<SecretMount> auto& secret, auto&& see) {
     see(Member{"uid", "user ID of the file's owner"}, form::Plain{}, secret.uid);
     see(Member{"gid", "group ID of the file"}, form::Plain{}, secret.gid);
     see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, secret.mode);
+    see_user_owned(secret, see);
     see_container(secret, see);
 }
 

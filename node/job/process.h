@@ -84,6 +84,10 @@ struct ProcessWish {
     std::vector<std::string> device_write_bps{};
     std::vector<std::string> device_read_iops{};
     std::vector<std::string> device_write_iops{};
+
+    bool no_network = false;    // The container has only a loopback interface.
+    bool host_pid = false;      // It shares the PID namespace of its node.
+    bool attach_stdin = false;  // Its program starts when a client connects to its standard input.
     Rest rest{};
     friend bool operator==(const ProcessWish&, const ProcessWish&) = default;
 
@@ -91,14 +95,26 @@ struct ProcessWish {
 };
 
 auto fields(Is<ProcessWish> auto& v) {
-    return std::tie(v.user, v.groups, v.working_dir, v.hostname, v.domainname, v.stop_signal, v.tty,
-                    v.stdin_open, v.read_only, v.privileged, v.no_new_privileges, v.cap_add,
-                    v.cap_drop, v.sysctls, v.ulimits, v.pids_limit, v.cpu_shares, v.memswap_limit,
-                    v.shm_size, v.oom_score_adj, v.tmpfs, v.extra_hosts, v.dns, v.dns_search,
-                    v.dns_opt, v.new_privileges, v.unfiltered, v.host_network, v.devices,
-                    v.apparmor, v.fs_group, v.device_cgroup_rules, v.blkio_weight,
-                    v.blkio_weight_device, v.device_read_bps, v.device_write_bps,
-                    v.device_read_iops, v.device_write_iops, v.rest);
+    return std::tie(
+        v.user, v.groups, v.working_dir, v.hostname, v.domainname, v.stop_signal, v.tty,
+        v.stdin_open, v.read_only, v.privileged, v.no_new_privileges, v.cap_add, v.cap_drop,
+        v.sysctls, v.ulimits, v.pids_limit, v.cpu_shares, v.memswap_limit, v.shm_size,
+        v.oom_score_adj, v.tmpfs, v.extra_hosts, v.dns, v.dns_search, v.dns_opt, v.new_privileges,
+        v.unfiltered, v.host_network, v.devices, v.apparmor, v.fs_group, v.device_cgroup_rules,
+        v.blkio_weight, v.blkio_weight_device, v.device_read_bps, v.device_write_bps,
+        v.device_read_iops, v.device_write_iops, v.no_network, v.host_pid, v.attach_stdin, v.rest);
+}
+
+// `host_network` and `no_network` as the one member that people write.
+enum class NetworkMode : std::uint8_t { Own, Host, None };
+
+[[nodiscard]] constexpr bool valid(NetworkMode mode) {
+    return mode <= NetworkMode::None;
+}
+
+[[nodiscard]] inline NetworkMode network_mode(const ProcessWish& wish) {
+    if (wish.no_network) return NetworkMode::None;
+    return wish.host_network ? NetworkMode::Host : NetworkMode::Own;
 }
 
 inline constexpr std::uint64_t kPidsLimitMax = 4'194'304;  // as many as the kernel counts

@@ -22,12 +22,15 @@ struct SecretMount {
     std::uint32_t gid = 0;
     std::uint32_t mode = 0444;
     std::string container{};  // of a pod; empty: the main container
+    bool user_owned = false;  // See File.
     Rest rest{};
     friend bool operator==(const SecretMount&, const SecretMount&) = default;
+
+    static constexpr std::size_t kReleasedFields = 6;  // see fields_in_use()
 };
 
 auto fields(Is<SecretMount> auto& v) {
-    return std::tie(v.source, v.target, v.uid, v.gid, v.mode, v.container, v.rest);
+    return std::tie(v.source, v.target, v.uid, v.gid, v.mode, v.container, v.user_owned, v.rest);
 }
 
 inline constexpr std::size_t kSecretBytesMax = std::size_t{64} * 1024;

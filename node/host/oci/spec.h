@@ -66,6 +66,7 @@ struct SpecWish {
     HostFacts host{};
     std::string apparmor_profile{};  // loaded in the kernel; empty: none
     std::vector<Device> disks{};     // those with I/O limits, by their paths in the job
+    std::string input_pipe{};        // the named pipe on the host that carries its standard input
 };
 
 inline constexpr std::int64_t kPidsMax = 4096;

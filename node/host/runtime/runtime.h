@@ -52,6 +52,12 @@ public:
         done(fail(Errc::Refused, "the fake runtime cannot run commands in containers"));
     }
 
+    // Connects a client to the standard input of a container with `attach_stdin`, which starts its
+    // program. Conflict: the container does not wait for a client.
+    virtual void attach_input(const placement::ContainerId& /*id*/, const ExecAnswer& done) {
+        done(fail(Errc::Refused, "the fake runtime cannot pass standard input to containers"));
+    }
+
     // Prepares a pause: until the result is dropped, the selected containers are not started,
     // stopped, checked or entered. `held` gets the freezer cgroups of those that run, possibly
     // before this call returns, and never after the result was dropped.
