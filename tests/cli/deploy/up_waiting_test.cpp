@@ -160,5 +160,22 @@ TEST_F(Compose, AHookThatIsNotPlacedSuggestsRollingBackItsService) {
                                HasSubstr("to roll back, run 'shoal rollback shop/web'")));
 }
 
+TEST_F(Compose, UpFailsIfTheDataOfItsHookWasReplacedMeanwhile) {
+    node_.answers("GET /v1/jobs", "[]");
+    node_.answers("GET /v1/nodes", "[]");
+    node_takes_everything();
+    job_becomes(node_, "shop%2Fweb", {{.state = "healthy"}});
+    auto hook = job_now("shop/web/pre-1", {{.state = "complete"}});
+    hook["hooks"]["kind"] = "pre_start";
+    hook["hook_data"] = "outdated";
+    node_.answers("PUT /v1/jobs/shop%2Fweb%2Fpre-1", answer_for("shop/web/pre-1"));
+    node_.answers("GET /v1/jobs/shop%2Fweb%2Fpre-1", hook.dump());
+    const auto ran = run({"up", "-y", "-"},
+                         "name: shop\nservices:\n"
+                         "  web: {image: b, restart: always, pre_start: [{command: migrate}]}\n");
+    EXPECT_EQ(ran.exit, Exit::Conflict) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("was replaced during the release"));
+}
+
 }  // namespace
 }  // namespace shoal::cli
