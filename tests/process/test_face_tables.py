@@ -1,4 +1,4 @@
-"""The tables of docs/reference/consul-api.md and docs/guides/eureka.md match a node, and registrations come back."""
+"""The tables of consul-api.md and eureka.md in docs/reference match a node, and registrations come back."""
 import json
 import os
 import random
@@ -82,14 +82,14 @@ class Tables(FacesTest):
 
     def test_eureka(self):
         a, = self.with_faces("a")
-        self.requests(a.eureka, "guides/eureka.md", "Requests", lambda: self.send(
+        self.requests(a.eureka, "reference/eureka.md", "Requests", lambda: self.send(
             a.eureka, "POST", "/apps/USERS", {"instance": {"instanceId": "u1", "hostName": "h"}}, 204))
 
         def register(field):
             self.ask(a.eureka, "DELETE", "/apps/PAY/x")
             instance = {"instanceId": "x", "hostName": "h", **field}
             return self.ask(a.eureka, "POST", "/apps/PAY", json.dumps({"instance": instance}))
-        self.fields("guides/eureka.md", "Fields of an instance", register, lambda field: self.send(
+        self.fields("reference/eureka.md", "Fields of an instance", register, lambda field: self.send(
             a.eureka, "GET", "/apps/PAY/" + field.get("instanceId", "x"))["instance"])
 
 

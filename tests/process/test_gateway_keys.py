@@ -11,7 +11,7 @@ from clients import NodeProgram, node_program
 from gateway_fixture import GatewayTest, bearer, openssl, url_base64
 from harness import free_port, main
 
-GUIDE = pathlib.Path(__file__).parents[2] / "docs/guides/gateway.md"
+REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference/gateway.md"
 PORTS = {name: free_port() for name in ("other", "https", "h2c", "h2")}
 FORWARD = {"service": "next", "port": PORTS["other"], "path": "/verify", "headers": ["Remote-User", "X-Token"]}
 METHODS = {"basic": "users", "bearer": "tokens", "jwt": {"keys": "public"}, "forward": FORWARD}
@@ -51,11 +51,11 @@ class Keys(GatewayTest):
         return {one for key in keys for one in self.accepted_keys(*path, key) or [".".join((*path, key))]}
 
     def assert_all_are_covered(self):
-        guide, wanted = GUIDE.read_text(encoding="utf-8"), self.accepted_keys()
-        rows = re.findall(r"^\| (`.*?) \|", guide.split("## Routes")[1].split("\n## ")[0], re.M)
+        page, wanted = REFERENCE.read_text(encoding="utf-8"), self.accepted_keys()
+        rows = re.findall(r"^\| (`.*?) \|", page.split("## Routes")[1].split("\n## ")[0], re.M)
         self.assertEqual(set(re.findall(r"\w+", " ".join(rows))), {key.split(".")[0] for key in wanted})
         for key in ("protocol", "tls", "shard"):
-            line = re.search(rf"^[|-] `{key}` (.*)", guide, re.M)[1]
+            line = re.search(rf"^[|-] `{key}` (.*)", page, re.M)[1]
             wanted |= {f"{key}={value}" for value in re.findall(r"`(\w+)(?::NAME)?`", line)}
         self.assertEqual({key for covered, _, _ in CASES for key in covered}, wanted - {"protocol", "shard"})
         for covered, route, _ in CASES:

@@ -197,7 +197,7 @@ class Requests(NacosTest):
 
     def test_the_documented_requests_and_bad_input(self):
         a, = self.with_faces("a")
-        for example, treatment in examples("guides/nacos.md", "Requests"):
+        for example, treatment in examples("reference/nacos.md", "Requests"):
             with self.subTest(example):
                 self.add(a)
                 self.call(a.nacos, "POST cs/configs", dataId="a", group="G", content="x")
