@@ -13,8 +13,8 @@ namespace shoal::host::backup {
 namespace {
 
 bool has_standby_copy(const placement::View& view, const VolumeId& id) {
-    return std::ranges::any_of(placement::copy_index(view).copies_of(id), [](const auto& copy) {
-        return copy->state == placement::CopyState::Standby;
+    return std::ranges::any_of(placement::copy_index(view).copies_of(id), [&](const auto& copy) {
+        return copy->state == placement::CopyState::Standby && !view.has_left(copy.node);
     });
 }
 
