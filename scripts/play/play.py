@@ -30,7 +30,9 @@ In that shell, `help` lists the commands that stop, start and disconnect nodes.
 
   --servers    also load images of nginx, redis, postgres and other servers
   --docker     also run a private Docker on n1, with the same images; needs ./dev setup ci
-  -- COMMAND   run COMMAND instead of a shell, and exit with its status"""
+  -- COMMAND   run COMMAND instead of a shell, and exit with its status
+
+With SHOAL=PATH in the environment, the nodes run that program, and nothing is built."""
 
 sys.path[:0] = PATHS
 from terminal import Terminal  # noqa: E402  pylint: disable=wrong-import-position
