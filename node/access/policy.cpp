@@ -109,6 +109,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
 
     {"GET", "/v1/slots", Permission::ViewState},
     {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
+    {"POST", "/v1/slots/{name}/input", Permission::ManageJob},
     {"POST", "/v1/slots/{name}/restart", Permission::ManageJob},
     {"POST", "/v1/slots/{name}/empty", Permission::ManageJob},
     {"GET", "/v1/stats", Permission::ViewState},

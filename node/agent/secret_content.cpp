@@ -53,7 +53,8 @@ Result<void> load_secrets(placement::StartContainer& request, store::StoreView s
                                            .uid = mount.uid,
                                            .gid = mount.gid,
                                            .mode = mount.mode,
-                                           .secret = true});
+                                           .secret = true,
+                                           .user_owned = mount.user_owned});
     }
     return {};
 }

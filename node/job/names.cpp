@@ -137,6 +137,7 @@ Result<void> validate(const Naming& naming) {
 void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
     auto& ports = spec.container.ports;
     std::erase_if(ports, [](const PortWish& wish) { return wish.reach == PortReach::Implied; });
+    if (spec.container.process.no_network) return;
     if (project_of(spec.name).empty() && spec.routes.empty()) return;
     std::vector<PortSpan> wanted;
     wanted.reserve(image.size() + ports.size());

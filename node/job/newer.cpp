@@ -98,6 +98,18 @@ void add_newer_names_and_constraints(const Spec& spec, std::vector<std::string>&
     }
 }
 
+void add_newer_network_and_owners(std::uint32_t level, const Template& container,
+                                  std::vector<std::string>& out) {
+    if (level < kNoNetworkLevel && container.process.no_network) {
+        out.emplace_back("process.network: none");
+    }
+    if (level < kUserOwnedLevel &&
+        (std::ranges::any_of(container.files, &File::user_owned) ||
+         std::ranges::any_of(container.secrets, &SecretMount::user_owned))) {
+        out.emplace_back("user_owned");
+    }
+}
+
 }  // namespace
 
 std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
@@ -117,6 +129,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         add_newer_probes_and_schedules(spec, out);
         add_newer_names_and_constraints(spec, out);
     }
+    add_newer_network_and_owners(level, spec.container, out);
     add_newer_routes(level, spec, out);
     add_newer_containers(level, spec, out);
     const auto& ports = spec.container.ports;

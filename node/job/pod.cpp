@@ -48,6 +48,9 @@ std::string pod_container_fault(const Spec& spec, const PodContainer& container)
         return "process: hostname, domainname, network, extra_hosts and the DNS settings apply to "
                "the whole replica; set them in the job's 'process'";
     }
+    if (container.process.attach_stdin) {
+        return "process.attach_stdin: only the main container can get standard input";
+    }
     Spec alone;
     alone.name = spec.name;
     alone.container = container_template(spec.container, container.name);
@@ -94,6 +97,7 @@ void copy_network_settings(const ProcessWish& from, ProcessWish& to) {
     to.hostname = from.hostname;
     to.domainname = from.domainname;
     to.host_network = from.host_network;
+    to.no_network = from.no_network;
     to.extra_hosts = from.extra_hosts;
     to.dns = from.dns;
     to.dns_search = from.dns_search;

@@ -191,6 +191,9 @@ Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
     if (wish.sysctls.size() > kProcessListMax) {
         return fail(Errc::TooLarge, "process.sysctls: more than 128 entries");
     }
+    if (wish.attach_stdin && wish.tty) {
+        return fail(Errc::Malformed, "process.attach_stdin: not supported together with 'tty'");
+    }
     for (const auto check : {validate_identity, validate_capabilities, validate_kernel,
                              validate_device_limits, validate_network}) {
         if (auto good = check(wish); !good) return good;
@@ -238,6 +241,7 @@ std::vector<std::string> reach_of(const ProcessWish& wish) {
     if (wish.privileged) out.emplace_back("privileged");
     if (wish.unfiltered) out.emplace_back("all system calls");
     if (wish.host_network) out.emplace_back("the host's network");
+    if (wish.host_pid) out.emplace_back("the host's processes");
     if (wish.oom_score_adj < 0) out.emplace_back("others are killed first");
     for (const auto& device : wish.devices) {
         out.push_back("device " + device);

@@ -103,8 +103,27 @@ Result<void> validate_resources(const Template& container) {
     return {};
 }
 
+// Returns the first member that cannot work without a network, or null.
+const char* member_that_needs_network(const Spec& spec) {
+    const auto& container = spec.container;
+    const auto connects = [](const Probe& probe) { return uses_network(probe.check); };
+    const auto shares_it = [](const PodContainer& one) { return one.role != ContainerRole::Init; };
+    if (!spec.routes.empty()) return "routes";
+    if (!spec.naming.services.empty()) return "services";
+    if (!container.ports.empty()) return "published or exposed ports";
+    if (std::ranges::any_of(container.probes, connects)) return "HTTP, TCP or gRPC probes";
+    return std::ranges::any_of(container.containers, shares_it) ? "sidecars or companions"
+                                                                : nullptr;
+}
+
 Result<void> validate_process(const Spec& spec) {
     const auto& container = spec.container;
+    if (const char* member =
+            container.process.no_network ? member_that_needs_network(spec) : nullptr) {
+        return fail(
+            Errc::Malformed,
+            std::string{"process.network: a job with the network 'none' cannot have "} + member);
+    }
     if (!container.templates && has_fields(container.process.hostname)) {
         return fail(
             Errc::Malformed,

@@ -62,6 +62,8 @@ TEST_F(Policy, GivesEachRoleItsRoutes) {
     EXPECT_EQ(roles_for({"GET", "/v1/status"}), "adr");
     EXPECT_EQ(roles_for({"POST", "/v1/nodes/a/drain"}), "a");
     EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/web.0/exec"}), "ad");
+    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/web.0/input"}), "ad");
+    EXPECT_EQ(roles_for({"POST", "/v1/slots/blog/web.0/input"}), "a");
     EXPECT_EQ(roles_for({"GET", "/v1/logs/blog/web"}), "a");
     EXPECT_EQ(roles_for({"GET", "/v1/logs/shop/../blog/web"}), "a");
     EXPECT_EQ(roles_for({"PUT", "/v1/jobs/shopping/web"}), "a");

@@ -31,9 +31,9 @@ class ImageRoutes(OneNode, RouteTest):
         self.settles(a, "GET /v1/stats", lambda used: used["containers"])
         self.assertEqual([one["state"] for one in self.ask(a, "GET /v1/images/outdated")], ["local"])
 
-        exec_route = "POST /v1/slots/{name}/exec"  # tests/containerd/test_exec.py talks to it.
-        status, answer = a.api("POST", "/v1/slots/web.0/exec", {"command": ["true"]})
-        self.assertEqual((status, self.routes.answer(exec_route, status, answer)), (426, []))
+        for action, body in (("exec", {"command": ["true"]}), ("input", {})):  # See test_exec.py and test_habits.py.
+            status, answer = a.api("POST", f"/v1/slots/web.0/{action}", body)
+            self.assertEqual((status, self.routes.answer("POST /v1/slots/{name}/" + action, status, answer)), (426, []))
 
         take_route = "POST /v1/addresses/{name}/take"  # It needs a container network: see test_addresses.py.
         status, answer = a.api("POST", "/v1/addresses/192.0.2.5/take", {})

@@ -8,6 +8,7 @@
 #include "node/host/containerd/containerd_images.h"
 #include "node/host/containerd/exec/check.h"
 #include "node/host/containerd/exec/exec_start.h"
+#include "node/host/containerd/exec/input_session.h"
 #include "node/host/containerd/freezer.h"
 #include "node/host/containerd/images/blob_files.h"
 #include "node/host/containerd/lane.h"
@@ -439,6 +440,10 @@ void ContainerdRuntime::check(const placement::CheckContainer& request, Checked 
 
 void ContainerdRuntime::exec(const ExecWish& wish, ExecAnswer done) {
     keeper_->exec(wish, std::move(done));
+}
+
+void ContainerdRuntime::attach_input(const placement::ContainerId& id, const ExecAnswer& done) {
+    done(open_input_session(*keeper_->site(), id));
 }
 
 std::shared_ptr<void> ContainerdRuntime::hold(const Selector& selects, const Held& held) {

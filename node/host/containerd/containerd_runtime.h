@@ -27,6 +27,7 @@ public:
     void stop(const placement::StopContainer& request) override;
     void check(const placement::CheckContainer& request, Checked done) override;
     void exec(const ExecWish& wish, ExecAnswer done) override;
+    void attach_input(const placement::ContainerId& id, const ExecAnswer& done) override;
     void serve(const ServiceTable& services) override;
     void on_trouble(Trouble tell) override;
     [[nodiscard]] std::shared_ptr<void> hold(const Selector& selects, const Held& held) override;

@@ -55,6 +55,7 @@ std::vector<std::string> node_environment(const placement::StartContainer& reque
 
 Awaitable<Result<NetworkPlace>> attach(Site& site, const placement::StartContainer& request) {
     const auto& wished = request.container.process;
+    if (wished.no_network) co_return NetworkPlace{.hosts_file = {}, .resolver_file = {}};
     if (!site.settings.network.attach || wished.host_network) {
         const bool own_files = !wished.extra_hosts.empty() || !wished.dns.empty() ||
                                !wished.dns_search.empty() || !wished.dns_opt.empty();
@@ -139,9 +140,15 @@ Result<oci::SpecWish> with_mounts(const Site& site, const placement::StartContai
     auto disks = oci::disks_named(job::limited_disks(wished));
     if (!disks) return fail(disks.error());
     wish.disks = std::move(*disks);
-    auto files = write_files(site, wish.id, request.container);
+    if (wished.no_network) add_loopback_files(wish.container, wish.hostname);
+    auto files = write_files(site, wish.id, wish.container);
     if (!files) return fail(files.error());
     wish.files = std::move(*files);
+    if (wished.attach_stdin) {
+        auto pipe = make_input_pipe(site, wish.id);
+        if (!pipe) return fail(pipe.error());
+        wish.input_pipe = std::move(*pipe);
+    }
     wish.own_files = wish.hosts_file != NetworkPlace{}.hosts_file && !wish.hosts_file.empty();
     if (!wish.own_files) return wish;
     auto named = write_hostname(wish.hosts_file, wish.hostname);
@@ -300,6 +307,8 @@ Awaitable<Result<void>> create_with_task(Site& site, const placement::StartConta
     }
     auto root = co_await create(site, request, image, std::move(wish));
     if (!root) co_return fail(root.error());
+    const auto given = give_files_to_user(site, id, request.container.files, root->user);
+    if (!given) co_return fail(given.error());
     const auto prepared = co_await prepare_mounts(site, request, *mounts, *root);
     if (!prepared) co_return fail(prepared.error());
     auto streams = streams_of(site, request.container.process, logs);

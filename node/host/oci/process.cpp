@@ -92,7 +92,11 @@ Json process_section(const SpecWish& wish, std::vector<std::string> words) {
     if (!wish.init_path.empty()) {
         words.insert(words.begin(), "--");
         const auto& about = wish.container.process;
-        if (about.stdin_open && !about.tty) words.insert(words.begin(), "--open-input");
+        if (about.attach_stdin) {
+            words.insert(words.begin(), std::string{"--input="} + kInputInside);
+        } else if (about.stdin_open && !about.tty) {
+            words.insert(words.begin(), "--open-input");
+        }
         words.insert(words.begin(), kInitInside);
     }
     const auto& wished = wish.container.process;

@@ -11,6 +11,8 @@ namespace shoal::host::oci {
 
 // Where an init of the host appears inside.
 inline constexpr const char* kInitInside = "/.shoal-init";
+// The named pipe from which that init passes standard input on.
+inline constexpr const char* kInputInside = "/.shoal-input";
 
 [[nodiscard]] nlohmann::json process_section(const SpecWish& wish, std::vector<std::string> words);
 

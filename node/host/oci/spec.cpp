@@ -98,10 +98,12 @@ Json mounts(const SpecWish& wish) {
     file("/etc/hosts", wish.hosts_file);
     file("/etc/resolv.conf", wish.resolver_file);
     file("/etc/hostname", wish.hostname_file);
-    if (!wish.init_path.empty()) {
-        out.push_back(
-            mount(kInitInside, "bind", wish.init_path.c_str(), {"bind", "ro", "nosuid", "nodev"}));
-    }
+    const auto of_init = [&](const char* inside, const std::string& outside) {
+        if (outside.empty()) return;
+        out.push_back(mount(inside, "bind", outside.c_str(), {"bind", "ro", "nosuid", "nodev"}));
+    };
+    of_init(kInitInside, wish.init_path);
+    of_init(kInputInside, wish.input_pipe);
     for (const auto& one : wish.vendor_mounts) {
         out.push_back(mount(one.target.c_str(), "bind", one.source.c_str(), one.options));
     }
@@ -210,25 +212,32 @@ void open_network(Json& switches) {
     set_usual(switches, "net.ipv4.ping_group_range", "0 2147483647");
 }
 
+bool has_own_network(const SpecWish& wish) {
+    return wish.container.process.no_network || !wish.network_namespace.empty();
+}
+
 Json sysctls(const SpecWish& wish) {
     const auto& wished = wish.container.process;
     Json out = wished.sysctls;
-    if (!wish.network_namespace.empty()) open_network(out);
+    if (has_own_network(wish)) open_network(out);
     // The runtime has no member for it.
     if (!wished.domainname.empty()) out["kernel.domainname"] = wished.domainname;
     return out;
 }
 
 Json linux_section(const SpecWish& wish) {
+    const auto& wished = wish.container.process;
     auto namespaces = Json::array();
-    for (const char* type : {"pid", "ipc", "uts", "mount"}) {
+    if (!wished.host_pid) namespaces.push_back({{"type", "pid"}});
+    for (const char* type : {"ipc", "uts", "mount"}) {
         namespaces.push_back({{"type", type}});
     }
     if (wish.host.unified) namespaces.push_back({{"type", "cgroup"}});
-    if (!wish.network_namespace.empty()) {
+    if (wished.no_network) {
+        namespaces.push_back({{"type", "network"}});  // The runtime creates it with a loopback.
+    } else if (!wish.network_namespace.empty()) {
         namespaces.push_back({{"type", "network"}, {"path", wish.network_namespace}});
     }
-    const auto& wished = wish.container.process;
     Json out = {{"namespaces", std::move(namespaces)},
                 {"cgroupsPath", wish.cgroups_path},
                 {"resources", resources(wish)}};
@@ -270,7 +279,7 @@ Json annotations_of(const ImageConfig& image) {
 
 // Refuses `net.*` switches for a container on the host's network: they would change the host.
 Result<void> check_switches(const SpecWish& wish) {
-    if (!wish.network_namespace.empty()) return {};
+    if (has_own_network(wish)) return {};
     for (const auto& [name, value] : wish.container.process.sysctls) {
         if (!name.starts_with("net.")) continue;
         return fail(Errc::Malformed, "sysctl " + name +
@@ -327,7 +336,8 @@ HostFacts detect_host(const std::string& cgroups, const std::string& processors)
 }
 
 bool needs_init(const job::Template& container) {
-    return container.init || (container.process.stdin_open && !container.process.tty);
+    const auto& process = container.process;
+    return container.init || process.attach_stdin || (process.stdin_open && !process.tty);
 }
 
 std::vector<std::string> arguments(const job::Template& container, const ImageConfig& image) {
@@ -349,6 +359,9 @@ Result<std::string> make_spec(const SpecWish& wish) {
     }
     if (const auto fit = check_switches(wish); !fit) return fail(fit.error());
     const auto& wished = wish.container.process;
+    if (wished.attach_stdin && wish.init_path.empty()) {
+        return fail(Errc::Malformed, "attach_stdin: this node has no init to pass the input on");
+    }
     if (!wish.host.io_weights &&
         (wished.blkio_weight != 0 || !wished.blkio_weight_device.empty())) {
         return fail(Errc::Malformed,

@@ -16,12 +16,19 @@ public:
     ExecInput(const asio::any_io_executor& executor, Fifo fifo)
         : fifo_(std::move(fifo)), pipe_(executor), changed_(executor) {}
 
+    // Takes over `pipe`, a write end that is open already.
+    ExecInput(const asio::any_io_executor& executor, int pipe)
+        : fifo_(std::string{}), pipe_(executor, pipe), changed_(executor) {}
+
     // False: more waits by now than a caller may send ahead.
     [[nodiscard]] bool add(const std::string& bytes);
     // No more comes.
     void end();
     // Nobody reads any more.
     void stop();
+
+    // True after stop(), and once the reader has closed the pipe.
+    [[nodiscard]] bool is_unread() const { return unread_; }
 
     // Waits for bytes, and until the pipe has taken some; returns how many. 0: no more come, and
     // this end of the pipe is closed.

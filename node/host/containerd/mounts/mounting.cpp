@@ -17,6 +17,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -263,6 +264,23 @@ Result<void> make_memory(const std::string& folder) {
     return {};
 }
 
+Result<std::string> make_files_folder(const Site& site, const std::string& id) {
+    if (auto made = make_memory(site.settings.files); !made) return fail(made.error());
+    auto folder = site.settings.files + "/" + id;
+    std::error_code error;
+    fs::create_directories(folder, error);
+    if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
+    return folder;
+}
+
+bool can_read(const oci::User& user, const struct stat& file) {
+    if (user.uid == 0) return true;
+    if (user.uid == file.st_uid) return (file.st_mode & S_IRUSR) != 0;
+    const bool is_in_group =
+        user.gid == file.st_gid || std::ranges::count(user.groups, file.st_gid) != 0;
+    return (file.st_mode & (is_in_group ? S_IRGRP : S_IROTH)) != 0;
+}
+
 Result<void> write_file(const std::string& path, const job::File& file) {
     const auto view = file.content.view();
     std::ofstream out{path, std::ios::binary};
@@ -347,21 +365,48 @@ Result<std::vector<oci::FileMount>> write_files(const Site& site, const std::str
                                                 const job::Template& container) {
     std::vector<oci::FileMount> out;
     if (container.files.empty()) return out;
-    if (auto made = make_memory(site.settings.files); !made) return fail(made.error());
-    const auto folder = site.settings.files + "/" + id;
-    std::error_code error;
-    fs::create_directories(folder, error);
-    if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
+    const auto folder = make_files_folder(site, id);
+    if (!folder) return fail(folder.error());
     for (auto file : container.files) {
         if (file.gid == 0 && container.process.fs_group != 0) {
             file.gid = container.process.fs_group;
             file.mode |= S_IRGRP;
         }
-        const auto path = folder + "/" + std::to_string(out.size());
+        const auto path = *folder + "/" + std::to_string(out.size());
         if (auto written = write_file(path, file); !written) return fail(written.error());
         out.push_back({path, file.target});
     }
     return out;
+}
+
+Result<void> give_files_to_user(const Site& site, const std::string& id,
+                                const std::vector<job::File>& files, const oci::User& user) {
+    const auto folder = site.settings.files + "/" + id + "/";
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        if (!files[i].user_owned) continue;
+        const auto path = folder + std::to_string(i);
+
+        struct stat facts {};
+
+        const bool done = ::stat(path.c_str(), &facts) == 0 &&
+                          (can_read(user, facts) || ::chown(path.c_str(), user.uid, user.gid) == 0);
+        if (!done) return fail(io_error("changing the owner of", files[i].target));
+    }
+    return {};
+}
+
+std::string input_pipe_path(const Site& site, const std::string& id) {
+    return site.settings.files + "/" + id + "/input";
+}
+
+// Any user of the container may read it. On the host, only root can enter its folder.
+Result<std::string> make_input_pipe(const Site& site, const std::string& id) {
+    if (auto folder = make_files_folder(site, id); !folder) return folder;
+    auto path = input_pipe_path(site, id);
+    if (::mkfifo(path.c_str(), 0600) != 0 || ::chmod(path.c_str(), 0644) != 0) {
+        return fail(io_error("creating", path));
+    }
+    return path;
 }
 
 Result<void> rewrite_files(const Site& site, const std::string& id,

@@ -39,6 +39,15 @@ struct RootOf {
                                                               const std::string& id,
                                                               const job::Template& container);
 
+// Gives each of the written `files` that is `user_owned` to `user`, unless that user can read it.
+[[nodiscard]] Result<void> give_files_to_user(const Site& site, const std::string& id,
+                                              const std::vector<job::File>& files,
+                                              const oci::User& user);
+
+// The named pipe that carries the standard input of container `id`. remove_files() removes it.
+[[nodiscard]] std::string input_pipe_path(const Site& site, const std::string& id);
+[[nodiscard]] Result<std::string> make_input_pipe(const Site& site, const std::string& id);
+
 // Changes the contents of the files that write_files() wrote. They are overwritten, because the
 // container's bind mounts would keep showing a file that was replaced.
 [[nodiscard]] Result<void> rewrite_files(const Site& site, const std::string& id,

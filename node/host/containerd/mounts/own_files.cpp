@@ -1,7 +1,9 @@
 #include "node/host/containerd/mounts/own_files.h"
 
+#include "node/base/ascii.h"
 #include "node/host/sys/files.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sys/mount.h>
@@ -33,7 +35,42 @@ Result<void> mount_own_memory(const std::string& folder, const char* options) {
     return {};
 }
 
+std::string loopback_hosts(const job::ProcessWish& process, const std::string& hostname) {
+    std::string out = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
+    out.append("127.0.1.1\t").append(hostname).append("\n");
+    for (const std::string& entry : process.extra_hosts) {
+        const auto equals = entry.find('=');
+        const auto address = entry.substr(equals + 1);
+        if (address == "host-gateway") continue;  // The container has no gateway.
+        out.append(address).append("\t").append(entry, 0, equals).append("\n");
+    }
+    return out;
+}
+
+std::string loopback_resolver(const job::ProcessWish& process) {
+    std::string out;
+    for (const std::string& server : process.dns) {
+        out.append("nameserver ").append(server).append("\n");
+    }
+    if (!process.dns_search.empty()) out += "search " + join(process.dns_search, " ") + "\n";
+    if (!process.dns_opt.empty()) out += "options " + join(process.dns_opt, " ") + "\n";
+    return out;
+}
+
 }  // namespace
+
+void add_loopback_files(job::Template& container, const std::string& hostname) {
+    const auto add = [&](const std::string& target, const std::string& content) {
+        if (std::ranges::count(container.files, target, &job::File::target) != 0 ||
+            std::ranges::count(container.mounts, target, &job::Mount::target) != 0) {
+            return;
+        }
+        container.files.push_back({.target = target, .content = to_blob(content)});
+    };
+    add("/etc/hosts", loopback_hosts(container.process, hostname));
+    add("/etc/hostname", hostname + "\n");
+    add("/etc/resolv.conf", loopback_resolver(container.process));
+}
 
 Result<void> make_own_files(const std::string& folder) {
     return mount_own_memory(folder, "mode=0755,size=1m,nr_inodes=16");

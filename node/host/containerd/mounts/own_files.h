@@ -6,6 +6,7 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/job/spec.h"
 
 #include <string>
 
@@ -24,5 +25,9 @@ void remove_own_files(const std::string& folder);
 // Beside the hosts file: where the container finds its name.
 [[nodiscard]] Result<std::string> write_hostname(const std::string& hosts_file,
                                                  const std::string& name);
+
+// Adds /etc/hosts, /etc/hostname and /etc/resolv.conf to the files of a container without a
+// network, except for those that it mounts itself.
+void add_loopback_files(job::Template& container, const std::string& hostname);
 
 }  // namespace shoal::host::ctrd

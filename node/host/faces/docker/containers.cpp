@@ -258,17 +258,18 @@ std::vector<std::string> shown_environment(const Scope& scope, const job::Templa
 const Container* find_container(const Query& query) {
     if (const auto* exact = query.snapshot->container(query.scope, query.name)) return exact;
     auto all = query.snapshot->containers(query.scope);
+    // The name of a replica counts before a container_name, and that before an alias.
+    const auto rank = [&](const Container* one) {
+        if (one->replica_name == query.name) return 3;
+        if (one->names.front() == query.name) return 2;
+        return std::ranges::count(one->names, query.name) != 0 ? 1 : 0;
+    };
     // Of the replicas that have one name, the one that gets connections counts.
     std::ranges::stable_sort(all, std::greater{}, [&](const Container* one) {
-        return std::tuple{one->names.front() == query.name, one->health == "healthy",
-                          one->is_running()};
+        return std::tuple{rank(one), one->health == "healthy", one->is_running()};
     });
-    // An alias counts only if no container has the name as its own.
-    const bool is_own = !all.empty() && all.front()->names.front() == query.name;
-    const auto has_name = [&](const Container& one) {
-        return is_own ? one.names.front() == query.name
-                      : std::ranges::count(one.names, query.name) != 0;
-    };
+    const int best = all.empty() ? 0 : rank(all.front());
+    const auto has_name = [&](const Container& one) { return best != 0 && rank(&one) == best; };
     std::set<std::string_view> jobs;
     std::map<std::string, std::string> owners;
     for (const auto* one : all) {

@@ -7,8 +7,10 @@
 #include "node/host/core/node_names.h"
 #include "node/host/runtime/docker_id.h"
 #include "node/host/runtime/host_name.h"
+#include "node/job/docker_name.h"
 #include "node/job/platform.h"
 #include "node/job/pod.h"
+#include "node/job/words.h"
 
 #include <asio/ip/address_v4.hpp>
 
@@ -52,6 +54,7 @@ bool shows_container(const Scope& scope, const Container& container) {
 }
 
 std::map<std::string, std::string> networks_of(const job::Spec& spec) {
+    if (spec.container.process.no_network) return {{"none", docker_id({.name = "none"})}};
     auto names = spec.naming.networks;
     const std::string project{job::project_of(spec.name)};
     if (!project.empty() && !spec.naming.isolated) names.push_back(project + "_default");
@@ -71,6 +74,10 @@ Workloads workloads_of(const placement::View& view, const job::Spec& spec) {
         one.projects = projects_to_manage(view, spec);
         one.service_id = job::service_field(spec.name, {}, ".Service.ID").value_or("");
         one.service_name = job::service_field(spec.name, {}, ".Service.Name").value_or("");
+        const auto& labels = spec.container.labels;
+        if (const auto name = labels.find(job::docker_name_label(key)); name != labels.end()) {
+            one.docker_name = name->second;
+        }
         if (job::is_pod(spec.container)) {
             one.spec.container = job::container_template(spec.container, key);
             one.stats_name = one.spec.container.container_name;
@@ -130,16 +137,25 @@ std::string_view health_of(const Claim& claim, bool answers) {
     return claim.state == ClaimState::Starting ? "starting" : "unhealthy";
 }
 
-std::vector<std::string> names_of(const Container& container) {
+std::string replica_name_of(const Container& container) {
     const auto& spec = container.spec();
     const auto index = container.claim.slot.index;
     auto name = spec.name + "-" + (spec.global ? container.node->name : std::to_string(index));
     if (!container.is_task()) name += "-" + container.workload->key;
     std::ranges::replace(name, '/', '-');
-    std::vector out{std::move(name)};
-    // The container_name of a Compose file is among the aliases.
-    if (spec.global ? container.node->is_self : index == 0) {
-        out.insert(out.end(), spec.naming.aliases.begin(), spec.naming.aliases.end());
+    return name;
+}
+
+std::vector<std::string> names_of(const Container& container) {
+    const auto& spec = container.spec();
+    std::vector out{container.replica_name};
+    if (spec.global ? !container.node->is_self : container.claim.slot.index != 0) return out;
+    // The container_name of a Compose file is among the aliases too.
+    out.insert(out.end(), spec.naming.aliases.begin(), spec.naming.aliases.end());
+    const auto& chosen = container.workload->docker_name;
+    if (!spec.global && spec.replicas <= 1 && job::is_host_name(chosen)) {
+        std::erase(out, chosen);
+        out.insert(out.begin(), chosen);
     }
     return out;
 }
@@ -151,10 +167,12 @@ void complete(Container& container, std::uint32_t address, bool answers) {
     job::Template own_id{.command = {"{{.Replica.ID}}"}, .templates = true};
     job::fill_in_templates(own_id, identity_of(container));
     container.task_id = own_id.command.front();
+    container.replica_name = replica_name_of(container);
     container.names = names_of(container);
     container.state = state_of(claim, address != 0, container.workload->is_init);
     if (!container.is_running()) return;
     container.health = health_of(claim, answers);
+    if (container.spec().container.process.no_network) return;
     if (address != 0) {
         container.address = asio::ip::address_v4{address}.to_string();
     } else if (container.spec().container.process.host_network || !container.node->facts.routes) {

@@ -32,7 +32,8 @@ struct Workload {
     job::Spec spec{};   // with the template of this container alone
     std::string key{};  // the name in a ContainerId
     bool is_init = false;
-    std::string stats_name{};  // the parameter `container` of /v1/stats
+    std::string stats_name{};   // the parameter `container` of /v1/stats
+    std::string docker_name{};  // the `container_name` of a Compose file; it may be empty
     std::string service_id{};
     std::string service_name{};
     std::map<std::string, std::string> networks{};  // name -> ID; never empty
@@ -43,7 +44,8 @@ struct Workload {
 struct Container {
     std::string id{};
     std::string task_id{};
-    std::vector<std::string> names{};  // without a slash; the first is its own, the others aliases
+    std::string replica_name{};        // "shop-web-0", which no other job can choose
+    std::vector<std::string> names{};  // without a slash; clients show the first
     std::shared_ptr<const Workload> workload{};
     std::shared_ptr<const NodeEntry> node{};
     placement::Claim claim{};

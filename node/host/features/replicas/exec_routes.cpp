@@ -164,36 +164,60 @@ Result<void> check_exec_target(const Call& call, const job::Spec& spec) {
     return access::check_host_access(call.caller.grant, view, spec);
 }
 
+// Returns the replica that the call may enter. Otherwise it answers the call.
+const placement::Promise* replica_to_enter(const Call& call) {
+    const auto refuse = [&](http::Response response) -> const placement::Promise* {
+        call.respond(std::move(response));
+        return nullptr;
+    };
+    const auto epoch = number_in(call.body, "epoch", std::numeric_limits<std::uint64_t>::max());
+    if (!epoch) return refuse(error(epoch.error()));
+    const auto id = find_container(call.member(), call.name, *epoch);
+    if (!id) return refuse(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
+    const auto& promise = call.member().cluster().ledger().all().at(*id);
+    const auto allowed = check_exec_target(call, promise.spec);
+    return allowed ? &promise : refuse(error(allowed.error()));
+}
+
+ExecAnswer upgrade_when_begun(const Call& call) {
+    return [slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
+        if (!begun) return respond(refusal(begun.error(), slot));
+        http::Response out{};
+        out.status = 101;
+        out.upgrade = std::make_shared<const http::Upgrade>(
+            http::Upgrade{api::kExecProtocol, std::move(*begun)});
+        respond(std::move(out));
+    };
+}
+
 }  // namespace
 
 void run_command(const Call& call) {
-    const auto protocol = http::offered_upgrade(call.request);
-    if (protocol != api::kExecProtocol) return call.respond(not_offered(call));
+    if (http::offered_upgrade(call.request) != api::kExecProtocol)
+        return call.respond(not_offered(call));
     auto wish = read_wish(call.body);
     if (!wish) return call.respond(error(wish.error()));
-    const auto epoch = number_in(call.body, "epoch", std::numeric_limits<std::uint64_t>::max());
-    if (!epoch) return call.respond(error(epoch.error()));
-    const auto id = find_container(call.member(), call.name, *epoch);
-    if (!id) {
-        return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
-    }
-    const job::Spec& spec = call.member().cluster().ledger().all().at(*id).spec;
-    const auto allowed = check_exec_target(call, spec);
-    if (!allowed) return call.respond(error(allowed.error()));
+    const auto* replica = replica_to_enter(call);
+    if (replica == nullptr) return;
     const auto container = word_in(call.body, "container").and_then([&](const std::string& name) {
-        return job::container_key(spec, name);
+        return job::container_key(replica->spec, name);
     });
     if (!container) return call.respond(error(container.error()));
-    wish->id = {id->slot, id->epoch, *container};
-    call.member().runtime()->exec(
-        *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
-            if (!begun) return respond(refusal(begun.error(), slot));
-            http::Response out{};
-            out.status = 101;
-            out.upgrade =
-                std::make_shared<const http::Upgrade>(http::Upgrade{protocol, std::move(*begun)});
-            respond(std::move(out));
-        });
+    wish->id = {replica->slot, replica->epoch, *container};
+    call.member().runtime()->exec(*wish, upgrade_when_begun(call));
+}
+
+void attach_input(const Call& call) {
+    if (http::offered_upgrade(call.request) != api::kExecProtocol)
+        return call.respond(not_offered(call));
+    const auto* replica = replica_to_enter(call);
+    if (replica == nullptr) return;
+    if (!replica->spec.container.process.attach_stdin) {
+        return call.respond(
+            refusal({Errc::Refused, "the job does not set process.attach_stdin"}, call.name));
+    }
+    call.member().runtime()->attach_input({replica->slot, replica->epoch},
+                                          upgrade_when_begun(call));
 }
 
 }  // namespace shoal::host

@@ -18,6 +18,7 @@ constexpr auto kReplicaShapes = std::to_array<Shape>({
 
 constexpr auto kReplicaRoutes = std::to_array<Route>({
     {"POST", "/v1/slots/{name}/exec", Who::Holder, "", "command:[text] epoch?:number container?:text user?:text directory?:text environment?:[text] input?:flag terminal?:flag rows?:number columns?:number", "shoal-exec", "runs a command in the container of a replica", run_command},
+    {"POST", "/v1/slots/{name}/input", Who::Holder, "", "epoch?:number", "shoal-exec", "connects to the standard input of a replica that waits for it", attach_input},
     {"POST", "/v1/slots/{name}/restart", Who::Member, "", "epoch?:number", "name:text epoch:number", "stops a replica of this node, so that a new one takes its slot", restart_replica},
     {"POST", "/v1/slots/{name}/empty", Who::Member, "", "dry_run?:flag", "name:text epoch:number volumes:[text]", "restarts a replica of this node with empty volumes, and keeps their data as a copy", empty_replica},
     {"GET", "/v1/stats", Who::Member, "job:text container:text nodes:text hosts:flag", "", "node?:text at_ns?:number containers:[Usage] hosts?:[HostUsage] missing?:{text}", "returns the resource usage of the containers of this node, or of all nodes", show_stats},
