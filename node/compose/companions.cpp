@@ -121,6 +121,8 @@ const char* companion_fault(const Service& service, const Service* main) {
     if (main == nullptr) return " does not run because none of its profiles is enabled";
     if (main == &service) return " is the service itself; name another service";
     if (!main->companion_of.empty()) return " uses the network of another service; name that one";
+    if (main->job.container.process.no_network)
+        return " has no network to share; remove its 'network_mode'";
     return nullptr;
 }
 

@@ -81,6 +81,8 @@ private:
         if (const auto* mode = item.find("mode")) {
             out.mode = read_mode(*mode, problems_).value_or(out.mode);
         }
+        const bool has_owner = item.find("uid") != nullptr || item.find("gid") != nullptr;
+        out.user_owned = !has_owner && (out.mode & 0004U) == 0;
         return filled(std::move(out), *name, item);
     }
 
@@ -130,7 +132,8 @@ private:
             problems_.add(external.mark, where + why);
             return;
         }
-        external_.push_back({stored_as, file.target, file.uid, file.gid, file.mode});
+        external_.push_back(
+            {stored_as, file.target, file.uid, file.gid, file.mode, {}, file.user_owned});
     }
 
     std::optional<std::string> content_of(const Value& source, const std::string& name) {

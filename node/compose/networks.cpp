@@ -29,10 +29,14 @@ bool share_any(const Networks& a, const Networks& b) {
 // How many different sets of networks are compared, each with each. No real file has so many.
 constexpr std::size_t kDistinctMax = 256;
 
+bool joins_networks(const Service& service) {
+    return job::network_mode(service.job.container.process) == job::NetworkMode::Own;
+}
+
 bool keeps_services_apart(const Project& project) {
     std::set<Networks> all;
     for (const auto& service : project.services) {
-        if (service.job.container.process.host_network || !service.companion_of.empty()) continue;
+        if (!joins_networks(service) || !service.companion_of.empty()) continue;
         all.insert(networks_of(at(at(project.root, "services"), service.name)));
     }
     const auto is_kept_apart = [&](const Networks& own) {
@@ -82,7 +86,7 @@ void join_networks(Project& project, Problems& problems) {
             if (name.empty() && apart && network != "default") name = project.name + "_" + network;
             if (!name.empty()) naming.networks.push_back(std::move(name));
         }
-        if (service.job.container.process.host_network) continue;
+        if (!joins_networks(service)) continue;
         naming.isolated = apart && !networks.contains("default");
         naming.internal = are_internal(project.root, networks);
     }

@@ -3,6 +3,8 @@
 #include "node/api/content.h"
 #include "node/api/job_json.h"
 #include "node/base/no_words.h"
+#include "node/compose/pods.h"
+#include "node/job/docker_name.h"
 #include "node/job/port_range.h"
 #include "node/job/text.h"
 
@@ -146,6 +148,17 @@ Json resolved_service(const Service& service, const Value& value) {
     return out;
 }
 
+// Hook jobs and one-off jobs are not services of the file, so they get no names.
+void add_docker_names(const Project& project, const Service& pod, job::Template& out) {
+    for (const Service& service : project.services) {
+        if (pod_name(service) != pod.name) continue;
+        const Value& name = at(at(at(project.root, "services"), service.name), "container_name");
+        if (!is_said(name) || name.text.empty()) continue;
+        const auto container = service.name == pod.name ? "" : job_name({}, service.name).substr(1);
+        out.labels[job::docker_name_label(container)] = name.text;
+    }
+}
+
 }  // namespace
 
 Json resolved(const Project& project) {
@@ -174,6 +187,7 @@ job::Spec spec_of(const Project& project, const Service& service, const std::str
     for (const auto& [name, value] : service.deploy_labels) {
         labels[name] = value;
     }
+    add_docker_names(project, service, out.container);
     labels[kProjectLabel] = project.name;
     labels[kServiceLabel] = service.name;
     if (!folder.empty()) labels[kFolderLabel] = folder;

@@ -18,6 +18,7 @@
 #include "node/compose/hooks.h"
 #include "node/compose/mounts.h"
 #include "node/compose/names.h"
+#include "node/compose/namespaces.h"
 #include "node/compose/placement.h"
 #include "node/compose/protection.h"
 #include "node/compose/routes.h"
@@ -144,6 +145,7 @@ public:
         container_.process =
             read_process(member_, container_.need.memory_bytes, out_.privileges, problems_);
         read_device_limits(from_, around_.ignored, out_, problems_);
+        read_namespaces(from_, around_.ignored, out_, problems_);
         if (container_.process.host_network) listen_on_the_host();
         read_what_is_mounted();
         out_.job.naming = read_names(member_, around_.project, problems_);
