@@ -2,11 +2,11 @@
 # API alone; the executable `shoal` adds the daemon.
 find_package(CLI11 REQUIRED)
 
-shoal_library(cli EXTERN fmt json COLD FOLDERS text client frame data jobs copy images manifests nodes install gateway deploy one_off EXCLUDE main.cpp agent_command.cpp
+shoal_library(cli EXTERN fmt json COLD FOLDERS text client frame data jobs copy images input manifests nodes install gateway deploy one_off EXCLUDE main.cpp agent_command.cpp
     DEPENDS shoal::base shoal::os shoal::job shoal::api shoal::compose shoal::manifests shoal::version CLI11::CLI11
     CURL::libcurl
     external::fmt nlohmann_json::nlohmann_json external::yaml
-    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "(manifests|deploy|one_off)/|[^/]*$"
+    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "(input|manifests|deploy|one_off)/|[^/]*$"
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
 
 # The program contains the scripts that it runs on other machines.

@@ -94,6 +94,7 @@ Result<Json> parse_config_flag(const std::string& word) {
 
 Result<Json> parse_secret_flag(const std::string& word) {
     Json out = Json::object();
+    bool others_read = true;
     for (const auto part : split(word, ',')) {
         const auto [key, value] = secret_mount_field(part);
         const bool is_id = key == "uid" || key == "gid";
@@ -105,8 +106,10 @@ Result<Json> parse_secret_flag(const std::string& word) {
         auto item = is_id ? parse_number_flag(value) : Result<Json>{Json(value)};
         if (!item) return item;
         out[key] = std::move(*item);
+        if (key == "mode" && !value.empty()) others_read = value.back() >= '4';
     }
     out["target"] = job::secret_target(text_at(out, out.contains("target") ? "target" : "source"));
+    if (!others_read && !out.contains("uid") && !out.contains("gid")) out["user_owned"] = true;
     return out;
 }
 

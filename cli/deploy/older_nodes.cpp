@@ -3,6 +3,7 @@
 #include "cli/text/text.h"
 #include "node/base/level.h"
 #include "node/compose/pods.h"
+#include "node/job/docker_name.h"
 #include "node/job/newer.h"
 #include "node/job/platform.h"
 #include "node/job/port_range.h"
@@ -19,16 +20,17 @@ namespace shoal::cli {
 namespace {
 
 std::vector<std::string> unreleased_members(const job::Spec& spec) {
-    return job::members_above(kOneNetworkLevel, spec);
+    auto out = job::members_above(kOneNetworkLevel, spec);
+    std::erase(out, "user_owned");  // adapt_owners_and_names() leaves it out.
+    return out;
 }
 
-// The name of a node that keeps the cluster below the level of reservations; empty if there is
+// The name of a node that keeps the cluster below `level`; empty if there is
 // none. A released agent tells no levels, and is such a node itself.
-std::string older_node(const std::vector<ClusterNode>& nodes) {
+std::string older_node(const std::vector<ClusterNode>& nodes, std::uint32_t level) {
     for (const auto& node : nodes) {
-        const bool is_older = node.json.contains("level")
-                                  ? node.counts_for_level && node.level < kReservationLevel
-                                  : node.self;
+        const bool is_older =
+            node.json.contains("level") ? node.counts_for_level && node.level < level : node.self;
         if (is_older) return node.name;
     }
     return {};
@@ -110,7 +112,69 @@ void add_refusals(const compose::Service& service, const std::string& node,
     }
 }
 
+// Whether the jobs have a `container_name`, and a Docker socket on which they may look for it.
+bool shows_docker_names(const std::vector<Json>& jobs) {
+    bool has_name = false;
+    bool has_socket = false;
+    for (const Json& json : jobs) {
+        const Job one(json);
+        has_name = has_name || std::ranges::any_of(one.labels, [](const auto& label) {
+                       return label.first.starts_with(job::kDockerNameLabel);
+                   });
+        has_socket = has_socket ||
+                     std::ranges::count(one.mounts, "docker-socket", &api::JobMount::type) != 0;
+    }
+    return has_name && has_socket;
+}
+
+bool has_user_owned_files(const Json& job) {
+    return without_user_owned_files(job) != job;
+}
+
 }  // namespace
+
+Json without_user_owned_files(Json job) {
+    for (const char* list : {"files", "secrets"}) {
+        if (!job.contains(list)) continue;
+        for (Json& file : job[list]) {
+            file.erase("user_owned");
+        }
+    }
+    return job;
+}
+
+bool gains_user_owned_files(const Json& job, const std::vector<Job>& existing) {
+    if (!has_user_owned_files(job)) return false;
+    const auto stored = std::ranges::find(existing, Job(job).name, &Job::name);
+    return stored == existing.end() || !has_user_owned_files(stored->json);
+}
+
+Outcome<void> adapt_owners_and_names(Context& context, std::vector<Json>& jobs,
+                                     const std::vector<Job>& existing) {
+    const auto gains_owners = [&](const Json& job) {
+        return gains_user_owned_files(job, existing);
+    };
+    const bool shows_names = shows_docker_names(jobs);
+    if (!shows_names && std::ranges::none_of(jobs, gains_owners)) return {};
+    const auto nodes = fetch_nodes(context.client);
+    if (!nodes) return failed(nodes.error());
+    const auto node = older_node(*nodes, kUserOwnedLevel);
+    if (node.empty()) return {};
+    if (shows_names) {
+        warn(context, "node " + node +
+                          " runs an older shoal, whose Docker socket shows 'container_name' only "
+                          "as a further name");
+    }
+    for (Json& job : jobs) {
+        if (!gains_owners(job)) continue;
+        job = without_user_owned_files(std::move(job));
+        const auto name = Job(job).name;
+        warn(context, fmt::format("node {} runs an older shoal, so the configs and secrets of {} "
+                                  "belong to root; if its user cannot read them, set 'uid'",
+                                  node, name.empty() ? "the job" : name));
+    }
+    return {};
+}
 
 Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     auto& services = file.project.services;
@@ -120,7 +184,7 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     if (std::ranges::all_of(compose::assemble_pods(services), is_released)) return {};
     const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
-    const auto node = older_node(*nodes);
+    const auto node = older_node(*nodes, kReservationLevel);
     if (node.empty()) return {};
     const auto jobs = fetch_jobs(context.client);
     if (!jobs) return failed(jobs.error());
@@ -152,10 +216,10 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
 }
 
 Outcome<void> require_current_nodes(Context& context, const std::string& wanted,
-                                    const std::string& flag) {
+                                    const std::string& flag, std::uint32_t level) {
     const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
-    const auto node = older_node(*nodes);
+    const auto node = older_node(*nodes, level);
     if (node.empty()) return {};
     return failed(
         {Exit::Conflict, wanted,

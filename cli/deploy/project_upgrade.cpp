@@ -1,9 +1,11 @@
 #include "cli/deploy/project_upgrade.h"
 
+#include "cli/deploy/older_nodes.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/compose/mounts.h"
 #include "node/compose/render.h"
+#include "node/job/docker_name.h"
 #include "node/job/image_volumes.h"
 
 #include <algorithm>
@@ -64,6 +66,44 @@ Json with_released_copies(Context& context, Json job, const compose::Project& pr
              " gets its empty directories with the next change that replaces its containers: " +
              join(directories, ", "));
     return released;
+}
+
+Json with_released_files(Context& context, Json job, const compose::Project& project,
+                         const std::vector<Job>& existing, const Digests& digests) {
+    if (gains_user_owned_files(job, existing)) {
+        auto released = with_released_copies(context, without_user_owned_files(job), project,
+                                             existing, digests);
+        const auto steps =
+            plan_project(std::vector<Json>(1, released), existing, digests, project.name);
+        if (steps && steps->front().kind != Step::Kind::Create &&
+            !replaces_containers(steps->front())) {
+            const auto service = Job(job).labels[compose::kServiceLabel];
+            const auto& keys = compose::at(compose::at(project.root, "services"), service);
+            if (compose::is_said(compose::at(keys, "user"))) {
+                warn(context,
+                     steps->front().name +
+                         ": its configs and secrets belong to root until a change replaces its "
+                         "containers; if its user cannot read them, set 'uid'");
+            }
+            return released;
+        }
+    }
+    return with_released_copies(context, std::move(job), project, existing, digests);
+}
+
+Json with_stored_docker_names(Json job, const std::vector<Job>& existing) {
+    const Job wanted(job);
+    const auto stored = std::ranges::find(existing, wanted.name, &Job::name);
+    if (stored == existing.end()) return job;
+    const auto& aliases = items_at(stored->json, "aliases");
+    for (const auto& [label, name] : wanted.labels) {
+        if (!label.starts_with(job::kDockerNameLabel) || stored->labels.contains(label)) continue;
+        const bool had_name =
+            name == job::service_of(wanted.name) ||
+            std::find(aliases.begin(), aliases.end(), Json(name)) != aliases.end();
+        if (had_name) job["labels"].erase(label);
+    }
+    return job;
 }
 
 Json with_released_cpus(Json job, const std::vector<Job>& existing) {

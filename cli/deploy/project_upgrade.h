@@ -17,6 +17,15 @@ namespace shoal::cli {
 // Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
 [[nodiscard]] Json with_released_cpus(Json job, const std::vector<Job>& existing);
 
+// Does what with_released_copies() does. A job that was stored without `user_owned` files also
+// stays without them until something else replaces its containers.
+[[nodiscard]] Json with_released_files(Context& context, Json job, const compose::Project& project,
+                                       const std::vector<Job>& existing, const Digests& digests);
+
+// A container that was stored with its `container_name` only as an alias keeps its name on the
+// Docker socket.
+[[nodiscard]] Json with_stored_docker_names(Json job, const std::vector<Job>& existing);
+
 // A job of a manifest that was stored without job::kImageVolumesLabel stays without it.
 [[nodiscard]] Json with_stored_image_volumes(Json job, const std::vector<Job>& existing);
 

@@ -6,6 +6,7 @@
 #include "cli/deploy/docker_guard.h"
 #include "cli/deploy/flag_values.h"
 #include "cli/deploy/neighbours.h"
+#include "cli/deploy/older_nodes.h"
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/run_job.h"
 #include "cli/deploy/run_once.h"
@@ -17,6 +18,7 @@
 #include "cli/gateway/deployed_routes.h"
 #include "cli/gateway/route_wait.h"
 #include "cli/images/pull.h"
+#include "cli/input/attached_input.h"
 #include "cli/jobs/folder_project.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/wait.h"
@@ -27,6 +29,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -121,6 +124,16 @@ Outcome<void> check_run_words(const RunWords& words) {
                        "--rm without --restart: it waits for the command to exit, prints its "
                        "output and removes the job"});
     }
+    if (words.input && (!words.remove || words.detach)) {
+        return failed({Exit::Usage, "run the job", "-i needs --rm, and cannot be used with -d",
+                       "shoal run --rm -i IMAGE CMD < FILE"});
+    }
+    if (words.input && std::ranges::count(words.environment_files, "-") != 0) {
+        return failed({Exit::Usage,
+                       "run the job",
+                       "-i and --env-file - cannot both read standard input",
+                       {}});
+    }
     if (words.remove && !words.detach && parse_number(words.replicas) == 0U) {
         return failed({Exit::Usage, "run the job",
                        "--rm waits for the command to exit, but with --replicas 0 it never starts",
@@ -147,6 +160,10 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
     if (auto text = check_utf8(*job, "run the job"); !text) return failed(text.error());
+    if (words.input) {
+        if (auto done = attach_input(context, "run the job", *job); !done)
+            return failed(done.error());
+    }
     if (words.routes_from_labels) {
         if (auto done = add_routes_from_labels(*job); !done) return failed(done.error());
     }
@@ -164,7 +181,9 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     const auto known = know_images(context, images);
     if (!known) return failed(known.error());
     std::vector<Json> jobs{*job};
-    const auto folders = settle_folders(context, jobs, {});
+    const auto folders = adapt_owners_and_names(context, jobs, {}).and_then([&] {
+        return settle_folders(context, jobs, {});
+    });
     if (!folders) return failed(folders.error());
     warn_of_stale_folders(context, {}, jobs, *folders);
     const auto given = claim_data(context, words, jobs.front(), *folders);
@@ -219,7 +238,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     if (!made) return failed(made.error());
     warn_of_shared_ports(context, made->name, *job);
     warn_if_nothing_is_protected(context, Job(*job), made->answer);
-    if (waits_for_end) return run_to_its_end(context, made->name, attached);
+    if (waits_for_end) return run_to_its_end(context, made->name, attached, words.input);
     return report_accepted(context, words, *made, job->contains("routes"));
 }
 
@@ -259,6 +278,8 @@ void add_options(Command& command, RunWords& words) {
     command.add_flag("--rm", words.remove,
                      "run the job once: print its output, exit with its exit code and remove it; "
                      "with -d, the job is removed automatically one minute after it exits");
+    command.add_flag("-i,--interactive", words.input,
+                     std::string{"with --rm: "} + kInteractiveHelp);
     command.add_flag("-d,--detach", words.detach, "do not wait until the job is healthy");
     words.flags.add_to(command);
 }

@@ -26,6 +26,7 @@ struct RunWords {
     std::string platform{};
     bool pull = false;  // ask the image's registry, although it is known
     bool detach = false;
+    bool input = false;         // pass standard input on
     bool remove = false;        // run once, and remove the job afterwards
     std::string completions{};  // the replicas of a batch
     bool ignore_docker = false;

@@ -1,7 +1,9 @@
 #include "cli/deploy/run_once.h"
 
 #include "cli/deploy/attached_output.h"
+#include "cli/deploy/older_nodes.h"
 #include "cli/frame/write.h"
+#include "cli/input/attached_input.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/log_line.h"
 #include "cli/jobs/log_nodes.h"
@@ -32,6 +34,8 @@ constexpr milliseconds kHopeless{10'000};       // waiting that long while no no
 constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is back by then
 constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
 
+constexpr std::uint32_t kAttachedInputLevel = 6;
+
 std::atomic<int> end_signal{0};
 
 // Only the first signal counts: timeout(1) and a closing terminal each send two, and a second
@@ -46,15 +50,20 @@ Exit exit_after_signal() {
     return signal == 0 ? Exit::Interrupted : static_cast<Exit>(128 + signal);
 }
 
+bool starts_once(const Json& job) {
+    return count_at(job, "replicas") == 1 && number_at(member(job, "batch"), "retries") == 0;
+}
+
 class RunToEnd {
 public:
-    RunToEnd(Context& context, std::string name, const std::string& attached)
+    RunToEnd(Context& context, std::string name, const std::string& attached, bool has_input)
         : context_(context),
           name_(std::move(name)),
           nodes_(context, {.job = name_}, Until::Stopped),
           printer_(context, LogPrinter::Times::Off),
           reasons_(context) {
         if (!attached.empty()) attached_.emplace(context, name_, attached);
+        if (has_input) input_.emplace(context, name_);
     }
 
     Outcome<Exit> run() {
@@ -64,6 +73,7 @@ public:
         } else if (end && is_over()) {
             copy_rest();
         }
+        if (end && is_over()) end = judged_by_input(*end);
         remove();
         return judged_by_output(std::move(end));
     }
@@ -80,6 +90,10 @@ private:
             const bool busy = attached_ && copy_page() == AttachedOutput::Progress::Copied;
             if (!attached_) show_written();
             if (!context_.world.out) return Exit::Ok;  // The caller reports that it cannot write.
+            if (input_ && !job_.slots.empty()) {
+                if (auto fed = input_->advance(job_.slots.front()); !fed)
+                    return failed(fed.error());
+            }
             if (is_over()) return verdict();
             if (is_hopeless(begun)) {
                 return failed({Exit::NotPlaced,
@@ -169,6 +183,16 @@ private:
             }
         }
         return static_cast<Exit>(std::min<std::int64_t>(worst, 255));
+    }
+
+    Outcome<Exit> judged_by_input(Exit end) {
+        if (!input_) {
+            warn_of_waiting_input(context_);
+            return end;
+        }
+        const auto finished = input_->finish();
+        if (!finished && end == Exit::Ok) return failed(finished.error());
+        return end;
     }
 
     // A command whose output is not exact has not succeeded, whatever its status was.
@@ -302,6 +326,7 @@ private:
     LogPrinter printer_;
     Reasons reasons_;
     std::optional<AttachedOutput> attached_{};
+    std::optional<AttachedInput> input_{};
     Job job_{};
     bool incomplete_ = false;
     std::map<std::uint64_t, std::uint64_t> first_epochs_{};  // by slot
@@ -314,9 +339,20 @@ private:
 
 bool wants_exact_output(const Context& context, const Json& job) {
     const auto format = context.flags.shape.format;
-    const bool starts_once = number_at(member(job, "batch"), "retries") == 0;
-    return count_at(job, "replicas") == 1 && starts_once && !context.world.out_is_terminal &&
+    return starts_once(job) && !context.world.out_is_terminal &&
            (format == Format::Columns || format == Format::WideColumns);
+}
+
+Outcome<void> attach_input(Context& context, const std::string& wanted, Json& job) {
+    if (!starts_once(job)) {
+        return failed(
+            {Exit::Usage,
+             wanted,
+             "-i: standard input can be read only once, so it needs one replica and no retries",
+             {}});
+    }
+    job["process"]["attach_stdin"] = true;
+    return require_current_nodes(context, wanted, "-i", kAttachedInputLevel);
 }
 
 void catch_end_signals(const World& world) {
@@ -333,11 +369,11 @@ void catch_end_signals(const World& world) {
     }
 }
 
-Outcome<Exit> run_to_its_end(Context& context, const std::string& name,
-                             const std::string& attached) {
+Outcome<Exit> run_to_its_end(Context& context, const std::string& name, const std::string& attached,
+                             bool has_input) {
     // The job is removed also when the reader of a pipe goes away.
     (void)std::signal(SIGPIPE, SIG_IGN);
-    return RunToEnd{context, name, attached}.run();
+    return RunToEnd{context, name, attached, has_input}.run();
 }
 
 }  // namespace shoal::cli

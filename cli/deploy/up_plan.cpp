@@ -3,6 +3,7 @@
 #include "cli/client/access_denial.h"
 #include "cli/data/folder_edits.h"
 #include "cli/deploy/neighbours.h"
+#include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/stale_folders.h"
 #include "cli/jobs/hooks.h"
@@ -99,8 +100,11 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         keep_host_docker_socket(context, job, *existing);
         job = with_stored_image_volumes(std::move(job), *existing);
         job = with_released_cpus(std::move(job), *existing);
-        job = with_released_copies(context, std::move(job), project, *existing, *digests);
+        job = with_stored_docker_names(std::move(job), *existing);
+        job = with_released_files(context, std::move(job), project, *existing, *digests);
     }
+    const auto adapted = adapt_owners_and_names(context, wanted, *existing);
+    if (!adapted) return failed(adapted.error());
     auto steps = plan_with_helm_hooks(context, project, wanted, *existing, *digests);
     if (!steps) return failed(steps.error());
     const auto readable = check_comparable(context, *steps);

@@ -101,10 +101,6 @@ constexpr std::string_view kNobodyThere = "a job cannot be attached to a termina
 constexpr std::string_view kShell =
     "shoal run -d --name web IMAGE sleep 1d, then shoal exec -it web sh";
 
-constexpr std::string_view kNoInput = "a job cannot read the standard input of this command";
-constexpr std::string_view kPipe =
-    "shoal run -d --name web IMAGE sleep 1d, then shoal exec -i web CMD < FILE (-it for a shell)";
-
 constexpr std::string_view kServiceShell =
     "shoal run-service -d SERVICE sleep 1h, then shoal exec -it JOB sh";
 
@@ -114,14 +110,10 @@ struct FlagHabit {
 };
 
 constexpr std::array kFlagHabits = {
-    FlagHabit{"run", {"-i", kNoInput, kPipe}},
     FlagHabit{"run", {"-t", kNobodyThere, kShell}},
-    FlagHabit{"run", {"-it", kNobodyThere, kShell}},
-    FlagHabit{"run", {"--interactive", kNoInput, kPipe}},
     FlagHabit{"run",
               {"--network", "each project gets its own network automatically", "shoal up FILE"}},
     FlagHabit{"run", {"--gpus", {}, "--device nvidia.com/gpu=all"}},
-    FlagHabit{"run-service", {"-i", kNoInput, kServiceShell}},
     FlagHabit{"run-service", {"-t", kNobodyThere, kServiceShell}},
     FlagHabit{"ps", {"--format", {}, "-o json, -o name"}},
     FlagHabit{"ps", {"--filter", {}, "shoal ps web"}},
@@ -130,8 +122,8 @@ constexpr std::array kFlagHabits = {
 }  // namespace
 
 std::optional<Habit> habit_of_flag(std::string_view command, std::string_view flag) {
-    // Short flags may be joined, as in "-itd". The longest beginning that is known counts.
-    for (const auto word : {flag, flag.substr(0, 3), flag.substr(0, 2)}) {
+    // Short flags may be joined, as in "-td". Then the first one counts.
+    for (const auto word : {flag, flag.substr(0, 2)}) {
         for (const auto& one : kFlagHabits) {
             if (one.command == command && one.habit.word == word) return one.habit;
         }

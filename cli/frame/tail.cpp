@@ -6,6 +6,16 @@
 #include <cstddef>
 
 namespace shoal::cli {
+namespace {
+
+// Releases did not have these flags of `run`, so they passed them on, as in `run ffmpeg -i FILE`.
+bool is_passed_on_after_image(const CLI::App& command, const std::string& word) {
+    const auto name = word.substr(0, word.find('='));
+    return command.get_name() == "run" &&
+           (word.starts_with("-i") || name == "--interactive" || name == "--pid");
+}
+
+}  // namespace
 
 std::vector<std::string> cut_tail(const CLI::App& command, std::vector<std::string>& words) {
     bool named = false;  // has the command's own name come?
@@ -15,7 +25,8 @@ std::vector<std::string> cut_tail(const CLI::App& command, std::vector<std::stri
     for (std::size_t i = 0; i < words.size();) {
         const auto& word = words[i];
         const auto length = is_flag(word) ? length_of_flag(command, word) : 0;
-        if (length > 0 && (has_late_flags || !begun)) {
+        if (length > 0 &&
+            (!begun || (has_late_flags && !is_passed_on_after_image(command, word)))) {
             i += length;
         } else if (!named) {
             // A flag nobody knows is CLI11's to complain of.

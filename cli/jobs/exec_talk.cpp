@@ -151,6 +151,10 @@ private:
         std::string piece(std::min(window_, api::kExecFrameMax), '\0');
         const auto size = ::read(ends_.in, piece.data(), piece.size());
         if (size < 0 && (errno == EAGAIN || errno == EINTR)) return;
+        if (size < 0 && ends_.needs_input) {
+            end_ = failed({Exit::Failed, "read standard input", std::strerror(errno), {}});
+            return;
+        }
         if (size <= 0) {
             ends_.in = -1;
             return send({ExecKind::InputEnd, {}});

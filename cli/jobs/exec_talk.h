@@ -16,8 +16,9 @@ struct ExecEnds {
     int in = -1;  // -1: the command is given nothing to read
     int out = -1;
     int err = -1;
-    int signals = -1;   // a signalfd; what arrives is sent to the command
-    int terminal = -1;  // whose size the command's terminal has
+    int signals = -1;          // a signalfd; what arrives is sent to the command
+    int terminal = -1;         // whose size the command's terminal has
+    bool needs_input = false;  // An error in reading `in` is a failure, not the end of the input.
 };
 
 // Carries bytes and signals until the command has ended; returns its status. `first`: bytes that

@@ -12,6 +12,7 @@
 #include "cli/deploy/up_release.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/input/attached_input.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/jobs/settling.h"
@@ -26,10 +27,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iostream>
 #include <memory>
-#include <sys/ioctl.h>
-#include <unistd.h>
 #include <utility>
 
 namespace shoal::cli {
@@ -42,6 +40,7 @@ struct OneOffArguments {
     std::vector<std::string> environment{};
     std::vector<std::string> entrypoint{};  // each use of the flag
     bool detach = false;
+    bool input = false;
     bool no_deps = false;
     bool always_true = false;  // takes the flags of Docker Compose that ask for the default
 
@@ -89,11 +88,6 @@ Outcome<void> check_one_off(Context& context, const std::string& wanted,
     }
     if (!deployed.name.empty() && !anonymous_volumes_of(context, {deployed.name}).empty()) {
         warn(context, "the command does not get the anonymous volumes of " + deployed.name);
-    }
-    int waiting = 0;
-    if (&context.world.in == &std::cin && !context.world.in_is_terminal &&
-        ::ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting != 0) {
-        warn(context, "the command does not get standard input; 'shoal exec -i' passes it on");
     }
     return {};
 }
@@ -146,6 +140,7 @@ Outcome<Json> prepare_one_off(Context& context, const OneOffArguments& arguments
     if (!plan) return failed(plan.error());
     Json job = plan->steps.at(0).job.json;
     auto done = check_utf8(job, arguments.wanted());
+    if (done && arguments.input) done = attach_input(context, arguments.wanted(), job);
     if (done && !arguments.up.ignore_docker) {
         done = guard_against_docker(context, {arguments.wanted(), {file.project.name, file.folder}},
                                     plan->steps, plan->folders);
@@ -172,12 +167,19 @@ Outcome<Exit> submit_one_off(Context& context, const OneOffArguments& arguments,
                                         .query = {{"if_absent", "1"}, {"submission", id}},
                                         .body = std::move(job)});
     if (!answer) return failed(answer.error());
-    if (!arguments.detach) return run_to_its_end(context, name, is_exact ? id : std::string{});
+    if (!arguments.detach) {
+        return run_to_its_end(context, name, is_exact ? id : std::string{}, arguments.input);
+    }
+    warn_of_waiting_input(context);
     show_written(context, *answer, name, fmt::format("job '{}' accepted", name));
     return Exit::Ok;
 }
 
 Outcome<ComposeFile> load_for_one_off(Context& context, const OneOffArguments& arguments) {
+    if (arguments.input && typed_again(arguments.up.words) == "-") {
+        return failed(
+            {Exit::Usage, arguments.wanted(), "-i and -f - cannot both read standard input", {}});
+    }
     auto file = load_selected_services(context, arguments.up.words);
     if (!file) return file;
     if (!file->refused.empty()) {
@@ -234,8 +236,9 @@ void add_run_service_command(Program& program) {
     add("--entrypoint", arguments->entrypoint, "override the entrypoint; '' clears it", "LINE");
     add("-u,--user", arguments->process.user, "user to run as: USER or USER:GROUP", "USER");
     add("-w,--workdir", arguments->process.working_dir, "working directory", "PATH");
-    command.add_flag("-d,--detach", arguments->detach,
-                     "do not wait; the job is removed an hour after it exits");
+    const auto detach = command.add_flag("-d,--detach", arguments->detach,
+                                         "do not wait; the job is removed an hour after it exits");
+    command.add_flag("-i,--interactive", arguments->input, kInteractiveHelp).not_with(detach);
     command.add_flag("--no-deps", arguments->no_deps, "do not start or wait for the dependencies");
     command.add_flag("--build", arguments->up.build, "rebuild the image first");
     command.add_flag("--rm", arguments->always_true, "remove the job afterwards (the default)");

@@ -65,6 +65,27 @@ class DockerSocket(ProcessTest):
         self.assertEqual(agent.cli("rm", "-y", "shop/proxy", "shop/pod").code, 0)
         until(lambda: not os.listdir(os.path.join(agent.dir, "docker.d")), "the sockets are removed", agent)
 
+    def test_container_name_is_the_name_of_a_single_replica(self):
+        containerd = Containerd()
+        self.addCleanup(containerd.remove)
+        containerd.start()
+        containerd.ctr("images", "import", os.environ["SHOAL_TEST_IMAGE"])
+        docker = Docker(os.path.join(self.root, "docker.sock"))
+        agent = self.node("a", flags=[*containerd.flags(), "--face", "docker=" + docker.path]).start()
+        self.assertEqual(agent.cli("init").code, 0)
+        keys = {"db": {"container_name": "database"}, "side": {"container_name": "helper", "network_mode": "service:db"},
+                "twin": {"container_name": "twins", "scale": 2},
+                "rival": {"container_name": "shop-db-0", "network_mode": "none"}}
+        base = {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_period": "0s"}
+        file = {"name": "shop", "services": {name: {**base, **more} for name, more in keys.items()}}
+        ran = agent.cli("up", "-y", "-", stdin=json.dumps(file).encode())
+        self.assertEqual(ran.code, 0, ran)
+        names = {"/database", "/helper", "/shop-twin-0", "/shop-twin-1", "/shop-db-0"}
+        until(lambda: {one["Names"][0] for one in docker.get("/containers/json")} == names, "all are listed", agent)
+        for asked in ("database", "shop-db-0"):
+            self.assertEqual(docker.get(f"/containers/{asked}/json")["Name"], "/database")
+        self.assertEqual(docker.get("/containers/shop-rival-0/json")["HostConfig"]["NetworkMode"], "none")
+
     def test_each_crash_is_one_death_and_one_start_and_has_its_cause(self):
         containerd = Containerd()
         self.addCleanup(containerd.remove)

@@ -76,7 +76,7 @@ FLOORS = {
     "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
     "node/host/network/": ("rules", "netlink", ""),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
-    "cli/": ("text", "client", "frame", "data", "jobs", "copy images manifests", "nodes", "gateway install",
+    "cli/": ("text", "client", "frame", "data", "jobs", "copy images input manifests", "nodes", "gateway install",
              "deploy", "one_off", ""),
 }
 # The only includes within a floor: each of these may include those before it.

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import releases
-from harness import SHOAL, ProcessTest, main, until
+from harness import AGENT, SHOAL, ProcessTest, main, until
 
 
 class Habits(ProcessTest):
@@ -51,6 +51,36 @@ class Habits(ProcessTest):
         self.assertIn("standard input", self.shoal("run-service -d web", stdin=b"rows").err)
         self.write(deploy={"mode": "global"})
         self.assertIn("separate volumes", self.shoal("run-service web", 1).err)
+
+    def test_names_and_owners_replace_no_container_of_a_release_and_wait_for_its_nodes(self):
+        released = releases.unpack("0.4.0", self.root)
+        a, b = self.joined(self.node("x"), self.node("y", program=released))
+
+        def up(project, program=SHOAL, **keys):
+            web = {"image": "web", "restart": "always", "container_name": "site", "user": "fish",
+                   "secrets": [{"source": "key", "mode": "0400"}], **keys}
+            file = {"name": project, "services": {"web": web}, "secrets": {"key": {"environment": "KEY"}}}
+            ran = a.cli("up", "-y", "-d", "-", stdin=json.dumps(file).encode(), env={"KEY": "k"}, program=program)
+            self.assertEqual(ran.code, 0, ran)
+            job = self.job(a, project + "%2Fweb")
+            return ran.err, job["generation"], job["labels"].get("shoal.container-name"), "user_owned" in job["files"][0]
+
+        _, *old = up("old", released)
+        err, *new = up("new", volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"])
+        self.assertEqual(new[1:], ["site", False])
+        self.assertRegex(err, "node y runs an older shoal, whose Docker socket(.|\n)* belong to root")
+        for flags in (["--rm", "-i"], ["--network", "none"], ["--pid", "host"]):
+            ran = a.cli("run", *flags, "web")
+            self.assertEqual((ran.code, "node y runs" in ran.err), (6, True), ran)
+        b.kill()
+        b.program = AGENT
+        b.start()
+        until(lambda: {node["level"] for node in a.api("GET", "/v1/nodes")[1]} == {6}, "y is upgraded", a, b)
+        err, *same = up("old")
+        self.assertEqual(same, old)
+        self.assertIn("belong to root until a change", err)
+        self.assertEqual(up("old", image="web:2")[2:], (None, True))
+        self.assertEqual(up("old", image="web:2", container_name="other")[2:], ("other", True))
 
     def test_scale_warns_of_separate_volumes_and_asks_only_on_a_terminal(self):
         self.shoal("up -d")

@@ -323,6 +323,8 @@ TEST_F(Runs, WordsAfterTheImageAreTheContainers) {
               (json{"echo", "[1,2]", "", "%%", "status"}));
     EXPECT_EQ(command({"img", "--appendonly", "yes"}), (json{"--appendonly", "yes"}));
     EXPECT_EQ(command({"img", "--", "--replicas", "9"}), (json{"--replicas", "9"}));
+    EXPECT_EQ(command({"img", "-i", "a.mp4"}), (json{"-i", "a.mp4"}));
+    EXPECT_EQ(command({"img", "--pid", "/run/pid"}), (json{"--pid", "/run/pid"}));
     EXPECT_EQ(command({"img", "ls", "--", "x"}), (json{"ls", "--", "x"}));
     EXPECT_EQ(command({"img", "-eA=1", "-p", "1:1", "serve"}), (json{"serve"}));
     EXPECT_EQ(command({"run", "run"}), (json{"run"})) << "an image may be called that";

@@ -128,10 +128,14 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     EXPECT_THAT(run({"kill", "-s", "HUP", "web"}).err, HasSubstr("on_change:"));
     EXPECT_THAT(
         run({"run", "-it", "web"}).err,
-        AllOf(HasSubstr("shoal run has no flag '-it': a job cannot be attached to a terminal"),
+        AllOf(HasSubstr("shoal run has no flag '-t': a job cannot be attached to a terminal"),
               HasSubstr("shoal exec -it web sh")));
     EXPECT_THAT(run({"run", "-itd", "web"}).err, HasSubstr("shoal exec -it web sh"));
-    EXPECT_THAT(run({"run", "--rm", "-i", "web"}).err, HasSubstr("shoal exec -i web CMD < FILE"));
+    EXPECT_THAT(run({"run", "-i", "web"}).err, HasSubstr("-i needs --rm"));
+    EXPECT_THAT(run({"run", "--rm", "-i", "--replicas", "2", "web"}).err, HasSubstr("one replica"));
+    EXPECT_THAT(run({"run", "--rm", "-i", "--env-file", "-", "web"}).err,
+                HasSubstr("cannot both read"));
+    EXPECT_THAT(run({"run-service", "-i", "-f", "-", "web"}).err, HasSubstr("cannot both read"));
     EXPECT_THAT(node_.asked(), IsEmpty());
 }
 
