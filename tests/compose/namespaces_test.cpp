@@ -1,4 +1,5 @@
 // `network_mode: none`, `pid: host`, and what else a service takes from its container's runtime.
+#include "node/base/level.h"
 #include "node/compose/hook_jobs.h"
 #include "node/compose/render.h"
 #include "node/job/newer.h"

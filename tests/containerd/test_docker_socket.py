@@ -73,7 +73,8 @@ class DockerSocket(ProcessTest):
         docker = Docker(os.path.join(self.root, "docker.sock"))
         agent = self.node("a", flags=[*containerd.flags(), "--face", "docker=" + docker.path]).start()
         self.assertEqual(agent.cli("init").code, 0)
-        keys = {"db": {"container_name": "database"}, "side": {"container_name": "helper", "network_mode": "service:db"},
+        keys = {"db": {"container_name": "database"},
+                "side": {"container_name": "helper", "network_mode": "service:db"},
                 "twin": {"container_name": "twins", "scale": 2},
                 "rival": {"container_name": "shop-db-0", "network_mode": "none"}}
         base = {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_period": "0s"}

@@ -63,7 +63,8 @@ class Habits(ProcessTest):
             ran = a.cli("up", "-y", "-d", "-", stdin=json.dumps(file).encode(), env={"KEY": "k"}, program=program)
             self.assertEqual(ran.code, 0, ran)
             job = self.job(a, project + "%2Fweb")
-            return ran.err, job["generation"], job["labels"].get("shoal.container-name"), "user_owned" in job["files"][0]
+            name = job["labels"].get("shoal.container-name")
+            return ran.err, job["generation"], name, "user_owned" in job["files"][0]
 
         _, *old = up("old", released)
         err, *new = up("new", volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"])
