@@ -94,9 +94,10 @@ Outcome<void> AttachedInput::advance(const api::Slot& slot) {
 }
 
 Outcome<void> AttachedInput::finish() {
-    if (!line_)
+    if (!line_) {
         return failed(
             {Exit::Failed, wanted(), "the command exited before it could get the input", {}});
+    }
     const bool was_refused = has_finished(copy_) && copy_.get() && *copy_.get() != Exit::Ok;
     if (was_refused || has_waiting_input(context_.world)) {
         warn(context_, "the command exited before it had read all of standard input");
