@@ -1,8 +1,13 @@
 #include "cli/text/json.h"
 
+#include "node/api/json_depth.h"
+
 namespace shoal::cli {
 
 std::optional<Json> parse_json(std::string_view text) {
+    // Responses and groups of Marathon apps can be deeper than the body of a request.
+    constexpr std::size_t kLevelsMax = 8 * api::kBodyLevelsMax;
+    if (api::is_deeper_than(text, kLevelsMax)) return std::nullopt;
     auto json = Json::parse(text, nullptr, false);
     if (json.is_discarded()) return std::nullopt;
     return json;

@@ -1,5 +1,6 @@
 #include "cli/text/place_in_file.h"
 
+#include "node/api/json_depth.h"
 #include "node/base/ascii.h"
 #include "node/compose/yaml/yaml.h"
 
@@ -60,6 +61,8 @@ std::string json_syntax_error(const std::string& file, const std::string& json) 
     } catch (const nlohmann::json::out_of_range&) {
         return file + ": invalid JSON: a number is too large";
     }
+    if (api::is_deeper_than(json, api::kBodyLevelsMax))
+        return file + ": the JSON has more than 32 levels of lists and objects";
     return file + ": invalid JSON";
 }
 

@@ -1,5 +1,6 @@
 #include "node/host/router/requests.h"
 
+#include "node/api/json_depth.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
@@ -51,36 +52,10 @@ Result<WriteOptions> write_options_of(const Request& request) {
     return out;
 }
 
-namespace {
-
-constexpr std::size_t kLevelsMax = 32;
-
-// True if the JSON is nested so deeply that functions which call themselves for each level could
-// use up the stack.
-bool is_too_deep(std::string_view text) {
-    std::size_t level = 0;
-    bool in_text = false;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const char c = text[i];
-        if (in_text && c == '\\') {
-            ++i;
-        } else if (c == '"') {
-            in_text = !in_text;
-        } else if (!in_text && (c == '[' || c == '{')) {
-            if (++level > kLevelsMax) return true;
-        } else if (!in_text && (c == ']' || c == '}')) {
-            --level;
-        }
-    }
-    return false;
-}
-
-}  // namespace
-
 Result<json> body_of(const Request& request) {
     auto body = json::parse(request.body, nullptr, false);
     if (body.is_discarded()) return fail(Errc::Malformed, "the body is not JSON");
-    if (is_too_deep(request.body)) {
+    if (api::is_deeper_than(request.body, api::kBodyLevelsMax)) {
         return fail(Errc::Malformed, "the body has more than 32 levels of lists and objects");
     }
     if (!body.is_object()) return fail(Errc::Malformed, "the body is not a JSON object");
