@@ -33,6 +33,12 @@ std::string owner_of(const Promise& promise, const VolumeId& id) {
     return implied ? promise.slot.job : std::string{};
 }
 
+void add_project(std::string_view project, VolumeRecord& record) {
+    auto& projects = record.projects;
+    if (project.empty() || projects.size() >= kVolumeProjectsMax) return;
+    if (std::ranges::find(projects, project) == projects.end()) projects.emplace_back(project);
+}
+
 bool is_mounted_by(const Promise& promise, const ContainerId& container, const VolumeId& id) {
     return std::ranges::any_of(promise.spec.container.mounts, [&](const Mount& mount) {
         return mount.kind == MountKind::Volume && mount.source == id.name &&
@@ -193,6 +199,7 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
             record.owner = view_.self;
         }
         mark_opened(view_, promise->spec, record);
+        add_project(job::project_of(promise->spec.name), record);
         if (record != *known) rows.push_back(volumes_.put(volume, record));
     }
     if (rows.empty()) return;

@@ -66,6 +66,7 @@ api::Volume view_volume(const ClusterView& cluster, const VolumeId& id, const No
             if (mount.implied && mount.source == id.name) out.target = mount.target;
         }
     }
+    out.projects = record.projects;
     out.path = record.path;
     if (record.expires != WallTime{}) out.expires = show_time(record.expires);
     return out;
@@ -79,7 +80,10 @@ void add_volumes_without_holder(const Member& member, std::vector<api::Volume>& 
         for (const auto& [id, record] : copy.volumes) {
             if (view.volumes.contains(id)) continue;
             if (copy.state != placement::CopyState::Deleting && !has_copy(view, id)) continue;
-            found[id] = {.used = true, .since = record.since, .job = record.job};
+            found[id] = {.used = true,
+                         .since = record.since,
+                         .job = record.job,
+                         .projects = record.projects};
         }
     }
     for (const auto& [id, record] : found) {
