@@ -65,8 +65,9 @@ Json jobs_of_manifests(const compose::Project& project) {
 }
 
 Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
-    const auto file =
-        load_selected_services(context, with_service_arguments(context, arguments.words));
+    auto words = with_service_arguments(context, arguments.words);
+    words.is_offline = true;
+    const auto file = load_selected_services(context, words);
     if (!file) return failed(file.error());
     if (arguments.origin && file->is_from_manifests()) {
         return failed({Exit::Usage, "read " + file->file,

@@ -34,9 +34,28 @@ VolumeNames declared_volumes(const compose::Project& project) {
     return out;
 }
 
+// The volumes that the project alone has used under the names of the releases up to 0.4.0, which
+// did not set COMPOSE_PROJECT_NAME.
+VolumeNames volumes_of_earlier_reading(compose::Source source, const VolumeNames& current,
+                                       const std::vector<Volume>& volumes) {
+    source.sets_name_variable = false;
+    const auto loaded = load_project(source);
+    const auto declared = loaded ? declared_volumes(*loaded) : VolumeNames{};
+    VolumeNames out;
+    for (const auto& volume : volumes) {
+        const auto& name = volume.volume;
+        if (declared.contains(name) && !current.contains(name) &&
+            volume.projects == std::vector{source.project}) {
+            out.insert(name);
+        }
+    }
+    return out;
+}
+
 // Returns nothing if no Compose file can be read.
 std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words,
-                                            const ProjectName& project) {
+                                            const ProjectName& project,
+                                            const std::vector<Volume>& volumes) {
     words.project.clear();
     const auto own = project.source ? Outcome<ProjectName>{project} : project_name(context, words);
     if (!own || !own->source) return std::nullopt;
@@ -45,10 +64,13 @@ std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words
     const auto loaded = load_project(source);
     if (!loaded) return std::nullopt;
     auto out = declared_volumes(*loaded);
-    if (own->name == project.name) return out;
-    // A volume with a fixed name may hold the data of the project that the file itself names.
-    const auto prefix = project.name + "_";
-    std::erase_if(out, [&](const std::string& name) { return !name.starts_with(prefix); });
+    auto earlier = volumes_of_earlier_reading(source, out, volumes);
+    if (own->name != project.name) {
+        // A volume with a fixed name may hold the data of the project that the file itself names.
+        const auto prefix = project.name + "_";
+        std::erase_if(out, [&](const std::string& name) { return !name.starts_with(prefix); });
+    }
+    out.merge(earlier);
     return out;
 }
 
@@ -104,7 +126,7 @@ Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
                                         const ProjectName& project, const std::vector<Job>& jobs) {
     const auto volumes = fetch_volumes(context.client, "find the volumes of the project");
     if (!volumes) return failed(volumes.error());
-    const auto declared = volumes_in_files(context, std::move(words), project);
+    const auto declared = volumes_in_files(context, std::move(words), project, *volumes);
     const auto mounted = volumes_of_jobs(jobs);
     VolumeNames names{mounted.begin(), mounted.end()};
     const auto prefix = project.name + "_";

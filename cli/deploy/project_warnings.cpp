@@ -5,6 +5,7 @@
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/hooks.h"
+#include "node/compose/networks.h"
 #include "node/compose/render.h"
 
 #include <algorithm>
@@ -51,6 +52,9 @@ void warn_of_project(Context& context, const compose::Project& project) {
         jobs.emplace_back(compose::job_of(project, service, {}));
     }
     warn_of_each(context, ports_published_twice(jobs));
+    for (const auto& warning : compose::widened_aliases(project)) {
+        warn(context, compose::to_string({}, warning));
+    }
 }
 
 void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {

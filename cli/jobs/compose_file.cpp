@@ -1,8 +1,10 @@
 #include "cli/jobs/compose_file.h"
 
+#include "cli/data/name_variable.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/env_kv.h"
 #include "cli/jobs/manifest_files.h"
+#include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
@@ -118,6 +120,44 @@ Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& pr
     return {Exit::Failed, "read " + place.shown(), join(lines, "\n"), {}};
 }
 
+bool mentions_name_variable(std::string_view text) {
+    return text.find("COMPOSE_PROJECT_NAME") != std::string_view::npos;
+}
+
+// Sets `is_mentioned` if one of the files that the source has or reads mentions the variable.
+compose::Source watching_for_name_variable(compose::Source source, bool& is_mentioned) {
+    is_mentioned =
+        mentions_name_variable(source.text) ||
+        std::ranges::any_of(source.overrides, mentions_name_variable, &compose::NamedText::text);
+    source.read = [read = source.read, &is_mentioned](const std::string& path) {
+        auto text = read(path);
+        is_mentioned = is_mentioned || (text && mentions_name_variable(*text));
+        return text;
+    };
+    return source;
+}
+
+// Replaces `project` with the reading of the releases up to 0.4.0, if the project comes from that.
+Outcome<void> adopt_earlier_reading(Context& context, compose::Source source,
+                                    compose::Project& project) {
+    // The result must not depend on the profiles of one command.
+    const auto with_all_profiles = [](compose::Source all, const compose::Project& selected) {
+        all.profiles = {"*"};
+        return selected.inactive.empty() ? selected : load_project(all).value_or(selected);
+    };
+    TwoReadings readings{.current = with_all_profiles(source, project), .folder = source.directory};
+    source.sets_name_variable = false;
+    auto earlier = load_project(source);
+    if (!earlier) return {};
+    readings.earlier = with_all_profiles(source, *earlier);
+    const auto jobs = jobs_of_project(context, project.name);
+    if (!jobs) return failed(jobs.error());
+    const auto keeps = keeps_earlier_reading(context, readings, *jobs);
+    if (!keeps) return failed(keeps.error());
+    if (*keeps) project = std::move(*earlier);
+    return {};
+}
+
 }  // namespace
 
 void add_file_options(Command& command, ComposeWords& words, const char* names) {
@@ -173,8 +213,13 @@ Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& wor
     if (!place) return failed(place.error());
     const auto source = source_of(context, words, *place);
     if (!source) return failed(source.error());
-    auto project = load_project(*source);
+    bool uses_name_variable = false;
+    auto project = load_project(watching_for_name_variable(*source, uses_name_variable));
     if (!project) return failed(wrong(*place, project.error()));
+    if (uses_name_variable && !words.is_offline) {
+        if (auto done = adopt_earlier_reading(context, *source, *project); !done)
+            return failed(done.error());
+    }
     for (const auto& file : place->unread) {
         project->remarks.push_back(
             {{}, "not read, because " + place->files.at(1) + " takes precedence", file});

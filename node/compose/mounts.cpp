@@ -38,6 +38,14 @@ bool is_containerd_socket(std::string_view source) {
            source == "/var/run/containerd/containerd.sock";
 }
 
+std::string unknown_option_note(std::string_view option) {
+    const bool looks_read_only = option.starts_with("ro") || option.starts_with("read");
+    return "the option " + shown(option) + " is unknown" +
+           (looks_read_only ? ", so the mount is writable, as in Docker; write 'ro'"
+                            : ", and Docker Compose skips it too") +
+           "; separate options with ','";
+}
+
 // "/var/lib/x" as part of a name: "var-lib-x".
 std::string as_name(std::string_view path) {
     std::string out;
@@ -155,10 +163,13 @@ private:
                 mount.copy = false;
             } else if (option == "rw") {
                 says_writable_ = true;
-            } else if (std::find(kNoMatter.begin(), kNoMatter.end(), option) == kNoMatter.end()) {
+            } else if (option.find(':') != std::string_view::npos) {
                 problems_.unfit(item, "volumes",
                                 "SOURCE:TARGET[:OPTIONS] with ro, rw or nocopy, separated by ','");
                 return;
+            } else if (std::find(kNoMatter.begin(), kNoMatter.end(), option) == kNoMatter.end()) {
+                out_.refused.push_back(
+                    {path_, item.mark, Treatment::Warned, unknown_option_note(option)});
             }
         }
         if (is_path(mount.source)) mount.kind = MountKind::Bind;
@@ -193,6 +204,15 @@ private:
         }
         const auto* const known = std::find_if(kTypes.begin(), kTypes.end(),
                                                [&](const auto& one) { return one.first == type; });
+        if (type == "image") {
+            out_.refused.push_back(
+                {path_, item.mark, Treatment::NotYet, "images cannot be mounted"});
+            return;
+        }
+        if (type == "npipe" || type == "cluster") {
+            refuse(item.mark, "the types of mounts are volume, bind and tmpfs");
+            return;
+        }
         if (known == kTypes.end()) {
             problems_.unfit(at(item, "type").kind == Value::Kind::Null ? item : at(item, "type"),
                             "type", "volume, bind or tmpfs");

@@ -1,6 +1,8 @@
 #include "node/compose/networks.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -69,6 +71,36 @@ bool are_internal(const Value& root, const Networks& networks) {
     });
 }
 
+struct AliasHolder {
+    Mark mark{};
+    Networks with_alias{};
+};
+
+using AliasHolders = std::map<std::string, AliasHolder>;  // by the names of the services
+
+// `networks` has those of each service.
+std::optional<Problem> widened_alias(const std::string& alias, const AliasHolders& holders,
+                                     const std::map<std::string, Networks>& networks) {
+    for (const auto& [client, own] : networks) {
+        const std::string* meant = nullptr;
+        const std::string* added = nullptr;
+        for (const auto& [name, holder] : holders) {
+            if (share_any(own, holder.with_alias)) {
+                meant = &name;
+            } else if (share_any(own, networks.at(name))) {
+                added = &name;
+            }
+        }
+        if (meant == nullptr || added == nullptr || holders.contains(client)) continue;
+        return Problem{holders.at(*added).mark,
+                       "services." + *added + ": the alias " + shown(alias) +
+                           " applies in all networks of this service, so it leads " +
+                           shown(client) + " to " + shown(*meant) + " and to " + shown(*added) +
+                           "; in Docker it leads only to the first; rename one of the aliases"};
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 void join_networks(Project& project, Problems& problems) {
@@ -86,6 +118,31 @@ void join_networks(Project& project, Problems& problems) {
         naming.isolated = apart && !networks.contains("default");
         naming.internal = are_internal(project.root, networks);
     }
+}
+
+std::vector<Problem> widened_aliases(const Project& project) {
+    std::map<std::string, Networks> networks;
+    std::map<std::string, AliasHolders> aliases;
+    for (const auto& service : project.services) {
+        if (service.job.container.process.host_network || !service.companion_of.empty()) continue;
+        const auto& keys = at(at(project.root, "services"), service.name);
+        networks[service.name] = networks_of(keys);
+        for (const auto& network : at(keys, "networks").members) {
+            for (const auto& alias : at(network.value, "aliases").items) {
+                auto& holder = aliases[alias.text][service.name];
+                holder.mark = alias.mark;
+                holder.with_alias.insert(network.key);
+            }
+        }
+    }
+    std::vector<Problem> out;
+    for (const auto& [alias, holders] : aliases) {
+        auto warning = holders.size() > 1 ? widened_alias(alias, holders, networks) : std::nullopt;
+        if (!warning) continue;
+        warning->file = project.files.at(static_cast<std::size_t>(warning->mark.file));
+        out.push_back(std::move(*warning));
+    }
+    return out;
 }
 
 }  // namespace shoal::compose

@@ -4,6 +4,7 @@
 #include "node/compose/batch.h"
 #include "node/compose/companions.h"
 #include "node/compose/deadline.h"
+#include "node/compose/fields/mount_sources.h"
 #include "node/compose/files.h"
 #include "node/compose/first_release.h"
 #include "node/compose/loader/model.h"
@@ -15,11 +16,13 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace shoal::compose {
 namespace {
 
+constexpr const char* kNameVariable = "COMPOSE_PROJECT_NAME";
 constexpr std::size_t kNameMax = 63;
 constexpr const char* kNameRule =
     "1 to 63 lower-case letters, digits, '_' and '-', beginning with a letter or digit";
@@ -55,6 +58,7 @@ public:
         if (!read_root() || !resolve_name()) return failed();
         const auto unhonoured = find_unhonoured(out_.root, problems_);
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
+        forget_existing_host_paths(out_.root, source_.status, source_.ignored, out_.findings);
         judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
         translate_proxy_labels(source_, variables_, out_, problems_);
@@ -91,7 +95,8 @@ public:
             // this command.
             for (const auto& root : roots) {
                 auto name = at(root, "name");
-                if (!is_said(name)) continue;
+                if (name.earlier == Value::Earlier::Removed) out_.root.members.clear();
+                if (!is_said(name) || name.earlier == Value::Earlier::Removed) continue;
                 if (!documents_.interpolate(name, variables_)) return failed();
                 out_.root.members = {{"name", name.mark, name}};
             }
@@ -133,6 +138,11 @@ private:
 
     bool read_root() {
         if (!read_variables()) return false;
+        if (source_.sets_name_variable) {
+            // If the project has no valid name, resolve_name() reports that.
+            if (const auto named = load_name(source_)) named_ = *named;
+            if (named_) variables_[kNameVariable] = named_->name;
+        }
         const auto filter = [this](Value& root) {
             remove_first_release_keys(root, as_before_, out_.findings);
         };
@@ -154,14 +164,19 @@ private:
     }
 
     bool resolve_name() {
+        if (named_) {
+            out_.name = named_->name;
+            out_.named_by = named_->named_by;
+            return true;
+        }
         const auto* member = out_.root.find("name");
-        const auto variable = variables_.find("COMPOSE_PROJECT_NAME");
+        const auto variable = variables_.find(kNameVariable);
         out_.named_by = NamedBy::Person;
         if (!source_.project.empty()) {
             return take_name(source_.project, {}, "-p");
         }
         if (variable != variables_.end() && !variable->second.empty()) {
-            return take_name(variable->second, {}, "COMPOSE_PROJECT_NAME");
+            return take_name(variable->second, {}, kNameVariable);
         }
         if (member != nullptr && is_said(*member) && !is_empty_text(*member)) {
             out_.named_by = NamedBy::File;
@@ -193,6 +208,7 @@ private:
     Problems problems_{};
     Documents documents_;
     Variables variables_{};
+    std::optional<Named> named_{};         // set if the name was read before the files
     std::set<std::string> job_entries_{};  // the names under the top-level `jobs`
     std::map<std::string, std::shared_ptr<const Variables>> own_variables_{};  // of services
 };

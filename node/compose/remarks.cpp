@@ -1,6 +1,7 @@
 #include "node/compose/remarks.h"
 
 #include "node/compose/fields/docker_socket.h"
+#include "node/compose/fields/mount_sources.h"
 #include "node/compose/files.h"
 #include "node/compose/templates.h"
 
@@ -107,6 +108,20 @@ struct ServiceRemarks {
         }
     }
 
+    void on_docker_directory() const {
+        for (const auto& mount : service.job.container.mounts) {
+            const auto source = plain_path(mount.source);
+            if (!source.starts_with("/var/lib/docker") ||
+                !overlap(source, "/var/lib/docker/containers")) {
+                continue;
+            }
+            add(at(keys, "volumes").mark,
+                "volumes: " + shown(source) +
+                    " has neither the containers of shoal nor their logs; to read them, mount "
+                    "/var/run/docker.sock and use the Docker API");
+        }
+    }
+
     void on_pull_policy() const {
         const auto& policy = at(keys, "pull_policy");
         const auto& word = policy.text;
@@ -144,6 +159,7 @@ void add_remarks(Project& project) {
         remarks.on_templates();
         remarks.on_mounts();
         remarks.on_docker_socket();
+        remarks.on_docker_directory();
         remarks.on_pull_policy();
     }
     const auto has_routes = [](const Service& service) { return !service.job.routes.empty(); };

@@ -115,6 +115,20 @@ void tell_content(const job::File& file, Json& out) {
     out["content_base64"] = api::to_base64(content);
 }
 
+// `build`, in which an argument that is only named has the value of its variable.
+Json resolved_build(const Build& build, const Value& value) {
+    auto out = escaped(to_json(value));
+    if (!is_said(at(value, "args"))) return out;
+    auto& args = out["args"];
+    for (const auto& setting : build.args) {
+        const auto name = setting.substr(0, setting.find('='));
+        if (args.is_array()) std::replace(args.begin(), args.end(), Json(name), text(setting));
+        if (args.is_object() && args[name].is_null())
+            args[name] = text(setting.substr(name.size() + 1));
+    }
+    return out;
+}
+
 // A key in its one resolved form; what is null for keys that have gone into others.
 Json resolved_key(const Service& service, const Member& member) {
     const auto& key = member.key;
@@ -122,6 +136,7 @@ Json resolved_key(const Service& service, const Member& member) {
     if (key == "profiles" || key == "env_file" || key == "label_file") return nullptr;
     if (key == "command") return words(service.job.container.command);
     if (key == "entrypoint") return words(service.job.container.entrypoint);
+    if (key == "build" && service.build) return resolved_build(*service.build, member.value);
     if (key == "ports") return ports(service);
     if (key == "depends_on") return order(service, member.value);
     return escaped(to_json(member.value));

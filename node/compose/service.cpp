@@ -225,9 +225,15 @@ private:
         } else if (out_.build) {
             container_.image = image_of_build(around_.project, out_.name);
             if (out_.pull_policy != "build") out_.pull_policy = "never";
-        } else {
+        } else if (at(from_, "provider").members.empty()) {
             problems_.add(out_.mark, "service " + shown(out_.name) +
                                          " has no 'image'; expected an image name");
+        } else if (left_out_on_request({"services", out_.name, "provider"}, {}, around_.ignored)) {
+            problems_.add(out_.mark, "service " + shown(out_.name) +
+                                         " has nothing to run without its 'provider', because "
+                                         "shoal runs only containers; add an 'image'");
+        } else {
+            container_.image = "provider";  // The table of keys refuses the service.
         }
     }
 

@@ -143,7 +143,8 @@ TEST(EnvFile, ReadsWhatPeopleWrite) {
                                 {"L", "s3cret$"},
                                 {"M", "^a$"},
                                 {"N", "a=b"}}));
-    EXPECT_EQ(remarks, std::vector<Problem>{});
+    ASSERT_EQ(remarks.size(), 1U);
+    EXPECT_EQ(remarks[0].mark.line, 15) << "Docker Compose takes the comment of K for its value";
 }
 
 TEST(EnvFile, TellsOfAPasswordThatLostAPart) {

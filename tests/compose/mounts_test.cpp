@@ -157,7 +157,7 @@ TEST(Volumes, SayWhatIsWrongWithOne) {
                 HasSubstr("the source is missing before ':/data'"));
     EXPECT_THAT(complaints(with("    volumes: ['data:data']\n")),
                 HasSubstr("'data' is not a valid mount target"));
-    EXPECT_THAT(complaints(with("    volumes: ['data:/data:fast']\n")),
+    EXPECT_THAT(complaints(with("    volumes: ['data:/data:ro:z']\n")),
                 HasSubstr("SOURCE:TARGET[:OPTIONS] with ro, rw or nocopy"));
     EXPECT_THAT(complaints(with("    volumes: ['data:/data', '/data']\n")),
                 HasSubstr("'/data' is the target of two mounts"));

@@ -151,8 +151,8 @@ TEST(Process, SwapsAsFarAsItsMemoryAndMore) {
     EXPECT_EQ(process("    mem_limit: 64m\n    memswap_limit: 128m\n"),
               R"({"memswap_limit":134217728})");
     EXPECT_EQ(process("    mem_limit: 64m\n    memswap_limit: -1\n"), R"({"memswap_limit":-1})");
-    for (const auto* bad : {"    memswap_limit: 64m\n", "    memswap_limit: -1\n",
-                            "    mem_limit: 64m\n    memswap_limit: 32m\n"}) {
+    for (const auto* bad :
+         {"    memswap_limit: 64m\n", "    mem_limit: 64m\n    memswap_limit: 32m\n"}) {
         EXPECT_THAT(process_complaint(bad), HasSubstr("the total of memory and swap")) << bad;
     }
 }

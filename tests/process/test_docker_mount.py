@@ -62,6 +62,7 @@ class DockerMount(ProcessTest):
         self.assertIn("slashes.volumes: the Docker socket only reads here: the program sees containers", said)
         self.assertIn("so example/watchtower cannot update containers; use 'shoal up --pull'", said)
         self.assertEqual(said.count("only reads"), 2, said)
+        self.assertIn("quiet.volumes: ':ro' does not limit the socket in Docker", said)
         self.assertEqual(self.mounts(a, "shop/slashes"), [("docker-socket", "", SOCKET)])
         self.assertEqual(self.mounts(a, "shop/long"), [("docker-socket", "", "/s")])
         self.assertIn("up to date", self.shoal(a, "up", "-d", "-", stdin=file).out)

@@ -26,10 +26,16 @@ constexpr auto kDockerWriters = std::to_array<DockerWriter>({
     {"docker-volume-backup", "cannot stop containers for a backup; use 'x-shoal.backup'"},
     {"docker-gc docker-cleanup", "cannot remove containers or images; use 'shoal image prune'"},
     {"acme-companion letsencrypt-nginx-proxy-companion", "cannot reload the proxy; use 'x-shoal: {routes: labels}', which obtains certificates"},
-    {"nextcloud/all-in-one pterodactyl/wings sablier", "cannot start containers; list them as services in the file"},
+    {"nextcloud/all-in-one nextcloud-releases/all-in-one pterodactyl/wings sablier", "cannot start containers; list them as services in the file"},
 });
 
 // clang-format on
+
+// Parts of the names of programs that work with a socket that only reads.
+constexpr std::string_view kDockerReaders =
+    "traefik nginx-proxy caddy-docker-proxy dozzle cadvisor promtail grafana/alloy timberio/vector "
+    "filebeat metricbeat logspout telegraf netdata glances beszel prometheus uptime-kuma diun "
+    "gethomepage opentelemetry-collector datadog/agent";
 
 // "example.org/portainer/agent:2@sha256:..." -> "portainer/agent"
 std::string_view image_repository(std::string_view image) {
@@ -56,7 +62,10 @@ std::string docker_socket_remark(const job::Template& container) {
     if (writer != kDockerWriters.end()) {
         return out.append(", so ").append(repository).append(" ").append(writer->consequence);
     }
-    if (mount->read_only) return {};
+    if (mount->read_only) {
+        if (std::ranges::any_of(split(kDockerReaders, ' '), is_in_name)) return {};
+        out = "':ro' does not limit the socket in Docker, but here it is limited";
+    }
     return out + ": the program sees containers, and cannot start, stop or enter them";
 }
 

@@ -1,5 +1,7 @@
 #include "node/compose/fields/mount_sources.h"
 
+#include "node/base/ascii.h"
+
 #include <filesystem>
 
 namespace shoal::compose {
@@ -58,6 +60,21 @@ std::set<std::string> written_places(const Value& root, const FileReader& read) 
         }
     }
     return out;
+}
+
+void forget_existing_host_paths(const Value& root, const StatusReader& status,
+                                const std::vector<Path>& ignored, std::vector<Finding>& findings) {
+    if (!status) return;
+    std::erase_if(findings, [&](const Finding& finding) {
+        const auto& path = finding.path;
+        if (!lies_within(path, {"*", "*", "volumes", "*", "bind", "create_host_path"}) ||
+            left_out_on_request(path, finding.mark, ignored)) {
+            return false;
+        }
+        const auto& mounts = at(at(at(root, path[0]), path[1]), "volumes").items;
+        const auto index = parse_number<std::size_t>(trim(path[3], "[]"));
+        return index && *index < mounts.size() && status(at(mounts[*index], "source").text);
+    });
 }
 
 }  // namespace shoal::compose

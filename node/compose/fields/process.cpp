@@ -116,8 +116,9 @@ private:
         const auto& value = said(key);
         out = read_texts(value, key, problems_);
         for (std::size_t i = 0; i < out.size(); ++i) {
-            if (!fits(out[i])) problems_.unfit(item_of(value, i), key, allowed);
+            if (!out[i].empty() && !fits(out[i])) problems_.unfit(item_of(value, i), key, allowed);
         }
+        std::erase(out, "");  // as `${DNS:-}` may be
     }
 
     static const Value& item_of(const Value& value, std::size_t index) {
@@ -290,7 +291,7 @@ private:
         if (!is_said(value) || (value.is_scalar() && value.text == "0")) return;
         const bool unlimited = value.is_scalar() && value.text == kNoLimit;
         const auto bytes = unlimited ? std::nullopt : size("memswap_limit");
-        if (!unlimited && !bytes) return;
+        if (unlimited ? memory_ == 0 : !bytes) return;  // Without a memory limit, swap has none.
         if (memory_ == 0 || (bytes && (*bytes < memory_ || *bytes > INT64_MAX))) {
             problems_.unfit(value, "memswap_limit",
                             "-1 or the total of memory and swap, together with a memory limit");
@@ -351,11 +352,17 @@ private:
                                 "ADDRESS may be host-gateway");
     }
 
+    void add_hosts(const std::string& name, const std::string& addresses, Mark mark) {
+        for (const auto address : split(addresses, ',')) {
+            add_host(name, std::string{address}, mark);
+        }
+    }
+
     void read_extra_hosts() {
         const auto& value = said("extra_hosts");
         for (const auto& member : value.members) {
             for (const auto& one : read_texts(member.value, "extra_hosts", problems_)) {
-                add_host(member.key, one, member.value.mark);
+                add_hosts(member.key, one, member.value.mark);
             }
         }
         for (const auto& item : value.items) {
@@ -364,8 +371,8 @@ private:
             auto sign = text->find('=');
             if (sign == std::string::npos) sign = text->find(':');
             const bool split = sign != std::string::npos;
-            add_host(text->substr(0, sign), split ? text->substr(sign + 1) : std::string{},
-                     item.mark);
+            add_hosts(text->substr(0, sign), split ? text->substr(sign + 1) : std::string{},
+                      item.mark);
         }
         if (value.is_scalar() && is_said(value)) {
             problems_.unfit(value, "extra_hosts", "a map NAME: ADDRESS or a list of NAME=ADDRESS");

@@ -387,7 +387,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.networks.*.ipv6_address", Treatment::Warned, kByName},
     {"services.*.networks.*.link_local_ips.**", Treatment::Refused, kAddresses},
     {"services.*.networks.*.mac_address", Treatment::Refused, kAddresses},
-    {"services.*.networks.*.interface_name", Treatment::Refused, "the interface is always eth0"},
+    {"services.*.networks.*.interface_name", Treatment::Refused, "the interface is always eth0", "eth0"},
     {"services.*.networks.*.driver_opts.**", Treatment::Refused, kOneNetwork},
     {"services.*.networks.*.priority", Treatment::Harmless, kOneNetwork},
     {"services.*.networks.*.gw_priority", Treatment::Harmless, kOneNetwork},

@@ -46,9 +46,18 @@ std::string target_of_item(const Value& item) {
 }
 
 // A config or secret is where its `target` says, else at a place made of its name.
-std::string target_of_file(const Value& item) {
+std::string target_of_file(const Value& item, const std::string& folder) {
     const auto& said = at(item, "target");
-    return item.is_scalar() ? item.text : is_said(said) ? said.text : at(item, "source").text;
+    const auto& name = (item.is_scalar() ? item : is_said(said) ? said : at(item, "source")).text;
+    return name.starts_with('/') ? name : folder + name;
+}
+
+std::string target_of_config(const Value& item) {
+    return target_of_file(item, "/");
+}
+
+std::string target_of_secret(const Value& item) {
+    return target_of_file(item, "/run/secrets/");
 }
 
 std::string of_port(std::string ip, const std::string& published, const std::string& inside,
@@ -111,8 +120,8 @@ constexpr auto kMergeRules = std::to_array<MergeRule>({
     {"services.*.ports", Merging::Items, port_of_item},
     {"services.*.volumes", Merging::Items, target_of_item},
     {"services.*.devices", Merging::Items, target_of_item},
-    {"services.*.configs", Merging::Items, target_of_file},
-    {"services.*.secrets", Merging::Items, target_of_file},
+    {"services.*.configs", Merging::Items, target_of_config},
+    {"services.*.secrets", Merging::Items, target_of_secret},
     {"services.*.env_file", Merging::Items, path_of_item},
     {"services.*.label_file", Merging::Items, whole_item},
     {"services.*.tmpfs", Merging::Items, text_before<':'>},

@@ -36,6 +36,21 @@ void append_documents(std::vector<std::optional<Value>>& roots, std::vector<Valu
     std::move(documents.begin(), documents.end(), std::back_inserter(roots));
 }
 
+// A build without a `context` uses the directory of its own project, and not the including one.
+void set_build_contexts(Value& root, const std::string& folder) {
+    if (folder.empty() || folder == ".") return;
+    for (auto& group : root.members) {
+        if (group.key != "services" && group.key != "jobs") continue;
+        for (auto& service : group.value.members) {
+            for (auto& [key, mark, build] : service.value.members) {
+                if (key != "build" || build.kind != Value::Kind::Map) continue;
+                if (build.find("context") != nullptr) continue;
+                build.members.push_back({"context", mark, {Value::Kind::Text, mark, folder}});
+            }
+        }
+    }
+}
+
 class ModelReader {
 public:
     ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks,
@@ -168,6 +183,7 @@ private:
         way_.push_back(path);
         auto out = sum(std::move(roots), wanted.folder, variables);
         way_.pop_back();
+        if (out) set_build_contexts(out->root, wanted.folder);
         if (out && *variables != *outer) {
             for (const auto* group : {"services", "jobs"}) {
                 for (const auto& service : at(out->root, group).members) {

@@ -91,6 +91,11 @@ private:
                 break;
             }
         }
+        if (text.starts_with('#') && trim(rest).empty()) {
+            remarks_.push_back({{line_, 1},
+                                "the value is empty, but Docker Compose takes the comment for the "
+                                "value; put the value that you mean in quotes"});
+        }
         return resolved(trim(rest), line_);
     }
 
