@@ -102,7 +102,7 @@ TEST(DockerParity, OnlyKnownReadersMountTheSocketWithoutARemark) {
     };
     EXPECT_EQ(remarks("traefik"), "");
     EXPECT_THAT(remarks("example/unknown"), HasSubstr("':ro' does not limit the socket"));
-    EXPECT_THAT(remarks("ghcr.io/nextcloud-releases/all-in-one"),
+    EXPECT_THAT(remarks("registry.test/nextcloud-releases/all-in-one"),
                 HasSubstr("cannot start containers"));
 }
 
