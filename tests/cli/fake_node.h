@@ -78,6 +78,11 @@ public:
         canned_[question].push_back({status, body});
     }
 
+    void forgets_answers() {
+        const std::lock_guard lock{mutex_};
+        canned_.clear();
+    }
+
     void refuses(const std::string& question, int status, const std::string& code,
                  const std::string& message, const std::string& hint = {}) {
         nlohmann::ordered_json error = {{"code", code}, {"message", message}};

@@ -25,24 +25,27 @@ protected:
 
     // Returns the plan and the warnings.
     std::string plan(const std::string& file, const std::string& volumes = {}) {
-        node_takes_everything();
+        node_.forgets_answers();
+        node_has(running(stored_));
+        node_.answers("PUT /v1/jobs/prod%2Fdb", answer_for("prod/db"));
         node_.answers("GET /v1/nodes", R"([{"name": "a"}])");
         node_.answers("GET /v1/volumes", "[" + volumes + "]");
         const auto ran = run({"up", "-y", "--detach", "-"}, file);
         EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
         return ran.out + ran.err;
     }
+
+    std::vector<nlohmann::ordered_json> stored_;
 };
 
 TEST_F(EarlierReading, ARunningProjectKeepsItsVolume) {
-    node_has(running(jobs_of(with_volume("dev"))));
+    stored_ = jobs_of(with_volume("dev"));
     EXPECT_THAT(plan(with_volume(kVariable), volume("prod_data")),
                 AllOf(HasSubstr(kKeeps), HasSubstr("volume restore dev_data.0 --as prod_data"),
                       HasSubstr("up to date")));
 }
 
 TEST_F(EarlierReading, AfterDownTheUsersOfTheVolumeDecide) {
-    node_has({});
     const auto file = with_volume(kVariable);
     const std::string ours = R"(, "projects": ["prod"])";
     const auto starts_empty = AllOf(Not(HasSubstr(kKeeps)), HasSubstr("an empty prod_data"));
@@ -56,7 +59,6 @@ TEST_F(EarlierReading, AfterDownTheUsersOfTheVolumeDecide) {
 }
 
 TEST_F(EarlierReading, AHostDirectoryIsKeptOnlyByItsProject) {
-    node_has({});
     const auto file = std::string{"name: prod\nservices: {db: {image: a, volumes: ['/srv/"} +
                       kVariable + ":/d']}}\n";
     const std::string path = R"(, "path": "/srv/dev")";
@@ -71,11 +73,11 @@ TEST_F(EarlierReading, AnUnchangedFileReplacesNoContainer) {
     };
     const auto labelled = file(std::string{"labels: {a: '"} + kVariable + "'}");
     const auto is_kept = AllOf(HasSubstr("up to date"), HasSubstr("runs without its name"));
-    node_has(running(jobs_of(file("labels: {a: dev}"))));
+    stored_ = jobs_of(file("labels: {a: dev}"));
     EXPECT_THAT(plan(labelled), is_kept);
-    node_has(running(jobs_of(file("init: false"))));
+    stored_ = jobs_of(file("init: false"));
     EXPECT_THAT(plan(file("environment: [COMPOSE_PROJECT_NAME]")), is_kept);
-    node_has(running(jobs_of(labelled)));
+    stored_ = jobs_of(labelled);
     EXPECT_THAT(plan(labelled), AllOf(HasSubstr("up to date"), Not(HasSubstr("warning"))));
 }
 
