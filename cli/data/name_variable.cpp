@@ -98,12 +98,7 @@ struct StoredData {
     [[nodiscard]] Trace trace_of(const job::Mount& mount, const job::Mount& alternative) const {
         const bool is_folder = mount.kind == job::MountKind::Bind;
         const auto name = is_folder ? folder_volume(owner, mount.source) : mount.source;
-        const auto is_it = [&](const api::JobMount& one) {
-            return one.source == name || one.source == mount.source;
-        };
-        for (const auto& job : jobs) {
-            if (std::ranges::any_of(job.mounts, is_it)) return Trace::MountedData;
-        }
+        if (is_mounted(name) || is_mounted(mount.source)) return Trace::MountedData;
         auto out = Trace::None;
         for (const auto& volume : volumes) {
             if (volume.volume != name) continue;
@@ -117,6 +112,12 @@ struct StoredData {
         const bool is_parent =
             alternative.source.starts_with(compose::plain_path(mount.source) + "/");
         return is_folder && !is_parent && is_unclaimed_folder(mount) ? Trace::UnclaimedData : out;
+    }
+
+    [[nodiscard]] bool is_mounted(const std::string& source) const {
+        return std::ranges::any_of(jobs, [&](const Job& job) {
+            return std::ranges::count(job.mounts, source, &api::JobMount::source) > 0;
+        });
     }
 
     // A directory under `--allow-bind` never becomes a volume.

@@ -36,17 +36,21 @@ void append_documents(std::vector<std::optional<Value>>& roots, std::vector<Valu
     std::move(documents.begin(), documents.end(), std::back_inserter(roots));
 }
 
+void set_build_context(Value& service, const std::string& folder) {
+    for (auto& [key, mark, build] : service.members) {
+        if (key != "build" || build.kind != Value::Kind::Map) continue;
+        if (build.find("context") != nullptr) continue;
+        build.members.push_back({"context", mark, {Value::Kind::Text, mark, folder}});
+    }
+}
+
 // A build without a `context` uses the directory of its own project, and not the including one.
 void set_build_contexts(Value& root, const std::string& folder) {
     if (folder.empty() || folder == ".") return;
     for (auto& group : root.members) {
         if (group.key != "services" && group.key != "jobs") continue;
         for (auto& service : group.value.members) {
-            for (auto& [key, mark, build] : service.value.members) {
-                if (key != "build" || build.kind != Value::Kind::Map) continue;
-                if (build.find("context") != nullptr) continue;
-                build.members.push_back({"context", mark, {Value::Kind::Text, mark, folder}});
-            }
+            set_build_context(service.value, folder);
         }
     }
 }
