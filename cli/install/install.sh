@@ -113,13 +113,13 @@ apt_get() {
     for attempt in $(seq 150); do
         status=0
         apt-get "$@" </dev/null 2>"$unpacked/apt-errors" || status=$?
-        [ $status != 0 ] || break
+        [ "$status" != 0 ] || break
         grep -qE 'Could not get lock .*/(lists|archives)/lock' "$unpacked/apt-errors" || break
         [ "$attempt" != 1 ] || echo 'waiting for another apt process'
         sleep 2
     done
     cat "$unpacked/apt-errors" >&2
-    return $status
+    return "$status"
 }
 
 # It removes no package, such as Docker's, keeps agent.yaml, and does not let needrestart restart other services.
