@@ -61,6 +61,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_volume_takeovers(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_volume_identity(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_volume_dependents(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_connected_volumes(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_alerts(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_batches(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_callers(const ScenarioOptions& options);

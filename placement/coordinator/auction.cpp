@@ -44,9 +44,10 @@ void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std
     }
 }
 
-bool Auction::is_late_node_better(const NodeId& bidder) const {
+bool Auction::is_late_node_better(const Need& need, const NodeId& bidder) const {
     const auto company = [&](const NodeId& node) {
-        return std::pair{spread.keeps(node), spread.group().crowding(node, spec.name)};
+        return std::tuple{gathering.rating(need.index, node).fit, spread.keeps(node),
+                          spread.group().crowding(node, spec.name)};
     };
     return std::ranges::any_of(late,
                                [&](const NodeId& node) { return company(node) < company(bidder); });
@@ -70,10 +71,11 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
     const auto home = home_node(view, spec, need);
     // The criteria, from the most important one on. The lowest offer wins.
     const auto offer_of = [&](const NodeId& node, std::uint32_t price) {
-        return std::make_tuple(doubtful.contains(node), spread.crowd(node), spread.keeps(node),
-                               node != home, spread.group().crowding(node, spec.name), price,
-                               ~rendezvous_score(spec.name + std::to_string(need.index), node),
-                               node);
+        const auto rating = only ? Gathering::Rating{} : gathering.rating(need.index, node);
+        return std::make_tuple(
+            doubtful.contains(node), rating.fit, spread.crowd(node), spread.keeps(node),
+            node != home, spread.group().crowding(node, spec.name), rating.is_apart, price,
+            ~rendezvous_score(spec.name + std::to_string(need.index), node), node);
     };
     std::optional<decltype(offer_of({}, 0))> best;
     for (const auto& [node, bid] : bids) {
@@ -84,12 +86,13 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
     }
     if (!best) return std::nullopt;
     const NodeId winner = std::get<NodeId>(*best);
-    if (!only && !need.replaces && is_late_node_better(winner)) return std::nullopt;
+    if (!only && !need.replaces && is_late_node_better(need, winner)) return std::nullopt;
     return winner;
 }
 
 void Auction::give(const NodeId& node, const Need& need, Epoch epoch) {
     spread.took(node);
+    gathering.add_award(node, spec);
     picks[node].push_back(
         {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
 }
@@ -103,6 +106,7 @@ bool Auction::may_take(const NodeId& node, const Need& need,
                        const std::optional<NodeId>& only) const {
     if (!view.is_present(node)) return false;  // Lost since it bid.
     if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
+    if (!only && !gathering.rating(need.index, node).exclusion.empty()) return false;
     if (won_by(node) >= kSlotsPerAward) return false;
     // A replica that takes the place of another does not raise their number.
     return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;

@@ -1,6 +1,7 @@
 // Chooses among the bids of one round, and remembers the slots that each bidder has won so far.
 #pragma once
 
+#include "placement/coordinator/gathering.h"
 #include "placement/model/messages.h"
 #include "placement/rules/rollout.h"
 #include "placement/rules/spread.h"
@@ -23,14 +24,16 @@ struct Auction {
     std::map<NodeId, Bid> bids;
     std::optional<Instead> instead;  // the replica whose place the bids may count on
     Spread spread;
+    Gathering& gathering;
     std::set<NodeId> doubtful{};
     std::map<NodeId, std::vector<AwardedSlot>> picks{};
     std::set<NodeId> late{};  // These nodes may well bid in a moment.
 
     // A volume keeps a replica on its first node for good. So a new one is not placed beside
-    // another member while a node without one is only slow, for about ten seconds.
+    // another member, or without room for its connected jobs, while a better node is only slow, for
+    // about ten seconds.
     void wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds);
-    [[nodiscard]] bool is_late_node_better(const NodeId& bidder) const;
+    [[nodiscard]] bool is_late_node_better(const Need& need, const NodeId& bidder) const;
     void raise_prices(const std::map<NodeId, std::uint32_t>& amounts);
     [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,
                                                     const std::optional<NodeId>& only) const;

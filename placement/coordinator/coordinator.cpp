@@ -211,6 +211,7 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     if (has_other_template) job.held_for_runs = kNever;
     if (std::exchange(job.gen, gen) != gen || has_other_template) {
         job.failures = 0;
+        job.gathers_until = kNever;
         wake_from_rest(name, job);
     }
     line_up(now);

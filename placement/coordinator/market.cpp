@@ -23,6 +23,8 @@ namespace {
 // The most that is kept of a node's reasons, for each job and node; they are shown to people.
 constexpr std::size_t kReasonsKept = 16;
 constexpr std::size_t kDetailKept = 700;
+// How often a job looks whether the rest of its project has arrived.
+constexpr Duration kGatheringPoll = std::chrono::milliseconds{100};
 
 // In a large cluster, a member of an image group asks more nodes, to find one without a member.
 std::size_t group_size_to_ask(const View& view, const std::string& job) {
@@ -35,6 +37,19 @@ bool has_time_to_fetch(const View& view, const job::Spec& spec, const Need& need
     const bool is_service = spec.restart == RestartPolicy::Always || says_it_serves(spec) ||
                             !image_group_of(view, spec.name).empty();
     return is_service && !(need.replaces && need.replaces->kind == ReplaceKind::PresumedLost);
+}
+
+// The nodes that are asked in any case.
+std::set<NodeId> wanted_nodes(const View& view, const job::Spec& spec,
+                              const std::vector<Need>& missing, Gathering& gathering) {
+    std::set<NodeId> out;
+    for (const Need& need : missing) {
+        if (const auto node = need.only ? need.only : home_node(view, spec, need))
+            out.insert(*node);
+        if (need.only || volumes_of(spec.container.mounts, need.index).empty()) continue;
+        if (const auto node = gathering.favourite(need.index)) out.insert(*node);
+    }
+    return out;
 }
 
 bool replaces_running_replicas(const std::vector<Need>& missing) {
@@ -132,11 +147,8 @@ void Coordinator::order_candidates(const Job& job, const std::set<NodeId>& wante
 // at random. Doubtful ones (doubts_about) are asked when the others were not enough.
 std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, Job& job,
                                             const std::vector<Need>& missing) {
-    std::set<NodeId> wanted;
-    for (const Need& need : missing) {
-        if (const auto node = need.only ? need.only : home_node(view_, spec, need))
-            wanted.insert(*node);
-    }
+    auto gathering = gathering_of(now, spec, job);
+    const auto wanted = wanted_nodes(view_, spec, missing, gathering);
     const bool others_too =
         std::any_of(missing.begin(), missing.end(), [](const Need& need) { return !need.only; });
     std::vector<NodeId> fit;
@@ -149,6 +161,8 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
                 reasons.push_back({Filter::PerNodeMax, 1, 1, "already has its replica"});
         } else if (!others_too && !wanted.contains(node)) {
             reasons.push_back({Filter::Volume, 0, 0, only_there(now, spec, missing.front())});
+        } else if (auto why = gathering.exclusion(node, missing); !why.empty()) {
+            reasons.push_back({Filter::Volume, 0, 0, std::move(why)});
         }
         const bool is_fit = reasons.empty();
         if (is_fit) reasons = doubts_about(now, node);
@@ -193,6 +207,10 @@ void Coordinator::forget_failures(const std::string& job, std::uint64_t but) {
 void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
                           const std::vector<Need>& missing, Effects& out) {
     forget_failures(spec.name, spec.template_gen);
+    if (mounts_shared_volume(spec) && gathering_of(now, spec, job).waits(missing)) {
+        job.look_at = std::min(job.look_at, now + kGatheringPoll);
+        return;
+    }
     const auto fit = candidates(now, spec, job, missing);
     Round round{.request = ++last_request_, .deadline = now + config_.bid_deadline};
     // An update in place is asked for alone.
@@ -312,7 +330,13 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         job.look_at = again;  // Meanwhile a job that it comes after has changed.
         return;
     }
-    Auction auction{view_, spec, round.bids, round.instead, spread_of(now, spec, job, missing)};
+    auto gathering = gathering_of(now, spec, job);
+    if (gathering.waits(missing)) {
+        job.look_at = now;
+        return;
+    }
+    Auction auction{view_,    spec, round.bids, round.instead, spread_of(now, spec, job, missing),
+                    gathering};
     auction.raise_prices(round.won_since);
     for (const auto& [node, bid] : round.bids) {
         if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
@@ -342,6 +366,8 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         if (changes) job.holder_was_late = is_holder_late(job.verdicts, unplaced.front());
         explain_missing(spec, job, unplaced.size(), changes, out);
         job.look_at = std::min(again, now + retry_after(job.failures++));
+        // A change of a connected job can admit another node, and brings no news of room.
+        if (!unplaced.front().only && gathering.has_other_members(unplaced.front().index)) return;
         return rest(now, spec.name, job, std::move(unplaced));
     }
     (changes ? job.not_changed : job.not_placed).clear();

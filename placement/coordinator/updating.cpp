@@ -2,6 +2,7 @@
 // same volume or port.
 #include "node/base/mutant.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/coordinator/gathering.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/older_nodes.h"
@@ -59,6 +60,15 @@ bool stays_shared(const View& view, const Held& old, const job::Spec& spec) {
     return false;
 }
 
+// Whether a replica that gets its first volumes may create them on its present node. In the first
+// rounds, that must be among the best nodes for the jobs that they connect.
+bool may_gather_on(Gathering gathering, const Due& due, bool is_patient) {
+    if (!gathering.has_other_members(due.index)) return true;
+    const auto own = gathering.rating(due.index, due.old.node);
+    const auto best = is_patient ? gathering.favourite(due.index) : std::nullopt;
+    return own.exclusion.empty() && (!best || own.fit <= gathering.rating(due.index, *best).fit);
+}
+
 }  // namespace
 
 // Whether the job's present template was started for this slot and failed.
@@ -104,7 +114,9 @@ Need Coordinator::update_of(const Survey& survey, const Due& due) const {
                           !has_failed(spec, index) && !awaits_late_room(view_, spec.name));
     // If the node may no longer run the job, the new replica starts elsewhere.
     const bool may_stay =
-        due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec);
+        due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec) &&
+        (pinned || !mounts_shared_volume(spec) ||
+         may_gather_on(gathering_of(now, spec, survey.job), due, job.failures < patience));
     // With `order: stop-first` the old replica's node is tried first, and later every other round.
     const bool stop_first = survey.rules.pace.stop_first;
     const bool prefers_place =

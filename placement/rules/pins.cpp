@@ -41,6 +41,12 @@ bool is_implied(const View& view, const job::Spec& spec, const NodeId& holder, c
     });
 }
 
+std::optional<NodeId> expected_node(const auto& expected, Instant now, const VolumeId& id) {
+    const auto found = expected.find(id);
+    if (found == expected.end() || found->second.until <= now) return std::nullopt;
+    return found->second.node;
+}
+
 }  // namespace
 
 Instant lost_at(const View& view, const Delays& delays, const NodeId& node, const job::Spec& spec) {
@@ -60,9 +66,13 @@ Instant lost_at(const View& view, const Delays& delays, const NodeId& node, cons
 
 std::optional<NodeId> Pins::holder_of(Instant now, const VolumeId& id) const {
     if (auto holder = view_.holder(id)) return holder;
-    const auto expected = expected_.find(id);
-    if (expected == expected_.end() || expected->second.until <= now) return std::nullopt;
-    return expected->second.node;
+    return expected_node(expected_, now, id);
+}
+
+std::optional<NodeId> Pins::node_of(Instant now, const job::Spec& spec, const VolumeId& id) const {
+    const auto holder = view_.holder(id);
+    if (holder && given_up_at(*holder, spec, id) > now) return holder;
+    return expected_node(expected_, now, id);
 }
 
 // When a slot stops waiting for a volume on that node; kNever if it waits until something changes.
