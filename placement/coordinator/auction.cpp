@@ -2,11 +2,14 @@
 
 #include "node/base/rendezvous.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/slots.h"
 
 #include <tuple>
 
 namespace shoal::placement {
 namespace {
+
+constexpr std::uint32_t kLateRoundsMax = 8;  // about ten seconds
 
 bool is_transient(const Reason& reason) {
     return reason.filter == Filter::NoAnswer || reason.filter == Filter::Suspect ||
@@ -15,10 +18,17 @@ bool is_transient(const Reason& reason) {
 
 }  // namespace
 
-bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need) {
-    const auto found = need.replaces ? verdicts.find(need.replaces->node) : verdicts.end();
-    return found != verdicts.end() && !found->second.bids &&
-           std::ranges::all_of(found->second.reasons, is_transient);
+bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need,
+                    std::uint32_t rounds) {
+    const auto may_pass = [](const Reason& reason) {
+        return is_transient(reason) || reason.filter == Filter::Disk ||
+               (reason.filter == Filter::NoRuntime && reason.detail != kNoRuntime);
+    };
+    return need.replaces && std::ranges::any_of(verdicts, [&](const auto& item) {
+               const auto& [node, verdict] = item;
+               return (node == need.replaces->node || rounds < kLateRoundsMax) && !verdict.bids &&
+                      std::ranges::all_of(verdict.reasons, may_pass);
+           });
 }
 
 std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
@@ -33,8 +43,7 @@ std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const N
 }
 
 void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {
-    constexpr std::uint32_t kRoundsMax = 8;
-    if (rounds >= kRoundsMax || !view.balances() ||
+    if (rounds >= kLateRoundsMax || !view.balances() ||
         job::volumes_of(spec.container.mounts, 0).empty())
         return;
     for (const auto& [node, verdict] : verdicts) {

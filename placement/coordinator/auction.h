@@ -15,8 +15,10 @@ inline constexpr std::uint32_t kSlotsPerAward = 64;
 [[nodiscard]] std::optional<NodeId> home_node(const View& view, const job::Spec& spec,
                                               const Need& need);
 
-// Whether the node of the replica to replace was not ready to bid. It may then well have room.
-[[nodiscard]] bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need);
+// Whether a node that may well have room was not ready to bid. The node of the replica to replace
+// always counts, and other nodes count in the first `rounds`.
+[[nodiscard]] bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need,
+                                  std::uint32_t rounds);
 
 struct Auction {
     const View& view;

@@ -363,7 +363,8 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     const bool changes = replaces_running_replicas(missing);
     if (!unplaced.empty()) {
         job.change_next = !changes;
-        if (changes) job.holder_was_late = is_holder_late(job.verdicts, unplaced.front());
+        if (changes)
+            job.holder_was_late = is_holder_late(job.verdicts, unplaced.front(), job.failures);
         explain_missing(spec, job, unplaced.size(), changes, out);
         job.look_at = std::min(again, now + retry_after(job.failures++));
         // A change of a connected job can admit another node, and brings no news of room.
@@ -442,6 +443,7 @@ void Coordinator::hear(Instant now, NodeId from, const Awarded& answer) {
         // A hostile answer must not leave us without epochs.
         if (slot.highest_epoch < kEpochMax) issued = std::max(issued, slot.highest_epoch);
         taken = taken || slot.why == Refusal::Taken || slot.why == Refusal::Volume;
+        if (slot.why == Refusal::Disk) job.holder_was_late = true;
         pins_.expect_no_more(from, open->second.award.spec, slot.index);
     }
     job.awards.erase(open);

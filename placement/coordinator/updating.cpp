@@ -1,5 +1,5 @@
-// How the coordinator replaces a replica: beside the old one, or in its place, where both need the
-// same volume or port.
+// How the coordinator replaces a replica: beside the old one, or in its place, where it writes
+// to a volume or needs the same port.
 #include "node/base/mutant.h"
 #include "placement/coordinator/coordinator.h"
 #include "placement/coordinator/gathering.h"
@@ -10,6 +10,7 @@
 #include "placement/rules/publishing.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 #include <utility>
@@ -121,7 +122,9 @@ Need Coordinator::update_of(const Survey& survey, const Due& due) const {
     const bool stop_first = survey.rules.pace.stop_first;
     const bool prefers_place =
         stop_first ? job.failures < patience || job.failures % 2 == 0 : no_room;
-    const bool in_place = pinned ? pinned == old.node : prefers_place && may_stay;
+    const bool in_place =
+        pinned ? pinned == old.node && (writes_to_volume(spec) || stop_first || no_room)
+               : prefers_place && may_stay;
     // An older node does not stop its replica for a successor that waits elsewhere.
     need.stop_elsewhere = stop_first && !in_place && !is_too_old(view_, old.node, spec.name);
     if (in_place) {

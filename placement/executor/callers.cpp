@@ -9,6 +9,7 @@
 #include "placement/rules/member_marks.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 #include <chrono>
@@ -217,7 +218,7 @@ std::uint32_t Executor::Callers::linger_ms(StopReason reason) const {
     if (!allows_linger(reason) || must_stop_now(reason)) return 0;
     const job::Spec& spec = *job_with_callers(view_, id_.slot.job);
     const bool is_exclusive = reason == StopReason::Replaced || pace_of(view_, spec).stop_first ||
-                              !job::volumes_of(promise_.spec.container.mounts, 0).empty();
+                              writes_to_volume(promise_.spec);
     // A duplicate must not go on writing, and a successor waits only if the job asks for that.
     if (is_exclusive && reason == StopReason::LostToWinner) return 0;
     return job::set_or(spec.linger_ms, is_exclusive ? 0 : state_.registered.linger_ms);

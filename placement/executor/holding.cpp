@@ -10,6 +10,7 @@
 #include "placement/rules/implied.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
+#include "placement/rules/upkeep.h"
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
@@ -192,7 +193,7 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
             record.version = version_at(wall_);
             record.owner = view_.self;
         }
-        mark_opened(view_, promise->spec, record);
+        if (writes_to(*promise, volume)) mark_opened(view_, promise->spec, record);
         if (record != *known) rows.push_back(volumes_.put(volume, record));
     }
     if (rows.empty()) return;
@@ -261,7 +262,7 @@ void Executor::move_displaced_ports(Effects& out) {
 // ---- one after the other
 
 // The epoch of the replica of the same slot on this node that has to end before the new one starts:
-// the award says so, or both use a volume. 0: none.
+// the award says so, or both use a volume, unless an update only reads it. 0: none.
 Epoch Executor::predecessor(const Award& award, const AwardedSlot& wanted) const {
     const SlotId slot{award.spec.name, wanted.index};
     if (wanted.stop_first && wanted.replaces && wanted.replaces->node == view_.self &&
@@ -270,11 +271,14 @@ Epoch Executor::predecessor(const Award& award, const AwardedSlot& wanted) const
     }
     if (volumes_of(award.spec.container.mounts, wanted.index).empty()) return 0;
     Epoch last = 0;
+    bool overlaps = wanted.replaces && wanted.replaces->kind == ReplaceKind::Moved &&
+                    !writes_to_volume(award.spec);
     for (auto at = ledger_.all().lower_bound({slot, 0});
          at != ledger_.all().end() && at->first.slot == slot; ++at) {
         last = at->first.epoch;
+        overlaps = overlaps && !writes_to_volume(at->second.spec);
     }
-    return last;
+    return overlaps ? 0 : last;
 }
 
 // True if the replica has to wait for its own claim, or for its predecessor to end. That one is

@@ -31,6 +31,12 @@ bool is_after_last_good(const View& view, const std::string& job, std::uint64_t 
     return good && template_gen > good->template_gen;
 }
 
+bool writes_to_volume(const job::Spec& spec) {
+    return std::ranges::any_of(spec.container.mounts, [](const Mount& mount) {
+        return mount.kind == MountKind::Volume && !mount.read_only;
+    });
+}
+
 bool has_been_healthy(const View& view, const job::Spec& spec) {
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {

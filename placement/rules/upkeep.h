@@ -13,6 +13,9 @@ namespace shoal::placement {
 [[nodiscard]] bool is_after_last_good(const View& view, const std::string& job,
                                       std::uint64_t template_gen);
 
+// If neither of two replicas of a slot does, they may run beside each other with its volumes.
+[[nodiscard]] bool writes_to_volume(const job::Spec& spec);
+
 // Whether a replica of this template is healthy, or was before its readiness or its node failed.
 [[nodiscard]] bool has_been_healthy(const View& view, const job::Spec& spec);
 

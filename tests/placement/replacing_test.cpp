@@ -1,5 +1,6 @@
 // Updates: the new one first where both can run, else the old one ends before the new one starts.
 #include "tests/placement/with_volumes.h"
+#include "tests/placement/world.h"
 
 #include <gtest/gtest.h>
 
@@ -49,6 +50,11 @@ TEST_F(InPlace, TwoOnOneVolumeAreNeverBesideOneAnotherWhateverTheAwardSays) {
     const auto taken = awards_update(new_spec, 2, false);
     EXPECT_TRUE(stops(taken, old_id, StopReason::Replaced));
     EXPECT_FALSE(starts(taken, new_id));
+}
+
+TEST_F(InPlace, AReaderWaitsForAPredecessorThatWrites) {
+    new_spec.container.mounts[0].read_only = true;
+    EXPECT_FALSE(starts(awards_update(new_spec, 2, false), new_id));
 }
 
 TEST_F(InPlace, BothTogetherHoldWhatTheLargerOneNeeds) {
@@ -237,6 +243,50 @@ TEST_F(Updates, StartFirstAfterTheNodeOfTheOldReplicaWasNotReady) {
         EXPECT_EQ(sent<BidRequest>(asked).back().instead, std::nullopt);
     }
     EXPECT_EQ(replaced_after_refusals(asked), (Instead{0, 1})) << "now the nodes are full";
+}
+
+TEST_F(Updates, StartFirstAfterADiskOrTheRuntimeHasFailedBriefly) {
+    place(plain(1), 20'000);
+    auto asked = lone.learns(plain(2), 2);
+    for (const auto filter : {Filter::Disk, Filter::Disk, Filter::Disk, Filter::NoRuntime}) {
+        asked = round_after_refusals(asked, filter);
+        EXPECT_EQ(sent<BidRequest>(asked).at(0).instead, std::nullopt);
+    }
+}
+
+TEST_F(Updates, WaitSomeRoundsForAnotherNodeThatHasJustStarted) {
+    place(plain(1), 20'000);
+    auto asked = lone.learns(plain(2), 2);
+    for (int round = 0; round < 9; ++round) {
+        EXPECT_EQ(sent<BidRequest>(asked).at(0).instead, std::nullopt) << round;
+        (void)lone.declines(kAnn, asked, {Filter::NotSettled, 0, 0, "has just started"});
+        asked = round_after_refusals(asked, Filter::Cpu);
+    }
+    EXPECT_EQ(sent<BidRequest>(asked).at(0).instead, (Instead{0, 1}));
+}
+
+TEST(ReadOnlyVolumes, LetTheNewReplicaStartFirst) {
+    const auto reader = [](std::uint64_t gen) {
+        auto spec = with_volume(job(1, gen));
+        spec.container.mounts[0].read_only = true;
+        return spec;
+    };
+    World world{3};
+    world.submits(reader(1));
+    const auto before = world.running("web");
+    const auto node = static_cast<std::size_t>(std::ranges::find(before, 1U) - before.begin());
+    Effects& effects = world.told(node);
+    effects.clear();
+    world.submits(reader(2));
+    world.runs(seconds{30});
+    const auto first = std::ranges::find_if(effects, [](const Effect& effect) {
+        return std::holds_alternative<StartContainer>(effect) ||
+               std::holds_alternative<StopContainer>(effect);
+    });
+    ASSERT_NE(first, effects.end());
+    EXPECT_TRUE(std::holds_alternative<StartContainer>(*first));
+    EXPECT_EQ(world.running("web"), before);
+    EXPECT_EQ(world.containers(node).begin()->epoch, 2U);
 }
 
 // The new one may never run; what ends for it would be missed.
