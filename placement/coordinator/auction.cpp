@@ -2,6 +2,7 @@
 
 #include "node/base/rendezvous.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/platforms.h"
 #include "placement/rules/slots.h"
 
 #include <tuple>
@@ -40,6 +41,18 @@ std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const N
     const auto facts = view.facts.find(need.replaces->node);
     if (facts == view.facts.end() || !facts->second.disk_warning.empty()) return std::nullopt;
     return facts->first;
+}
+
+std::string only_there(const View& view, const Pins& pins, Instant now, const job::Spec& spec,
+                       const Need& need) {
+    if (need.stop_first && need.only) {
+        const auto facts = view.facts.find(*need.only);
+        const bool can_run = facts == view.facts.end() || has_variant(spec, facts->second);
+        return "its replica on " + view.name_of(*need.only) + " is replaced in place" +
+               (can_run ? "" : " until 'shoal volume mv' moves its volume");
+    }
+    const auto why = pins.of(now, spec, need.index).why;
+    return why.empty() && need.only ? "the replica moves to " + view.name_of(*need.only) : why;
 }
 
 void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {

@@ -20,6 +20,10 @@ inline constexpr std::uint32_t kSlotsPerAward = 64;
 [[nodiscard]] bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need,
                                   std::uint32_t rounds);
 
+// Why other nodes are not asked for a replica that only one node can take.
+[[nodiscard]] std::string only_there(const View& view, const Pins& pins, Instant now,
+                                     const job::Spec& spec, const Need& need);
+
 struct Auction {
     const View& view;
     const job::Spec& spec;

@@ -222,8 +222,6 @@ private:
                                    const std::vector<Need>& missing) const;
     [[nodiscard]] Gathering gathering_of(Instant now, const job::Spec& spec, Job& job) const;
     [[nodiscard]] Need update_of(const Survey& survey, const Due& due) const;
-    [[nodiscard]] std::string only_there(Instant now, const job::Spec& spec,
-                                         const Need& need) const;
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
     void tell_waiting(const std::string& name, const job::Spec& spec, Job& job, Effects& out);
     void hold_back_for_partners(Survey& survey) const;

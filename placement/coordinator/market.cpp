@@ -160,7 +160,8 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
             if (reasons.empty())
                 reasons.push_back({Filter::PerNodeMax, 1, 1, "already has its replica"});
         } else if (!others_too && !wanted.contains(node)) {
-            reasons.push_back({Filter::Volume, 0, 0, only_there(now, spec, missing.front())});
+            reasons.push_back(
+                {Filter::Volume, 0, 0, only_there(view_, pins_, now, spec, missing.front())});
         } else if (auto why = gathering.exclusion(node, missing); !why.empty()) {
             reasons.push_back({Filter::Volume, 0, 0, std::move(why)});
         }

@@ -6,7 +6,6 @@
 #include "placement/rules/cordon.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/older_nodes.h"
-#include "placement/rules/platforms.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/slots.h"
@@ -79,17 +78,6 @@ bool Coordinator::has_failed(const job::Spec& spec, std::uint32_t index) const {
         const Claim& claim = item.second;
         return claim.state == ClaimState::Failed && !claim.of_node && is_of(claim, spec);
     });
-}
-
-std::string Coordinator::only_there(Instant now, const job::Spec& spec, const Need& need) const {
-    if (need.stop_first && need.only) {
-        const auto facts = view_.facts.find(*need.only);
-        const bool can_run = facts == view_.facts.end() || has_variant(spec, facts->second);
-        return "its replica on " + view_.name_of(*need.only) + " is replaced in place" +
-               (can_run ? "" : " until 'shoal volume mv' moves its volume");
-    }
-    const auto why = pins_.of(now, spec, need.index).why;
-    return why.empty() && need.only ? "the replica moves to " + view_.name_of(*need.only) : why;
 }
 
 // How a replica is replaced. The new one starts first if the two can run beside one another, on the
