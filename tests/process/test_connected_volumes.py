@@ -18,7 +18,9 @@ services:
     <<: *server
     image: reader
     volumes: ["a:/a", "b:/b"]
-    depends_on: {fill-a: {condition: service_completed_successfully}, fill-b: {condition: service_completed_successfully}}
+    depends_on:
+      fill-a: {condition: service_completed_successfully}
+      fill-b: {condition: service_completed_successfully}
 
   store: {<<: *server, image: store, volumes: ["store:/x"]}
   app: {<<: *server, image: app, volumes: ["store:/x", "./uploads:/uploads"], depends_on: [store]}
