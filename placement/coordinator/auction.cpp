@@ -2,11 +2,15 @@
 
 #include "node/base/rendezvous.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/platforms.h"
+#include "placement/rules/slots.h"
 
 #include <tuple>
 
 namespace shoal::placement {
 namespace {
+
+constexpr std::uint32_t kLateRoundsMax = 8;  // about ten seconds
 
 bool is_transient(const Reason& reason) {
     return reason.filter == Filter::NoAnswer || reason.filter == Filter::Suspect ||
@@ -15,10 +19,17 @@ bool is_transient(const Reason& reason) {
 
 }  // namespace
 
-bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need) {
-    const auto found = need.replaces ? verdicts.find(need.replaces->node) : verdicts.end();
-    return found != verdicts.end() && !found->second.bids &&
-           std::ranges::all_of(found->second.reasons, is_transient);
+bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need,
+                    std::uint32_t rounds) {
+    const auto may_pass = [](const Reason& reason) {
+        return is_transient(reason) || reason.filter == Filter::Disk ||
+               (reason.filter == Filter::NoRuntime && reason.detail != kNoRuntime);
+    };
+    return need.replaces && std::ranges::any_of(verdicts, [&](const auto& item) {
+               const auto& [node, verdict] = item;
+               return (node == need.replaces->node || rounds < kLateRoundsMax) && !verdict.bids &&
+                      std::ranges::all_of(verdict.reasons, may_pass);
+           });
 }
 
 std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
@@ -32,9 +43,20 @@ std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const N
     return facts->first;
 }
 
+std::string only_there(const View& view, const Pins& pins, Instant now, const job::Spec& spec,
+                       const Need& need) {
+    if (need.stop_first && need.only) {
+        const auto facts = view.facts.find(*need.only);
+        const bool can_run = facts == view.facts.end() || has_variant(spec, facts->second);
+        return "its replica on " + view.name_of(*need.only) + " is replaced in place" +
+               (can_run ? "" : " until 'shoal volume mv' moves its volume");
+    }
+    const auto why = pins.of(now, spec, need.index).why;
+    return why.empty() && need.only ? "the replica moves to " + view.name_of(*need.only) : why;
+}
+
 void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {
-    constexpr std::uint32_t kRoundsMax = 8;
-    if (rounds >= kRoundsMax || !view.balances() ||
+    if (rounds >= kLateRoundsMax || !view.balances() ||
         job::volumes_of(spec.container.mounts, 0).empty())
         return;
     for (const auto& [node, verdict] : verdicts) {
@@ -44,9 +66,10 @@ void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std
     }
 }
 
-bool Auction::is_late_node_better(const NodeId& bidder) const {
+bool Auction::is_late_node_better(const Need& need, const NodeId& bidder) const {
     const auto company = [&](const NodeId& node) {
-        return std::pair{spread.keeps(node), spread.group().crowding(node, spec.name)};
+        return std::tuple{gathering.rating(need.index, node).fit, spread.keeps(node),
+                          spread.group().crowding(node, spec.name)};
     };
     return std::ranges::any_of(late,
                                [&](const NodeId& node) { return company(node) < company(bidder); });
@@ -70,10 +93,11 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
     const auto home = home_node(view, spec, need);
     // The criteria, from the most important one on. The lowest offer wins.
     const auto offer_of = [&](const NodeId& node, std::uint32_t price) {
-        return std::make_tuple(doubtful.contains(node), spread.crowd(node), spread.keeps(node),
-                               node != home, spread.group().crowding(node, spec.name), price,
-                               ~rendezvous_score(spec.name + std::to_string(need.index), node),
-                               node);
+        const auto rating = only ? Gathering::Rating{} : gathering.rating(need.index, node);
+        return std::make_tuple(
+            doubtful.contains(node), rating.fit, spread.crowd(node), spread.keeps(node),
+            node != home, spread.group().crowding(node, spec.name), rating.is_apart, price,
+            ~rendezvous_score(spec.name + std::to_string(need.index), node), node);
     };
     std::optional<decltype(offer_of({}, 0))> best;
     for (const auto& [node, bid] : bids) {
@@ -84,12 +108,13 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
     }
     if (!best) return std::nullopt;
     const NodeId winner = std::get<NodeId>(*best);
-    if (!only && !need.replaces && is_late_node_better(winner)) return std::nullopt;
+    if (!only && !need.replaces && is_late_node_better(need, winner)) return std::nullopt;
     return winner;
 }
 
 void Auction::give(const NodeId& node, const Need& need, Epoch epoch) {
     spread.took(node);
+    gathering.add_award(node, spec);
     picks[node].push_back(
         {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
 }
@@ -103,6 +128,7 @@ bool Auction::may_take(const NodeId& node, const Need& need,
                        const std::optional<NodeId>& only) const {
     if (!view.is_present(node)) return false;  // Lost since it bid.
     if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
+    if (!only && !gathering.rating(need.index, node).exclusion.empty()) return false;
     if (won_by(node) >= kSlotsPerAward) return false;
     // A replica that takes the place of another does not raise their number.
     return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;

@@ -1,14 +1,15 @@
-// How the coordinator replaces a replica: beside the old one, or in its place, where both need the
-// same volume or port.
+// How the coordinator replaces a replica: beside the old one, or in its place, where it writes
+// to a volume or needs the same port.
 #include "node/base/mutant.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/coordinator/gathering.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/older_nodes.h"
-#include "placement/rules/platforms.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/upkeep.h"
 
 #include <algorithm>
 #include <utility>
@@ -59,6 +60,15 @@ bool stays_shared(const View& view, const Held& old, const job::Spec& spec) {
     return false;
 }
 
+// Whether a replica that gets its first volumes may create them on its present node. In the first
+// rounds, that must be among the best nodes for the jobs that they connect.
+bool may_gather_on(Gathering gathering, const Due& due, bool is_patient) {
+    if (!gathering.has_other_members(due.index)) return true;
+    const auto own = gathering.rating(due.index, due.old.node);
+    const auto best = is_patient ? gathering.favourite(due.index) : std::nullopt;
+    return own.exclusion.empty() && (!best || own.fit <= gathering.rating(due.index, *best).fit);
+}
+
 }  // namespace
 
 // Whether the job's present template was started for this slot and failed.
@@ -68,17 +78,6 @@ bool Coordinator::has_failed(const job::Spec& spec, std::uint32_t index) const {
         const Claim& claim = item.second;
         return claim.state == ClaimState::Failed && !claim.of_node && is_of(claim, spec);
     });
-}
-
-std::string Coordinator::only_there(Instant now, const job::Spec& spec, const Need& need) const {
-    if (need.stop_first && need.only) {
-        const auto facts = view_.facts.find(*need.only);
-        const bool can_run = facts == view_.facts.end() || has_variant(spec, facts->second);
-        return "its replica on " + view_.name_of(*need.only) + " is replaced in place" +
-               (can_run ? "" : " until 'shoal volume mv' moves its volume");
-    }
-    const auto why = pins_.of(now, spec, need.index).why;
-    return why.empty() && need.only ? "the replica moves to " + view_.name_of(*need.only) : why;
 }
 
 // How a replica is replaced. The new one starts first if the two can run beside one another, on the
@@ -104,12 +103,16 @@ Need Coordinator::update_of(const Survey& survey, const Due& due) const {
                           !has_failed(spec, index) && !awaits_late_room(view_, spec.name));
     // If the node may no longer run the job, the new replica starts elsewhere.
     const bool may_stay =
-        due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec);
+        due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec) &&
+        (pinned || !mounts_shared_volume(spec) ||
+         may_gather_on(gathering_of(now, spec, survey.job), due, job.failures < patience));
     // With `order: stop-first` the old replica's node is tried first, and later every other round.
     const bool stop_first = survey.rules.pace.stop_first;
     const bool prefers_place =
         stop_first ? job.failures < patience || job.failures % 2 == 0 : no_room;
-    const bool in_place = pinned ? pinned == old.node : prefers_place && may_stay;
+    const bool in_place =
+        pinned ? pinned == old.node && (writes_to_volume(spec) || stop_first || no_room)
+               : prefers_place && may_stay;
     // An older node does not stop its replica for a successor that waits elsewhere.
     need.stop_elsewhere = stop_first && !in_place && !is_too_old(view_, old.node, spec.name);
     if (in_place) {
