@@ -39,6 +39,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"maintenance", run_maintenance, 6},
         {"older-node", run_beside_older_node, 8},
         {"pods", run_pods, 8},
+        {"dependencies", run_dependencies, 6},
         {"project-releases", run_project_releases, 28},
         {"reloads", run_reloads, 8},
         {"secrets", run_secrets, 4},

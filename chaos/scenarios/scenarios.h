@@ -71,6 +71,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_maintenance(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_pods(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_dependencies(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_reloads(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_secrets(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_shares(const ScenarioOptions& options);

@@ -4,6 +4,7 @@
 #include "node/job/docker_socket.h"
 #include "node/job/members.h"
 #include "node/job/platform.h"
+#include "node/job/pod.h"
 #include "node/job/port_range.h"
 #include "node/job/shares.h"
 #include "node/job/stored_files.h"
@@ -68,6 +69,10 @@ void add_newer_containers(std::uint32_t level, const Spec& spec, std::vector<std
         for (const auto& name : members_above(level, alone)) {
             out.push_back("containers." + name);
         }
+        if (level >= kCompanionOrderLevel) continue;
+        if (container.restart != CompanionRestart::AsJob) out.emplace_back("containers.restart");
+        if (!container.after.empty()) out.emplace_back("containers.after");
+        if (container.must_complete) out.emplace_back("containers.must_complete");
     }
 }
 

@@ -40,6 +40,30 @@ Result<void> validate_container_references(const Template& pod) {
     return out;
 }
 
+// Returns the invalid field among those that only a companion has, or an empty string.
+std::string companion_field_fault(const Spec& spec, const PodContainer& container) {
+    const Template& pod = spec.container;
+    const bool has_policy = container.restart != CompanionRestart::AsJob;
+    if (container.role != ContainerRole::Companion) {
+        const bool has_any = has_policy || container.must_complete || !container.after.empty();
+        return has_any ? "role: only a companion takes restart, after and must_complete" : "";
+    }
+    if (container.must_complete && !is_final_exit(container, 0)) {
+        return "must_complete: set restart to on-failure or never";
+    }
+    if (container.after.size() > kPodContainersMax) return "after: more than 16 entries";
+    for (const std::string& name : container.after) {
+        const PodContainer* other = find_container(pod, name);
+        const bool is_earlier = other == nullptr
+                                    ? !name.empty() && name == pod.container_name
+                                    : other < &container && other->role == ContainerRole::Companion;
+        if (is_earlier) continue;
+        return "after: '" + name.substr(0, 64) +
+               "' is neither the job's container_name nor a companion that is listed earlier";
+    }
+    return {};
+}
+
 // Returns the invalid field of the container and what it expects, or an empty string.
 std::string pod_container_fault(const Spec& spec, const PodContainer& container) {
     ProcessWish without_network = container.process;
@@ -48,6 +72,7 @@ std::string pod_container_fault(const Spec& spec, const PodContainer& container)
         return "process: hostname, domainname, network, extra_hosts and the DNS settings apply to "
                "the whole replica; set them in the job's 'process'";
     }
+    if (auto fault = companion_field_fault(spec, container); !fault.empty()) return fault;
     Spec alone;
     alone.name = spec.name;
     alone.container = container_template(spec.container, container.name);
@@ -154,6 +179,11 @@ Result<std::string> container_key(const Spec& spec, const std::string& name) {
     names.front() = pod.container_name.empty() ? "an unnamed main container" : pod.container_name;
     return fail(Errc::NotFound, "job '" + spec.name + "' has no container '" + name.substr(0, 64) +
                                     "'; it has " + join(names, ", "));
+}
+
+bool is_final_exit(const PodContainer& container, std::int32_t exit_code) {
+    return container.restart == CompanionRestart::Never ||
+           (container.restart == CompanionRestart::OnFailure && exit_code == 0);
 }
 
 Result<void> validate_pod(const Spec& spec) {

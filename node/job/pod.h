@@ -9,6 +9,7 @@
 #include "node/job/spec.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,9 @@ inline constexpr std::size_t kPodContainersMax = 16;
 [[nodiscard]] inline bool is_pod(const Template& pod) {
     return !pod.containers.empty();
 }
+
+// The level of the nodes that know `restart`, `after` and `must_complete` of a container.
+inline constexpr std::uint32_t kCompanionOrderLevel = 6;
 
 // Copies the settings that all containers of a replica share.
 void copy_network_settings(const ProcessWish& from, ProcessWish& to);
@@ -45,6 +49,9 @@ void copy_network_settings(const ProcessWish& from, ProcessWish& to);
 // Translates the name that a user gave to one of container_keys(). An empty name selects the main
 // container. The error lists the names that exist.
 [[nodiscard]] Result<std::string> container_key(const Spec& spec, const std::string& name);
+
+// Whether a companion that has exited with this status stays stopped by its own restart policy.
+[[nodiscard]] bool is_final_exit(const PodContainer& container, std::int32_t exit_code);
 
 // Validates each additional container as a job of its own, and the names that refer to them.
 [[nodiscard]] Result<void> validate_pod(const Spec& spec);

@@ -217,6 +217,7 @@ void Executor::may_restart(Instant now, Effects& out) {
                       own_words(done ? "has already completed" : "runs elsewhere"), out);
             release(now, id, out);
         } else {
+            Handover{*this, now, id, out}.begin_boot_wait();
             launch(now, id, out);
             reconsider(now, id, out);
         }

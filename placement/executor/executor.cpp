@@ -15,6 +15,7 @@
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <utility>
@@ -61,7 +62,8 @@ bool Executor::is_synced(const ContainerId& id) const {
 
 Instant Executor::Run::due() const {
     return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(), probes.due(),
-                     pod ? pod->due() : kNever, handover->probe_at, handover->callers.trial_ends,
+                     pod ? pod->due(is_main_ready()) : kNever, handover->probe_at,
+                     handover->callers.trial_ends,
                      stopping ? kNever : std::min(yields_at, times_out)});
 }
 
@@ -241,7 +243,10 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         return Supervisor{*this, now, id, out}.step_pod(
             [](Pod& pod, PodStep& /*step*/) { pod.start(); });
     }
-    out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
+    out.push_back(StartContainer{.id = id,
+                                 .container = container_to_start(*promise),
+                                 .host_ports = promise->host_ports,
+                                 .dependencies = dependency_names(view_, promise->spec)});
 }
 
 void Executor::reported(Instant now, const ContainerReport& report, Effects& out) {

@@ -156,6 +156,8 @@ private:
         [[nodiscard]] Instant due() const;
         // What its health check and its probes amount to.
         [[nodiscard]] Health health(const Template& container) const;
+        // Whether the main container runs, and has passed its hooks, its check and its probes.
+        [[nodiscard]] bool is_main_ready() const;
 
         ClaimState state = ClaimState::Awarded;
         bool synced = false;

@@ -1,9 +1,11 @@
 #include "placement/executor/handover.h"
 
+#include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/upkeep.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <chrono>
@@ -95,6 +97,28 @@ bool Executor::Handover::checked(const CheckReport& report) {
 }
 
 // ---- before the start
+
+void Executor::Handover::begin_boot_wait() {
+    if (state_.boot_wait_ends || SHOAL_MUTANT(BootAtOnce)) return;
+    state_.boot_wait_ends =
+        SHOAL_MUTANT(EndlessBootWait) ? kNever : now_ + executor_.config_.boot_patience;
+}
+
+bool Executor::Handover::waits_for_dependencies() {
+    if (!state_.boot_wait_ends) return false;
+    const auto reason = waits_after_boot(
+        view_, promise_.spec, now_, [&](const ContainerId& id) { return executor_.own_claim(id); });
+    if (!reason || now_ >= *state_.boot_wait_ends) {
+        if (reason) executor_.tell(id_, "starts anyway", own_words("it was " + *reason), out_);
+        state_.boot_wait_ends.reset();
+        return false;
+    }
+    if (run_.detail.text != *reason) {
+        executor_.set_state(now_, id_, ClaimState::Awarded, own_words(*reason), out_);
+    }
+    run_.act_at = now_ + kHandoverPoll;
+    return true;
+}
 
 // The coordinator waits too, but it may be of an older release or have an older view.
 bool Executor::Handover::waits_for_hook() {

@@ -8,6 +8,7 @@
 #include "placement/rules/replica_routes.h"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 
 namespace shoal::placement {
@@ -20,7 +21,9 @@ struct HandoverState {
     std::uint64_t awaited = 0;  // the number of the running check; 0 if none runs
     Instant deadline = kNever;  // of the wait for ports or requests
     Instant probe_at = kNever;  // when a port is tried next
-    bool is_new = false;        // its version has yet to show that it works
+    // Set for a replica that is started again after a start of the agent, until it has started.
+    std::optional<Instant> boot_wait_ends{};
+    bool is_new = false;  // its version has yet to show that it works
     bool has_images = false;
     std::uint32_t image_failures = 0;
     bool must_listen = false;
@@ -39,9 +42,12 @@ public:
     void awarded();
     // The promise is from before this agent started.
     void restored();
+    // The replica did not run when this agent started, and is about to be started again.
+    void begin_boot_wait();
     void refresh_routes();
 
     // Each of these returns true if the replica has to wait, and arranges the next attempt.
+    bool waits_for_dependencies();
     bool waits_for_hook();
     bool waits_for_images();
     bool waits_for_ports();

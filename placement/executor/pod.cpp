@@ -4,6 +4,7 @@
 #include "node/job/pod.h"
 #include "placement/executor/executor.h"
 #include "placement/rules/batch.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <chrono>
@@ -33,6 +34,13 @@ StatusText describe_end(const ContainerReport& report) {
 
 }  // namespace
 
+bool record_final_exit(Promise& promise, const ContainerReport& report) {
+    const job::PodContainer* own = job::find_container(promise.spec.container, report.id.name);
+    if (own == nullptr || !job::is_final_exit(*own, report.exit_code)) return false;
+    promise.finished[report.id.name] = report.exit_code;
+    return true;
+}
+
 Pod::Pod(const Promise& promise) : is_halted_(promise.draining) {
     const auto add = [&](bool companions) {
         for (const job::PodContainer& container : promise.spec.container.containers) {
@@ -44,6 +52,22 @@ Pod::Pod(const Promise& promise) : is_halted_(promise.draining) {
     main_ = members_.size();
     members_.emplace_back();
     add(true);
+    for (const job::PodContainer& container : promise.spec.container.containers) {
+        const std::size_t index = index_of(container.name);
+        for (const std::string& name : container.after) {
+            const bool is_main = name == promise.spec.container.container_name;
+            const std::size_t other = is_main ? main_ : index_of(name);
+            members_[index].after.push_back(other);
+        }
+        Member& member = members_[index];
+        member.must_complete = container.must_complete;
+        const auto finished = promise.finished.find(container.name);
+        if (finished == promise.finished.end() || SHOAL_MUTANT(RepeatCompanion)) continue;
+        member.phase = Phase::Done;
+        member.has_failed = finished->second != 0;
+        member.detail =
+            describe_end({.state = ContainerState::Exited, .exit_code = finished->second});
+    }
 }
 
 // A replica that is adopted without a record may have containers that its job no longer lists. They
@@ -61,9 +85,16 @@ void Pod::adopt(const std::string& name, Health before, PodStep& step) {
     now_runs(index_of(name), before, step);
 }
 
-bool Pod::may_start(std::size_t index) const {
+bool Pod::may_start(std::size_t index, bool is_main_ready) const {
     if (members_[index].phase != Phase::Down) return false;
-    if (index > main_) return members_[main_].phase == Phase::Running;
+    const auto is_ready = [&](std::size_t other) {
+        if (SHOAL_MUTANT(StartCompanionEarly)) return true;
+        return other == main_ ? is_main_ready : member_status(members_[other]).empty();
+    };
+    if (index > main_) {
+        return members_[main_].phase == Phase::Running &&
+               std::ranges::all_of(members_[index].after, is_ready);
+    }
     if (index >= next_) return wants_main_ && (index == next_ || SHOAL_MUTANT(StartPodAtOnce));
     return has_begun_ && !members_[index].is_init();
 }
@@ -79,8 +110,8 @@ void Pod::launch(std::size_t index, PodStep& step) {
     own.spec.container = job::container_template(step.promise.spec.container, member.name);
     // This is the order of continue_shutdown(): 0 for the companions, and 1 for the main container.
     const auto stop_order = static_cast<std::uint32_t>(main_ + 1 - std::min(index, main_ + 1));
-    step.out.push_back(
-        StartContainer{id, container_to_start(own), own.host_ports, true, stop_order});
+    step.out.push_back(StartContainer{id, container_to_start(own), own.host_ports, true, stop_order,
+                                      dependency_names(step.view, step.promise.spec)});
 }
 
 void Pod::now_runs(std::size_t index, Health before, PodStep& step) {
@@ -119,7 +150,7 @@ void Pod::advance(PodStep& step) {
         member.hooks.step(step.now, id, step.last_check, Drain::kNoLimit, step.out);
         member.probes.step(step.now, id, step.last_check, step.out);
         if (member.act_at > step.now) continue;
-        if (may_start(i)) {
+        if (may_start(i, step.is_main_ready)) {
             launch(i, step);
         } else if (member.phase == Phase::Stopping) {
             stop_alone(member, StopReason::Unhealthy, step);
@@ -127,12 +158,13 @@ void Pod::advance(PodStep& step) {
     }
 }
 
-Instant Pod::due() const {
+Instant Pod::due(bool is_main_ready) const {
     Instant out = kNever;
     for (std::size_t i = 0; i < members_.size() && !is_halted_; ++i) {
         const Member& member = members_[i];
         out = std::min({out, member.hooks.due(), member.probes.due()});
-        if (member.phase == Phase::Stopping || may_start(i)) out = std::min(out, member.act_at);
+        if (member.phase == Phase::Stopping || may_start(i, is_main_ready))
+            out = std::min(out, member.act_at);
     }
     return out;
 }
@@ -159,9 +191,15 @@ void Pod::reported(const ContainerReport& report, PodStep& step) {
     }
 }
 
-bool Pod::is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const {
+bool Pod::is_finished(std::size_t index, std::optional<std::int32_t> own_exit_code,
+                      const job::Spec& spec) const {
     const Member& member = members_[index];
-    if (job::find_container(spec.container, member.name) == nullptr) return true;
+    const job::PodContainer* container = job::find_container(spec.container, member.name);
+    if (container == nullptr) return true;
+    if (container->restart != job::CompanionRestart::AsJob) {
+        return own_exit_code && job::is_final_exit(*container, *own_exit_code);
+    }
+    const bool succeeded = own_exit_code == 0;
     if (member.is_init()) return succeeded || index != next_;
     return succeeded && index > main_ && spec.restart != RestartPolicy::Always;
 }
@@ -181,10 +219,13 @@ void Pod::ended(std::size_t index, const ContainerReport& report, PodStep& step)
         step.report = report;
         return;
     }
-    const bool succeeded =
-        !was_stopped && report.state == ContainerState::Exited && report.exit_code == 0;
-    if (is_finished(index, succeeded, step.promise.spec)) {
+    std::optional<std::int32_t> own_exit_code;
+    if (!was_stopped && report.state == ContainerState::Exited) own_exit_code = report.exit_code;
+    if (is_finished(index, own_exit_code, step.promise.spec)) {
         member.phase = Phase::Done;
+        if (!own_exit_code || !record_final_exit(step.promise, report)) return;
+        member.has_failed = report.exit_code != 0;
+        step.has_changed_promise = true;
     } else if (index == next_ &&
                (member.is_init() || report.state == ContainerState::StartFailed)) {
         if (!std::exchange(wants_main_, false)) return;
@@ -294,11 +335,12 @@ bool Pod::runs_init_container() const {
 StatusText Pod::member_status(const Member& member) {
     StatusText what = member.detail;
     if (member.name.empty()) return member.phase == Phase::Pulling ? what : StatusText{};
-    if (member.phase == Phase::Done) return {};
+    if (member.phase == Phase::Done && !member.has_failed) return {};
     if (member.phase == Phase::Running) {
         what = member.hooks.is_active() ? own_words("running its post_start hooks")
                                         : member.probes.obstacle();
         if (member.is_init()) what = own_words("running");
+        if (member.must_complete) what = own_words("has not completed yet");
         if (what.empty()) return {};
     } else if (member.phase == Phase::Starting || what.empty()) {
         what = own_words("starting");

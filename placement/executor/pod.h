@@ -19,18 +19,26 @@
 namespace shoal::placement {
 
 struct ExecutorConfig;
+struct View;
 
 // What one step of a pod reads, and what results from it.
 struct PodStep {
     Instant now;
-    const Promise& promise;
+    Promise& promise;
+    const View& view;
     const ExecutorConfig& config;
+    bool is_main_ready;  // before this step
     std::uint64_t& last_check;
     std::function<std::string()> start_obstacle;  // returns why the node may not start the job
     Effects& out;
     std::optional<ContainerReport> report{};  // about the replica
     std::vector<StatusText> restarts{};       // why each container will be started again
+    bool has_changed_promise = false;
 };
+
+// Notes in the promise that a companion has exited, if its own restart policy leaves it stopped.
+// Returns true if so, and the promise then has to be written.
+[[nodiscard]] bool record_final_exit(Promise& promise, const ContainerReport& report);
 
 class Pod {
 public:
@@ -57,7 +65,7 @@ public:
     // Does what is due. It follows each of the calls above.
     void advance(PodStep& step);
 
-    [[nodiscard]] Instant due() const;
+    [[nodiscard]] Instant due(bool is_main_ready) const;
 
     [[nodiscard]] bool is_gone() const { return is_gone_; }
 
@@ -78,9 +86,12 @@ private:
     struct Member {
         std::string name{};
         job::ContainerRole role = job::ContainerRole::Companion;  // not used for the main container
+        std::vector<std::size_t> after{};  // the members that must be ready before it starts
+        bool must_complete = false;
         Phase phase = Phase::Down;
-        Instant act_at{};  // when it may start again, or when its stop is requested again
-        Instant since{};   // when it began to run
+        bool has_failed = false;  // it is Done, although it has not succeeded
+        Instant act_at{};         // when it may start again, or when its stop is requested again
+        Instant since{};          // when it began to run
         std::uint32_t fast_failures = 0;
         StatusText detail{};  // what it pulls, why it is being stopped, or how it has ended
         HookRunner hooks{};
@@ -99,9 +110,10 @@ private:
     };
 
     [[nodiscard]] std::size_t index_of(const std::string& name);
-    [[nodiscard]] bool may_start(std::size_t index) const;
+    [[nodiscard]] bool may_start(std::size_t index, bool is_main_ready) const;
     // Whether an additional container that has ended is never started again.
-    [[nodiscard]] bool is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const;
+    [[nodiscard]] bool is_finished(std::size_t index, std::optional<std::int32_t> own_exit_code,
+                                   const job::Spec& spec) const;
     [[nodiscard]] static StatusText member_status(const Member& member);
     void launch(std::size_t index, PodStep& step);
     void now_runs(std::size_t index, Health before, PodStep& step);

@@ -27,6 +27,11 @@ void Executor::Supervisor::adopt_pods(Executor& executor, Instant now,
                                       Effects& out) {
     std::set<ContainerId> running;
     for (const ContainerReport& report : containers) {
+        Promise* promise = executor.ledger_.find(replica_id(report.id));
+        if (report.state == ContainerState::Exited && executor.is_synced(replica_id(report.id)) &&
+            record_final_exit(*promise, report)) {
+            out.push_back(Persist{++executor.last_token_, {executor.ledger_.row(*promise)}});
+        }
         if (report.state != ContainerState::Running) continue;
         running.insert(report.id);
         if (!report.id.name.empty()) executor.orphans_[report.id] = report;
@@ -38,15 +43,20 @@ void Executor::Supervisor::adopt_pods(Executor& executor, Instant now,
 
 void Executor::Supervisor::step_pod(const std::function<void(Pod&, PodStep&)>& event) {
     Run& run = executor_.runs_.change(id_);
-    const Promise& promise = *executor_.ledger_.find(id_);
+    Promise& promise = *executor_.ledger_.find(id_);
     if (!run.pod) run.pod = std::make_unique<Pod>(promise);
     PodStep step{now_,
                  promise,
+                 executor_.view_,
                  executor_.config_,
+                 run.is_main_ready(),
                  executor_.last_check_,
                  [&] { return start_obstacle(executor_.view_, executor_.facts_, promise.spec); },
                  out_};
     if (event) event(*run.pod, step);
+    if (step.has_changed_promise) {
+        out_.push_back(Persist{++executor_.last_token_, {executor_.ledger_.row(promise)}});
+    }
     run.pod->advance(step);
     for (const StatusText& why : step.restarts) {
         if (executor_.trouble_.empty()) run.monitor.fail(executor_.view_, promise.spec, why, false);
@@ -60,12 +70,13 @@ void Executor::Supervisor::step_pod(const std::function<void(Pod&, PodStep&)>& e
 }
 
 void Executor::Supervisor::adopt_pod(bool main_runs) {
-    const Promise& promise = *executor_.ledger_.find(id_);
+    Promise& promise = *executor_.ledger_.find(id_);
     const auto names = orphans_of_pod(executor_.orphans_, id_);
     if (names.empty() && !job::is_pod(promise.spec.container)) return;
     Run& run = executor_.runs_.change(id_);
     if (!run.pod) run.pod = std::make_unique<Pod>(promise);
-    PodStep step{now_, promise, executor_.config_, executor_.last_check_, {}, out_};
+    PodStep step{now_, promise, executor_.view_, executor_.config_, false, executor_.last_check_,
+                 {},   out_};
     const Health before = health_before_adoption();
     for (const std::string& name : names) {
         executor_.orphans_.erase({id_.slot, id_.epoch, name});
@@ -122,6 +133,11 @@ Health Executor::Run::health(const Template& container) const {
         return probe.type != job::ProbeType::Liveness;
     });
     return readiness == Health::Healthy && !was_tested ? checked : readiness;
+}
+
+bool Executor::Run::is_main_ready() const {
+    return running && !restarting && !hooks.is_active() && probes.obstacle().empty() &&
+           (!watch.active() || watch.health() == Health::Healthy);
 }
 
 // Healthy or NotReady for a replica that was ready under the previous agent, and else Starting.

@@ -8,6 +8,7 @@
 #include "placement/rules/slots.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <utility>
 
@@ -16,6 +17,7 @@ namespace {
 
 // So many jobs are followed when looking for a circle. Real ones are far smaller.
 constexpr std::size_t kJobsLookedAt = 10'000;
+constexpr Duration kAbsenceShowsWithin = std::chrono::seconds{10};
 
 // Whether the replica has run at some time. A status other than 0 says that it did.
 bool has_started(const Claim& claim) {
@@ -214,7 +216,66 @@ std::optional<std::string> waits_for_dependency(const View& view, const job::Spe
                                  : run_waits_for(view, after, spec.run.time_ms);
 }
 
+// The dependencies of a job can change while its replicas keep running.
+const job::Spec& current_or(const View& view, const job::Spec& placed) {
+    const job::Spec* current = view.spec(placed.name);
+    return current != nullptr ? *current : placed;
+}
+
+// A node that has booted takes the others for alive at first, although they may have lost power
+// too.
+bool is_known_to_run(const View& view, const NodeId& node, Instant now) {
+    if (node == view.self) return true;
+    const auto peer = view.peers.find(node);
+    const auto unheard_since = view.unsynced.since(node);
+    return peer != view.peers.end() && peer->second.standing == Standing::Alive &&
+           (!unheard_since || now - *unheard_since >= kAbsenceShowsWithin);
+}
+
+// This node's log may still show its replicas as they were before the boot.
+bool is_on_its_way(const View& view, const After& after, Instant now, const OwnClaim& own_claim) {
+    bool is_expected = false;
+    for (const auto& [slot, claims] : view.claims_of_job(after.job)) {
+        for (const auto& [owner, told] : claims) {
+            const NodeId& node = owner.first;
+            const auto claim =
+                node == view.self ? own_claim({slot, told.epoch}) : std::optional<Claim>{told};
+            if (!claim || !is_live(claim->state) || view.has_left(node)) continue;
+            if (is_known_to_run(view, node, now) && is_met(view, {node, *claim}, after.condition))
+                return false;
+            is_expected = is_expected || claim->state != ClaimState::Unhealthy;
+        }
+    }
+    return is_expected;
+}
+
 }  // namespace
+
+std::optional<std::string> waits_after_boot(const View& view, const job::Spec& placed, Instant now,
+                                            const OwnClaim& own_claim) {
+    // A job that has completed does not run again, so its dependencies count in its place.
+    std::vector<const job::Spec*> jobs{&current_or(view, placed)};
+    for (std::size_t i = 0; i < jobs.size(); ++i) {
+        for (const After& after : jobs[i]->after) {
+            const job::Spec* other = view.spec(after.job);
+            if (other == nullptr) continue;
+            if (after.condition == After::Condition::Complete) {
+                if (std::ranges::count(jobs, other) == 0) jobs.push_back(other);
+            } else if (is_on_its_way(view, after, now, own_claim)) {
+                return "waiting for " + after.job + std::string{aim_of(after.condition)};
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+std::vector<std::string> dependency_names(const View& view, const job::Spec& placed) {
+    std::vector<std::string> out;
+    for (const job::Spec* other : with_dependencies(view, current_or(view, placed))) {
+        if (other->name != placed.name) out.push_back(other->name);
+    }
+    return out;
+}
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (auto reason = waits_for_handover(view, spec)) return reason;

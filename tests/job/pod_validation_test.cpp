@@ -113,6 +113,31 @@ TEST(PodValidation, NamesTheField) {
                 HasSubstr("more than 16"));
 }
 
+TEST(PodValidation, ChecksTheSettingsOfCompanions) {
+    const auto error_with = [](const PodContainer& container) {
+        return error_after([&](Template& pod) { pod.containers.push_back(container); });
+    };
+    const PodContainer seed{.name = "seed",
+                            .image = "s",
+                            .restart = CompanionRestart::Never,
+                            .after = {"web"},
+                            .must_complete = true};
+    EXPECT_EQ(error_with(seed), "valid");
+    for (const char* name : {"seed", "other", ""}) {
+        EXPECT_THAT(error_with({.name = "seed", .image = "s", .after = {name}}),
+                    HasSubstr("containers[1].after: "));
+    }
+    EXPECT_THAT(error_with({.name = "seed", .image = "s", .must_complete = true}),
+                HasSubstr("containers[1].must_complete: "));
+    EXPECT_THAT(
+        error_with({.name = "seed", .role = ContainerRole::Init, .image = "s", .after = {"web"}}),
+        HasSubstr("containers[1].role: "));
+    Spec spec;
+    spec.container.containers.push_back(seed);
+    EXPECT_THAT(members_above(kCompanionOrderLevel - 1, spec),
+                ElementsAre("containers.restart", "containers.after", "containers.must_complete"));
+}
+
 TEST(PodContainers, GetTheirOwnItemsAndTheNetworkOfTheReplica) {
     const Template proxy = container_template(pod_with_proxy().container, "proxy");
     EXPECT_EQ(proxy.image, "proxy:1");

@@ -131,6 +131,88 @@ struct PodsAndProbes : testing::Test {
     Claim claim;
 };
 
+job::Spec with_companions(std::vector<job::PodContainer> companions) {
+    auto out = job();
+    out.container.container_name = "vpn";
+    out.container.containers = std::move(companions);
+    return out;
+}
+
+TEST_F(PodsAndProbes, ACompanionWaitsForTheCheckOfTheMainContainerAtEachStart) {
+    auto spec = with_companions({{.name = "app", .image = "a", .after = {"vpn"}}});
+    spec.container.health = {.kind = HealthCheck::Kind::Program,
+                             .test = {"tunnel"},
+                             .interval_ms = 1000,
+                             .retries = 100};
+    failing = {"tunnel"};
+    place(spec);
+    report("", ContainerState::Running);
+    pass(20);
+    EXPECT_EQ(requests(), Requests{"+main"});
+    failing.clear();
+    pass(6);
+    EXPECT_EQ(requests(), Requests{"+app"});
+    report("app", ContainerState::Running);
+    EXPECT_EQ(claim.state, ClaimState::Healthy);
+    failing = {"tunnel"};
+    report("", ContainerState::Exited, 1);
+    report("app", ContainerState::Exited, 1);
+    pass(1);
+    report("", ContainerState::Running);
+    pass(20);
+    EXPECT_EQ(requests(), Requests{"+main"});
+}
+
+TEST_F(PodsAndProbes, ACompanionThatMustCompleteRunsOnceAndHoldsBackTheOthers) {
+    const auto spec = with_companions({{.name = "seed",
+                                        .image = "s",
+                                        .restart = job::CompanionRestart::OnFailure,
+                                        .must_complete = true},
+                                       {.name = "app", .image = "a", .after = {"seed"}}});
+    place(spec);
+    report("", ContainerState::Running);
+    report("seed", ContainerState::Running);
+    EXPECT_EQ(claim.detail, "running; container seed: has not completed yet");
+    report("seed", ContainerState::Exited, 1);
+    pass(1);
+    EXPECT_EQ(requests(), (Requests{"+main", "+seed", "+seed"}));
+    report("seed", ContainerState::Exited);
+    EXPECT_EQ(requests(), Requests{"+app"});
+    report("app", ContainerState::Running);
+    restart_agent(spec, {"", "app"});
+    pass(10);
+    EXPECT_EQ(requests(), Requests{});
+    EXPECT_EQ(claim.state, ClaimState::Healthy);
+}
+
+TEST_F(PodsAndProbes, AFailedCompanionThatIsNeverRestartedKeepsTheReplicaUnready) {
+    const auto spec =
+        with_companions({{.name = "seed", .image = "s", .restart = job::CompanionRestart::Never}});
+    place(spec);
+    report("", ContainerState::Running);
+    report("seed", ContainerState::Exited, 3);
+    for (int agent = 0; agent < 2; ++agent) {
+        (void)requests();
+        pass(10);
+        EXPECT_EQ(claim.detail, "running; container seed: exited with status 3");
+        restart_agent(spec, {""});
+        EXPECT_EQ(requests(), Requests{});
+    }
+}
+
+TEST_F(PodsAndProbes, ACompanionThatHasCompletedWithoutAnAgentDoesNotRunAgain) {
+    place(
+        with_companions({{.name = "seed", .image = "s", .restart = job::CompanionRestart::Never}}));
+    report("", ContainerState::Running);
+    report("seed", ContainerState::Running);
+    (void)requests();
+    lone = LoneExecutor{lone.disk()};
+    take(lone.starts(facts_of("self"), {{.id = kPod}, {in_pod("seed"), ContainerState::Exited}}));
+    pass(10);
+    EXPECT_EQ(requests(), Requests{});
+    EXPECT_EQ(claim.state, ClaimState::Healthy);
+}
+
 TEST_F(PodsAndProbes, AVolumeIsUsedOnlyOnceAContainerThatMountsItHasRun) {
     auto spec = pod_job();
     spec.container.mounts = {{.source = "of-setup", .target = "/a", .container = "setup"},
