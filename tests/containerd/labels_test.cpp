@@ -11,11 +11,22 @@
 #include <regex>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace shoal::host::ctrd {
 namespace {
 
 const Identity kWeb{NodeId{1, 2}, {{"app/web", 3}, 9}};
+
+TEST(Labels, NameAsManyDependenciesAsFit) {
+    std::vector<std::string> jobs{"app/db2", "app/cache"};
+    jobs.resize(100, std::string(128, 'x'));
+    const auto label = dependencies_label(jobs);
+    EXPECT_LE(label.size() + std::string{kDependenciesLabel}.size(), 4096U);
+    EXPECT_TRUE(depends_on({{kDependenciesLabel, label}}, "app/cache"));
+    EXPECT_FALSE(depends_on({{kDependenciesLabel, label}}, "app/db"));
+    EXPECT_FALSE(depends_on({}, "app/db"));
+}
 
 TEST(Labels, LeadBackToTheContainer) {
     const auto labels = make_labels(kWeb, {{"own", "label"}, {"shoal.epoch", "1"}});

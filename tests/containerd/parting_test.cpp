@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -33,6 +34,28 @@ TEST(Parting, EndsAlsoWhatContainerdLeavesOutOfItsList) {
     EXPECT_THAT(daemon.calls(), Contains("Tasks/Kill"));
     EXPECT_THAT(told, ElementsAre("stopping 1 container",
                                   ::testing::StartsWith("all containers stopped after")));
+}
+
+// The labels of containers can form a cycle after the dependencies of their jobs were reversed.
+TEST(Parting, WaitsForDependentsOnlyUntilItsLimit) {
+    const PrivateContainerd place;
+    const auto runc = place.folder() + "/runc";
+    std::filesystem::create_directories(runc + "/shoal/web");
+    FakeContainerd daemon{place.socket(), "2.2.1"};
+    const host::ctrd::Identity web{NodeId{1, 2}, {{"web", 0}, 1}};
+    auto labels = host::ctrd::make_labels(web, {});
+    labels[host::ctrd::kDependenciesLabel] = "web";
+    daemon.holds("web", labels, grpc::StatusCode::UNAVAILABLE);
+    std::vector<std::string> told;
+    const auto ended =
+        host::ctrd::end_containers({.socket = place.socket(),
+                                    .name_space = "shoal",
+                                    .runc_root = runc,
+                                    .order_limit = std::chrono::milliseconds{100}},
+                                   [&](const std::string& line) { told.push_back(line); });
+    EXPECT_TRUE(ended) << ended.error().detail;
+    EXPECT_THAT(told, Contains(::testing::EndsWith("has not exited within 0.1 s")));
+    EXPECT_THAT(daemon.calls(), Contains("Tasks/Kill"));
 }
 
 }  // namespace

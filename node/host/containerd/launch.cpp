@@ -228,6 +228,9 @@ Awaitable<Result<RootOf>> create(Site& site, const placement::StartContainer& re
         record.labels[kPodLabel] = "true";
         record.labels[kStopOrderLabel] = std::to_string(request.stop_order);
     }
+    if (!request.dependencies.empty()) {
+        record.labels[kDependenciesLabel] = dependencies_label(request.dependencies);
+    }
     record.labels[kHomeLabel] = site.settings.log_root;
     record.labels[kGraceLabel] = std::to_string(request.container.stop_grace_ms);
     if (wish.image.stop_signal != 0)

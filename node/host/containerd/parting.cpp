@@ -34,6 +34,7 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kRetry{200};
+constexpr std::chrono::milliseconds kDependentPoll{50};
 // The grace of a container whose record names none because an older version made it: what systemd
 // gives to all that is left.
 constexpr std::chrono::milliseconds kGraceUnknown{90'000};
@@ -105,6 +106,7 @@ public:
                  .checks_root = parting.checks_root},
                 {}),
           patience_(parting.patience),
+          order_limit_(parting.order_limit),
           tell_(tell),
           one_less_(executor) {}
 
@@ -125,8 +127,8 @@ public:
         if (tasks->empty()) co_return Result<void>{};
         tell_("stopping " + std::to_string(tasks->size()) +
               (tasks->size() == 1 ? " container" : " containers"));
-        const auto replicas = co_await group_by_replica(*tasks);
-        for (const auto& replica : replicas) {
+        replicas_ = co_await group_by_replica(*tasks);
+        for (const auto& replica : replicas_) {
             asio::co_spawn(
                 site_.executor, [this, stages = replica.second] { return end_replica(stages); },
                 LogsException{"stopping a replica"});
@@ -173,8 +175,35 @@ private:
         co_return out;
     }
 
+    // Returns null if no container that depends on the job is left.
+    [[nodiscard]] const ContainerRecord* running_dependent(const std::string& job) const {
+        for (const auto& replica : replicas_) {
+            for (const auto& stage : replica.second) {
+                for (const ContainerRecord& other : stage.second) {
+                    if (!ended_.contains(other.id) && depends_on(other.labels, job)) return &other;
+                }
+            }
+        }
+        return nullptr;
+    }
+
+    Awaitable<void> wait_for_dependents(ContainerRecord record) {
+        const auto identity = read_labels(record.labels);
+        if (!identity) co_return;
+        const auto end = steady_clock::now() + order_limit_;
+        while (const ContainerRecord* dependent = running_dependent(identity->id.slot.job)) {
+            if (steady_clock::now() >= end) {
+                tell_(to_string(identity->id.slot) + " is stopped although " + name_of(*dependent) +
+                      ", which depends on it, has not exited within " + in_seconds(order_limit_));
+                co_return;
+            }
+            co_await pause(site_.executor, kDependentPoll);
+        }
+    }
+
     // As in placement::Pod, all hooks run first, and the containers share one grace period.
     Awaitable<void> end_replica(StopStages stages) {
+        co_await wait_for_dependents(stages.begin()->second.front());
         for (const auto& stage : stages) {
             for (const ContainerRecord& record : stage.second) {
                 auto hooks = guarded("a pre_stop hook", run_pre_stop_hooks(record), false);
@@ -268,6 +297,8 @@ private:
 
     Site site_;
     std::chrono::milliseconds patience_;
+    std::chrono::milliseconds order_limit_;
+    std::map<std::string, StopStages> replicas_{};
     const Tell& tell_;
     std::set<std::string> ended_{};  // including those that could not be stopped
     Gate one_less_;

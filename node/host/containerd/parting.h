@@ -21,13 +21,15 @@ struct Parting {
     std::string checks_root{};                   // as in Settings
     std::string agent_socket{};                  // where its agent would answer
     std::chrono::milliseconds patience{10'000};  // with a containerd that does not answer
+    // After this time from the beginning, no replica waits for its dependents any more.
+    std::chrono::milliseconds order_limit{30'000};
 };
 
 // Each container runs its pre_stop hooks, and then gets its own stop signal and its own grace, and
-// is killed after that. Replicas stop at once, and the containers of a pod in their usual order. It
-// blocks until the last is gone. `tell` gets lines for a log: among them the containers that had to
-// be killed. Conflict: the agent runs. Unavailable: containerd does not answer, and something may
-// run.
+// is killed after that. A replica stops after those that depend on it, and the containers of a pod
+// in their usual order. It blocks until the last is gone. `tell` gets lines for a log: among them
+// the containers that had to be killed. Conflict: the agent runs. Unavailable: containerd does not
+// answer, and something may run.
 [[nodiscard]] Result<void> end_containers(const Parting& parting,
                                           const std::function<void(const std::string&)>& tell);
 

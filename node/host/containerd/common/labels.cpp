@@ -43,6 +43,22 @@ Labels make_labels(const Identity& identity, const Labels& of_job) {
     return out;
 }
 
+std::string dependencies_label(const std::vector<std::string>& jobs) {
+    const std::size_t room = kLabelMax - std::string_view{kDependenciesLabel}.size();
+    std::string out;
+    for (const std::string& job : jobs) {
+        if (out.size() + 1 + job.size() > room) break;
+        out.append(out.empty() ? "" : " ").append(job);
+    }
+    return out;
+}
+
+bool depends_on(const Labels& labels, const std::string& job) {
+    const auto found = labels.find(kDependenciesLabel);
+    return found != labels.end() &&
+           (" " + found->second + " ").find(" " + job + " ") != std::string::npos;
+}
+
 std::optional<Identity> read_labels(const Labels& labels) {
     const auto node = labels.find(kNode);
     const auto job = labels.find(kJob);

@@ -11,6 +11,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace shoal::host::ctrd {
 
@@ -27,6 +28,9 @@ inline constexpr const char* kPodLabel = "shoal.pod";
 // StartContainer::stop_order of a container in a pod.
 inline constexpr const char* kStopOrderLabel = "shoal.stop-order";
 
+// StartContainer::dependencies, as dependencies_label() writes them.
+inline constexpr const char* kDependenciesLabel = "shoal.dependencies";
+
 struct Identity {
     NodeId node{};
     placement::ContainerId id{};
@@ -35,6 +39,12 @@ struct Identity {
 
 // The job's labels are added first, so that they cannot replace shoal's own.
 [[nodiscard]] Labels make_labels(const Identity& identity, const Labels& of_job);
+
+// Separates the jobs by spaces, and leaves out those for which a label has no room.
+[[nodiscard]] std::string dependencies_label(const std::vector<std::string>& jobs);
+
+// Whether the container's job comes after that job.
+[[nodiscard]] bool depends_on(const Labels& labels, const std::string& job);
 
 // Nothing if a label is missing or invalid.
 [[nodiscard]] std::optional<Identity> read_labels(const Labels& labels);
