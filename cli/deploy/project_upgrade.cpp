@@ -3,8 +3,10 @@
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/compose/mounts.h"
+#include "node/compose/pods.h"
 #include "node/compose/render.h"
 #include "node/job/image_volumes.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 #include <string>
@@ -38,7 +40,44 @@ Json with_released_modes(Json job, const compose::Project& project,
     return stays ? released : job;
 }
 
+bool has_node_without_companion_policies(Context& context) {
+    const auto nodes = fetch_nodes(context.client);
+    return nodes && std::ranges::any_of(*nodes, [](const ClusterNode& node) {
+               return node.counts_for_level && node.level < job::kCompanionOrderLevel;
+           });
+}
+
 }  // namespace
+
+Json with_released_companions(Context& context, Json job, const compose::Project& project,
+                              const std::vector<Job>& existing, const Digests& digests) {
+    auto released = job;
+    std::vector<std::string> names;
+    for (const compose::Service& service : project.services) {
+        if (!service.companion.is_restart_implied ||
+            compose::job_name(project.name, service.companion_of) != text_at(job, "name")) {
+            continue;
+        }
+        names.push_back(compose::container_name_of(service.name));
+        for (Json& container : released["containers"]) {
+            if (text_at(container, "name") == names.back()) container.erase("restart");
+        }
+    }
+    const auto keeps_containers = [&](const Json& wanted) {
+        const auto steps =
+            plan_project(std::vector<Json>(1, wanted), existing, digests, project.name);
+        return steps && steps->front().kind != Step::Kind::Create &&
+               !replaces_containers(steps->front());
+    };
+    if (names.empty() || keeps_containers(job)) return job;
+    const bool is_unchanged = keeps_containers(released);
+    if (!is_unchanged && !has_node_without_companion_policies(context)) return job;
+    warn(context, text_at(job, "name") + " restarts " + join(names, ", ") +
+                      " even after an exit with status 0, " +
+                      (is_unchanged ? "until a change replaces its containers"
+                                    : "because a node runs an older shoal"));
+    return released;
+}
 
 Json with_released_copies(Context& context, Json job, const compose::Project& project,
                           const std::vector<Job>& existing, const Digests& digests) {

@@ -14,6 +14,13 @@ namespace shoal::cli {
 [[nodiscard]] Json with_released_copies(Context& context, Json job, const compose::Project& project,
                                         const std::vector<Job>& existing, const Digests& digests);
 
+// Releases gave a companion without `restart` the policy `always` of its job. `job` stays that way
+// until something else replaces its containers, and while a node of such a release is a member.
+[[nodiscard]] Json with_released_companions(Context& context, Json job,
+                                            const compose::Project& project,
+                                            const std::vector<Job>& existing,
+                                            const Digests& digests);
+
 // Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
 [[nodiscard]] Json with_released_cpus(Json job, const std::vector<Job>& existing);
 

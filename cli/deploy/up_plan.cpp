@@ -100,6 +100,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         job = with_stored_image_volumes(std::move(job), *existing);
         job = with_released_cpus(std::move(job), *existing);
         job = with_released_copies(context, std::move(job), project, *existing, *digests);
+        job = with_released_companions(context, std::move(job), project, *existing, *digests);
     }
     auto steps = plan_with_helm_hooks(context, project, wanted, *existing, *digests);
     if (!steps) return failed(steps.error());

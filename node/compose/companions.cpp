@@ -20,14 +20,25 @@ constexpr auto kKeysOfTheJob = std::to_array<std::string_view>(
      "dns_search", "extra_hosts", "pre_start", "triggers", "deploy.placement",
      "deploy.endpoint_mode", "deploy.update_config", "deploy.rollback_config"});
 
+job::CompanionRestart own_policy(const Service& service) {
+    using enum job::CompanionRestart;
+    if (service.job.restart == job::RestartPolicy::Always) return Always;
+    return service.job.restart == job::RestartPolicy::Never ? Never : OnFailure;
+}
+
+Path condition_path(const Service& service, const Dependency& dependency) {
+    return {"services", service.name, "depends_on", dependency.service, "condition"};
+}
+
 class CompanionCheck {
 public:
-    CompanionCheck(Project& project, const Service& companion, const Service& main,
-                   Problems& problems)
+    CompanionCheck(Project& project, Service& companion, const Service& main,
+                   const std::vector<Path>& ignored, Problems& problems)
         : project_(project),
           companion_(companion),
           main_(main),
           keys_(at(at(project.root, "services"), companion.name)),
+          ignored_(ignored),
           problems_(problems) {}
 
     void run() {
@@ -53,8 +64,8 @@ public:
         if (companion_.job.container.health.kind == job::HealthCheck::Kind::Image) {
             report("healthcheck", "the image's check is not used there, so set a 'test'");
         }
-        check_restart();
-        check_dependencies();
+        settle_restart();
+        settle_dependencies();
     }
 
 private:
@@ -79,28 +90,75 @@ private:
              "the service runs in each replica of " + shown(main_.name) + "; " + advice});
     }
 
-    void check_restart() {
-        if (companion_.job.restart == main_.job.restart) return;
-        const std::string advice =
-            "both need the same restart policy; for a one-time command, use a 'pre_start' hook";
-        if (report("deploy.restart_policy", advice) || report("restart", advice)) return;
-        project_.remarks.push_back(
-            {companion_.mark,
-             path_in_file(companion_) + ": it has the restart policy of " + shown(main_.name)});
+    // Adds a finding, and returns true, if --allow-ignored names a key that releases refused.
+    bool is_left_out(const Path& path, Mark mark) {
+        auto finding = left_out_on_request(path, mark, ignored_);
+        if (finding) project_.findings.push_back(std::move(*finding));
+        return finding.has_value();
     }
 
-    void check_dependencies() {
+    // Whether a service that `counts` waits until `awaited` has completed.
+    [[nodiscard]] bool is_awaited(const Service& awaited, const auto& counts) const {
+        return std::ranges::any_of(project_.services, [&](const Service& other) {
+            const auto wait = std::ranges::find(other.after, awaited.name, &Dependency::service);
+            return wait != other.after.end() &&
+                   condition_of(wait->condition) == job::After::Condition::Complete &&
+                   counts(other, *wait);
+        });
+    }
+
+    // If the whole replica runs to completion, other jobs wait for that instead.
+    [[nodiscard]] bool must_complete() const {
+        const auto is_outside = [&](const Service& other, const Dependency& /*wait*/) {
+            return pod_name(other) != main_.name;
+        };
+        const bool replica_completes = job::is_batch(main_.job) || is_awaited(main_, is_outside);
+        return is_awaited(companion_, [&](const Service& other, const Dependency& wait) {
+            if (is_outside(other, wait)) return !replica_completes;
+            return !left_out_on_request(condition_path(other, wait), wait.mark, ignored_);
+        });
+    }
+
+    void settle_restart() {
+        CompanionSettings& out = companion_.companion;
+        out.must_complete = must_complete();
+        if (out.must_complete) out.restart = own_policy(companion_);
+        if (companion_.job.restart == main_.job.restart) return;
+        const Value& policy = at(at(keys_, "deploy"), "restart_policy");
+        const Value& restart = at(keys_, "restart");
+        Path path{"services", companion_.name, "restart"};
+        if (is_said(policy)) path = {"services", companion_.name, "deploy", "restart_policy"};
+        if (!policy.members.empty() || !restart.text.empty()) {
+            const Mark mark = is_said(policy) ? policy.mark : restart.mark;
+            if (!is_left_out(path, mark)) out.restart = own_policy(companion_);
+        } else if (!out.must_complete) {
+            // It may be a server, whose failure would otherwise leave the replica unready for good.
+            out.is_restart_implied = main_.job.restart == job::RestartPolicy::Always;
+            if (out.is_restart_implied) out.restart = job::CompanionRestart::OnFailure;
+            project_.remarks.push_back(
+                {companion_.mark, path_in_file(companion_) +
+                                      ": restart is on-failure, the default in the replicas of " +
+                                      shown(main_.name) + "; set 'restart' for another policy"});
+        }
+    }
+
+    void settle_dependencies() {
         for (const Dependency& dependency : companion_.after) {
             const auto other =
                 std::ranges::find(project_.services, dependency.service, &Service::name);
+            const auto condition = condition_of(dependency.condition);
             if (other == project_.services.end() || pod_name(*other) != main_.name ||
-                condition_of(dependency.condition) == job::After::Condition::Started) {
+                condition == job::After::Condition::Started) {
                 continue;
             }
-            add_finding({"services", companion_.name, "depends_on", other->name, "condition"},
-                        dependency.mark,
-                        "it starts right after the containers before it, so use service_started",
-                        Treatment::Refused);
+            auto path = condition_path(companion_, dependency);
+            if (other->name == main_.name && condition == job::After::Condition::Complete) {
+                add_finding(std::move(path), dependency.mark,
+                            "the replica ends with that service, so use service_healthy",
+                            Treatment::Refused);
+            } else if (!is_left_out(path, dependency.mark)) {
+                companion_.companion.after.push_back(other->name);
+            }
         }
         const auto wait = std::ranges::find(main_.after, companion_.name, &Dependency::service);
         if (wait == main_.after.end()) return;
@@ -110,9 +168,10 @@ private:
     }
 
     Project& project_;
-    const Service& companion_;
+    Service& companion_;
     const Service& main_;
     const Value& keys_;
+    const std::vector<Path>& ignored_;
     Problems& problems_;
 };
 
@@ -159,9 +218,9 @@ void read_companion(const Value& keys, const Surroundings& around, Service& out,
     }
 }
 
-void check_companions(Project& project, Problems& problems) {
+void settle_companions(Project& project, const std::vector<Path>& ignored, Problems& problems) {
     bool has_companions = false;
-    for (const Service& service : project.services) {
+    for (Service& service : project.services) {
         if (service.companion_of.empty()) continue;
         has_companions = true;
         const auto found =
@@ -172,7 +231,7 @@ void check_companions(Project& project, Problems& problems) {
             problems.add(at(keys, "network_mode").mark,
                          ("network_mode: " + shown(service.companion_of)).append(fault));
         } else {
-            CompanionCheck{project, service, *main, problems}.run();
+            CompanionCheck{project, service, *main, ignored, problems}.run();
         }
     }
     if (!has_companions || !problems.empty()) return;

@@ -9,7 +9,8 @@ namespace shoal::compose {
 void read_companion(const Value& keys, const Surroundings& around, Service& out,
                     Problems& problems);
 
+// Sets Service::companion of each companion. `ignored` are the paths of --allow-ignored.
 // The restart policies and the dependencies of the services must be settled.
-void check_companions(Project& project, Problems& problems);
+void settle_companions(Project& project, const std::vector<Path>& ignored, Problems& problems);
 
 }  // namespace shoal::compose

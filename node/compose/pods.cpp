@@ -14,10 +14,6 @@
 namespace shoal::compose {
 namespace {
 
-std::string container_name_of(const Service& service) {
-    return job_name({}, service.name).substr(1);
-}
-
 template <class Item>
 void append_for_container(std::vector<Item>& list, std::vector<Item> items,
                           const std::string& container) {
@@ -32,7 +28,7 @@ void add_pod_container(Service& pod, const std::string& name, job::ContainerRole
     job::Template& out = pod.job.container;
     auto process = own.process;
     job::copy_network_settings({}, process);
-    out.container_name = container_name_of(pod);
+    out.container_name = container_name_of(pod.name);
     out.containers.push_back({.name = name,
                               .role = role,
                               .image = own.image,
@@ -99,8 +95,14 @@ void add_companion(Service& pod, const Service& companion) {
     }
     if (!pod.job.global) merge_protection(pod.job, companion.job, &job::Spec::standby);
     merge_protection(pod.job, companion.job, &job::Spec::backup);
-    add_pod_container(pod, container_name_of(companion), job::ContainerRole::Companion, own,
+    add_pod_container(pod, container_name_of(companion.name), job::ContainerRole::Companion, own,
                       companion.travelling);
+    job::PodContainer& container = pod.job.container.containers.back();
+    container.restart = companion.companion.restart;
+    container.must_complete = companion.companion.must_complete;
+    for (const std::string& service : companion.companion.after) {
+        container.after.push_back(container_name_of(service));
+    }
     if (companion.job.on_partition == job::OnPartition::Keep) {
         pod.job.on_partition = job::OnPartition::Keep;
     }
@@ -109,7 +111,7 @@ void add_companion(Service& pod, const Service& companion) {
         pod.job.container.labels.insert(*label);
     }
     auto names = companion.job.naming.aliases;
-    names.push_back(container_name_of(companion));
+    names.push_back(container_name_of(companion.name));
     for (std::string& name : names) {
         auto& aliases = pod.job.naming.aliases;
         if (std::ranges::count(aliases, name) == 0) aliases.push_back(std::move(name));
@@ -117,12 +119,19 @@ void add_companion(Service& pod, const Service& companion) {
     pod.after.insert(pod.after.end(), companion.after.begin(), companion.after.end());
 }
 
-// `pods` maps each companion to the service that it runs in.
-void redirect_references(Service& service, const std::map<std::string, std::string>& pods) {
+// `companions` are those of all pods, by name.
+void redirect_references(Service& service,
+                         const std::map<std::string, const Service*>& companions) {
     std::vector<Dependency> after;
     for (Dependency dependency : service.after) {
-        const auto pod = pods.find(dependency.service);
-        if (pod != pods.end()) dependency.service = pod->second;
+        if (const auto found = companions.find(dependency.service); found != companions.end()) {
+            dependency.service = found->second->companion_of;
+            // Its replica is healthy only when the companion has completed.
+            if (found->second->companion.must_complete &&
+                condition_of(dependency.condition) == job::After::Condition::Complete) {
+                dependency.condition = "service_healthy";
+            }
+        }
         if (dependency.service == service.name) continue;
         const auto same = std::ranges::find(after, dependency.service, &Dependency::service);
         if (same == after.end()) {
@@ -134,8 +143,8 @@ void redirect_references(Service& service, const std::map<std::string, std::stri
     service.after = std::move(after);
     const auto redirect = [&](std::string& job) {
         const std::string project{job::project_of(job)};
-        for (const auto& [companion, pod] : pods) {
-            if (job == job_name(project, companion)) job = job_name(project, pod);
+        for (const auto& [name, companion] : companions) {
+            if (job == job_name(project, name)) job = job_name(project, companion->companion_of);
         }
     };
     for (auto& link : service.job.naming.links) {
@@ -148,21 +157,25 @@ void redirect_references(Service& service, const std::map<std::string, std::stri
 
 }  // namespace
 
+std::string container_name_of(const std::string& service) {
+    return job_name({}, service).substr(1);
+}
+
 std::vector<Service> assemble_pods(const std::vector<Service>& services) {
     std::vector<Service> out;
     for (const Service& service : services) {
         if (service.companion_of.empty()) add_init_containers(out.emplace_back(service), service);
     }
     if (out.size() == services.size()) return out;
-    std::map<std::string, std::string> pods;
+    std::map<std::string, const Service*> companions;
     for (const Service* service : in_order(services)) {
         const auto pod = std::ranges::find(out, service->companion_of, &Service::name);
         if (pod == out.end()) continue;
-        pods[service->name] = pod->name;
+        companions[service->name] = service;
         add_companion(*pod, *service);
     }
     for (Service& service : out) {
-        redirect_references(service, pods);
+        redirect_references(service, companions);
     }
     return out;
 }

@@ -17,4 +17,7 @@ namespace shoal::compose {
 // Returns the services that become jobs, with their companions and init containers in them.
 [[nodiscard]] std::vector<Service> assemble_pods(const std::vector<Service>& services);
 
+// The name that the service's container has in a pod.
+[[nodiscard]] std::string container_name_of(const std::string& service);
+
 }  // namespace shoal::compose

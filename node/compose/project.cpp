@@ -69,7 +69,7 @@ public:
         }
         if (!problems_.empty()) return failed();
         imply_restart(out_);
-        check_companions(out_, problems_);
+        settle_companions(out_, source_.ignored, problems_);
         if (!problems_.empty()) return failed();
         add_remarks(out_);
         name_job_entries(job_entries_, out_);

@@ -34,6 +34,14 @@ struct HelmHook {
     std::int32_t weight = 0;
 };
 
+// How a companion runs in its pod. See job::PodContainer.
+struct CompanionSettings {
+    job::CompanionRestart restart = job::CompanionRestart::AsJob;
+    bool is_restart_implied = false;   // nothing in the file asks for this policy
+    std::vector<std::string> after{};  // services
+    bool must_complete = false;
+};
+
 struct Service {
     std::string name{};
     Mark mark{};
@@ -59,6 +67,7 @@ struct Service {
         travelling{};  // mounts of files and directories that are copied into the job
     std::map<std::string, std::string> route_secrets{};  // the contents, by their stored names
     std::vector<PreStartHook> pre_start{};
+    CompanionSettings companion{};
     std::string companion_of{};  // the service that `network_mode: service:NAME` names
     std::string verify{};        // the service that `x-shoal.verify` names
     bool only_verifies = false;  // it runs only as the verify job of other services

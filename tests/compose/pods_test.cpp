@@ -5,6 +5,7 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <vector>
@@ -140,27 +141,66 @@ services:
 }
 
 TEST(ComposeCompanions, CannotHaveSettingsOfTheWholeJob) {
-    const auto project = loaded(file_with_companion(
-        "ports: [80], scale: 2, restart: 'no', x-shoal: {routes: [a.test], fs_group: 5}, "
-        "depends_on: {vpn: {condition: service_healthy}}"));
+    const auto project = loaded(
+        file_with_companion("ports: [80], scale: 2, x-shoal: {routes: [a.test], fs_group: 5}"));
     std::vector<std::string> refused;
     for (const Finding& finding : project.findings) {
         if (is_refused(finding)) refused.push_back(to_string(finding.path));
     }
     EXPECT_THAT(refused, UnorderedElementsAre("services.app.ports", "services.app.scale",
-                                              "services.app.restart", "services.app.x-shoal.routes",
-                                              "services.app.depends_on.vpn.condition"));
+                                              "services.app.x-shoal.routes"));
     const auto errors_with = [](const std::string& other) {
         return complaints(file_with_companion("", "  c: {image: c, " + other + "}"));
     };
     EXPECT_THAT(errors_with("network_mode: 'service:x'"), HasSubstr("'x' is not defined"));
     EXPECT_THAT(errors_with("network_mode: 'service:c'"), HasSubstr("is the service itself"));
     EXPECT_THAT(errors_with("network_mode: 'service:app'"), HasSubstr("name that one"));
-    EXPECT_THAT(errors_with("depends_on: {app: {condition: service_completed_successfully}}"),
-                HasSubstr("never completes"));
+    EXPECT_THAT(
+        complaints(file_with_companion(
+            "restart: always",
+            "  c: {image: c, depends_on: {app: {condition: service_completed_successfully}}}")),
+        HasSubstr("'app' never completes"));
     EXPECT_THAT(
         complaints(file_with_companion("depends_on: [c]", "  c: {image: c, depends_on: [vpn]}")),
         HasSubstr("dependency cycle"));
+}
+
+job::PodContainer companion_in(const Project& project) {
+    EXPECT_TRUE(std::ranges::none_of(project.findings, is_refused));
+    return valid_jobs_of(project).at("vpn").container.containers.at(0);
+}
+
+TEST(ComposeCompanions, WaitUntilTheMainContainerIsHealthyUnlessThatIsLeftOut) {
+    EXPECT_THAT(companion_in(loaded(file_with_companion("depends_on: [vpn]"))).after, IsEmpty());
+    auto source = source_of(file_with_companion("depends_on: {vpn: {condition: service_healthy}}"));
+    EXPECT_THAT(companion_in(loaded(source)).after, ElementsAre("vpn"));
+    source.ignored.push_back(parse_path("services.app.depends_on.vpn.condition").value());
+    EXPECT_THAT(companion_in(loaded(source)).after, IsEmpty());
+}
+
+TEST(ComposeCompanions, HaveTheirOwnRestartPolicyUnlessThatIsLeftOut) {
+    using enum job::CompanionRestart;
+    EXPECT_EQ(companion_in(loaded(file_with_companion(""))).restart, OnFailure);
+    EXPECT_EQ(companion_in(loaded(file_with_companion("restart: always"))).restart, AsJob);
+    auto source = source_of(file_with_companion("restart: 'no'"));
+    EXPECT_EQ(companion_in(loaded(source)).restart, Never);
+    source.ignored.push_back(parse_path("services.app.restart").value());
+    EXPECT_EQ(companion_in(loaded(source)).restart, AsJob);
+}
+
+TEST(ComposeCompanions, CanBeAwaitedUntilTheyHaveCompleted) {
+    const std::string waits = "depends_on: {app: {condition: service_completed_successfully}}}";
+    const auto project = loaded(file_with_companion("", "  c: {image: c, " + waits));
+    EXPECT_TRUE(companion_in(project).must_complete);
+    EXPECT_EQ(companion_in(project).restart, job::CompanionRestart::Never);
+    EXPECT_THAT(
+        valid_jobs_of(project).at("c").after,
+        ElementsAre(job::After{.job = "shop/vpn", .condition = job::After::Condition::Healthy}));
+    const auto inside =
+        loaded(file_with_companion("", "  a: {image: a, network_mode: 'service:vpn', " + waits));
+    EXPECT_TRUE(companion_in(inside).must_complete);
+    EXPECT_THAT(valid_jobs_of(inside).at("vpn").container.containers.at(1).after,
+                ElementsAre("app"));
 }
 
 TEST(ComposeCompanions, MayNameTheContainerOfAnotherService) {

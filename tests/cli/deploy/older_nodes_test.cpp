@@ -1,4 +1,5 @@
 // `shoal up` beside a node of a release: what is sent, what is said and what is refused.
+#include "node/compose/pods.h"
 #include "tests/cli/shop.h"
 
 namespace shoal::cli {
@@ -49,6 +50,42 @@ TEST_F(OlderNodes, GetOneNumberForReservationAndLimit) {
     EXPECT_EQ(last_job()["memory"], 64 << 20);
     EXPECT_EQ(last_job()["cpus"], 1);
     EXPECT_THAT(last_job().dump(), Not(HasSubstr("reservation")));
+}
+
+class ReleasedCompanions : public OlderNodes {
+protected:
+    auto up_with_companion(const std::string& image = "seed") {
+        node_takes_everything();
+        return run({"up", "-y", "-d", "-"}, file_with_companion(image));
+    }
+
+    static std::string file_with_companion(const std::string& image, const std::string& more = {}) {
+        return "{name: shop, services: {web: {image: web, restart: always}, seed: {image: " +
+               image + ", network_mode: 'service:web'" + more + "}}}";
+    }
+};
+
+TEST_F(ReleasedCompanions, KeepThePolicyOfTheirJobBesideAnOlderNode) {
+    other_node_has(R"("level": 5, "counts_for_level": true)");
+    const auto ran = up_with_companion();
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err,
+                HasSubstr("restarts seed even after an exit with status 0, because a node"));
+    EXPECT_FALSE(last_job()["containers"][0].contains("restart"));
+}
+
+TEST_F(ReleasedCompanions, KeepItUntilTheirContainersAreReplaced) {
+    const auto project = compose::loaded(file_with_companion("seed", ", restart: always"));
+    auto stored = compose::job_of(project, compose::assemble_pods(project.services).at(0), {});
+    stored["generation"] = 3;
+    node_has({stored});
+    node_.answers("GET /v1/nodes",
+                  R"([{"name": "a", "self": true, "level": 6, "counts_for_level": true}])");
+    const auto ran = up_with_companion();
+    EXPECT_THAT(ran.err, HasSubstr("until a change replaces its containers"));
+    EXPECT_THAT(writes(), IsEmpty());
+    EXPECT_EQ(up_with_companion("seed2").exit, Exit::Ok);
+    EXPECT_EQ(last_job()["containers"][0]["restart"], "on-failure");
 }
 
 TEST_F(OlderNodes, GetNoUpdateSettings) {
