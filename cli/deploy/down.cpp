@@ -6,10 +6,12 @@
 #include "cli/deploy/project_volumes.h"
 #include "cli/deploy/project_writes.h"
 #include "cli/frame/commands.h"
+#include "cli/frame/write.h"
 #include "cli/gateway/deployed_routes.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/ending.h"
+#include "cli/jobs/job.h"
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
 #include "node/compose/render.h"
@@ -19,6 +21,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <memory>
 
 namespace shoal::cli {
@@ -59,6 +62,19 @@ Outcome<Exit> tell_nothing_runs(Context& context, const std::string& project, bo
     return Exit::Ok;
 }
 
+// A job keeps its replicas and its name until the jobs that depend on it have stopped.
+Outcome<Done> remove_in_order(Context& context, std::vector<Step> steps, bool detach) {
+    std::vector<Job> jobs;
+    if (!detach) std::ranges::transform(steps, std::back_inserter(jobs), &Step::job);
+    StopOrder order{context, jobs};
+    std::stable_sort(steps.begin(), steps.end(),
+                     [&](const Step& a, const Step& b) { return order.precedes(a.name, b.name); });
+    return collect_answers(context, steps, [&](const Step& step) {
+        return order.await_turn(step.name).and_then(
+            [&] { return send(context, removal_request(step.name)); });
+    });
+}
+
 Outcome<Exit> take_down(Context& context, const std::string& project, bool detach,
                         const std::vector<Step>& steps, const std::vector<std::string>& volumes) {
     if (steps.empty() && volumes.empty()) return tell_nothing_runs(context, project, detach);
@@ -72,7 +88,7 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     }
     const auto sure = confirm(context, "take down project '" + project + "'", join(losses, "; "));
     if (!sure) return failed(sure.error());
-    const auto done = steps.empty() ? Outcome<Done>{} : carry_out(context, steps);
+    const auto done = remove_in_order(context, steps, detach);
     if (!done) return failed(done.error());
     remove_unused_route_secrets(context, project, steps);
     View view{Json(done->answers), {}, done->text, {}};
@@ -162,7 +178,7 @@ void add_down_command(Program& program) {
         [arguments](Context& context) { return down(context, *arguments); }, {.acks = true});
     add_file_options(command, arguments->words);
     command.add_flag("-d,--detach", arguments->detach,
-                     "do not wait until the containers have stopped");
+                     "do not wait for the containers, and so stop all services at once");
     command.add_flag("-v,--volumes", arguments->volumes,
                      "also remove the project's volumes and their data, except external volumes");
 }

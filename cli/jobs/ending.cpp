@@ -32,16 +32,26 @@ public:
           wanted_("confirm that " + whose + " stopped"),
           progress_(context) {}
 
-    Outcome<Exit> run() {
-        const auto deadline = now() + context_.flags.timeout.value_or(kEndingWait);
+    // Returns Ok or Interrupted.
+    Outcome<Exit> wait_until(milliseconds deadline) {
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
-            if (!silent_since_ && running_.empty()) break;
+            if (!silent_since_ && running_.empty()) return Exit::Ok;
             show();
             if (now() >= deadline) return failed(too_late());
-            if (!context_.world.pause(kEndingPoll)) return interrupted();
+            if (!context_.world.pause(kEndingPoll)) return Exit::Interrupted;
         }
-        if (shown_) progress_.show("all replicas have stopped", Progress::Summary::Remark, {});
+    }
+
+    void conclude(const std::string& remark) {
+        if (shown_) progress_.show(remark, Progress::Summary::Remark, {});
+    }
+
+    Outcome<Exit> run() {
+        auto waited = wait_until(now() + context_.flags.timeout.value_or(kEndingWait));
+        if (!waited) return waited;
+        if (*waited == Exit::Interrupted) return interrupted();
+        conclude("all replicas have stopped");
         for (const auto& slot : away_) {
             warn(context_,
                  fmt::format("{} may still run on {}, which is {}; it stops when that node is back",
@@ -137,6 +147,59 @@ Outcome<Exit> wait_until_stopped(Context& context, const std::string& project) {
     return wait_until_stopped(context, "project '" + project + "'", [&](const std::string& job) {
         return job.starts_with(project + "/");
     });
+}
+
+StopOrder::StopOrder(Context& context, const std::vector<Job>& jobs)
+    : context_(context),
+      deadline_(context.world.now() + context.flags.timeout.value_or(kEndingWait)) {
+    for (const Job& dependent : jobs) {
+        std::vector<const Job*> pending{&dependent};
+        while (!pending.empty()) {
+            const Job* next = pending.back();
+            pending.pop_back();
+            for (const auto& after : next->after) {
+                const auto other = std::ranges::find(jobs, after.job, &Job::name);
+                if (other != jobs.end() && dependents_[after.job].insert(dependent.name).second)
+                    pending.push_back(&*other);
+            }
+        }
+    }
+}
+
+// A job has more dependents than each of its dependents has.
+bool StopOrder::precedes(const std::string& first, const std::string& second) const {
+    const auto count = [&](const std::string& job) {
+        const auto found = dependents_.find(job);
+        return found == dependents_.end() ? 0 : found->second.size();
+    };
+    return count(first) < count(second);
+}
+
+Outcome<void> StopOrder::await_turn(const std::string& job) {
+    const std::set<std::string> dependents = dependents_[job];
+    const IsMeant is_awaited = [&](const std::string& other) {
+        return dependents.contains(other) && stopping_.contains(other);
+    };
+    const bool waits = std::ranges::any_of(dependents, is_awaited);
+    stopping_.insert(job);
+    if (!waits) return {};
+    if (context_.world.heed_interrupt) context_.world.heed_interrupt();
+    const auto whose = "the dependents of " + printable(job);
+    Stopping stopping{context_, whose, is_awaited};
+    const auto waited = stopping.wait_until(deadline_);
+    if (!waited) {
+        warn(context_, "the remaining jobs are stopped at once, although " + whose +
+                           " may still run: " + waited.error().happened);
+        dependents_.clear();
+        return {};
+    }
+    if (*waited == Exit::Interrupted) {
+        return failed({Exit::Interrupted, "stop job '" + job + "'",
+                       "interrupted while its dependents were stopping; it keeps running",
+                       "run the same command again to continue"});
+    }
+    stopping.conclude(whose + " have stopped");
+    return {};
 }
 
 }  // namespace shoal::cli

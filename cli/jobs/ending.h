@@ -4,8 +4,12 @@
 
 #include "cli/frame/context.h"
 
+#include <chrono>
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
+#include <vector>
 
 namespace shoal::cli {
 
@@ -16,5 +20,27 @@ Outcome<Exit> wait_until_stopped(Context& context, const std::string& whose,
 
 // The same of all jobs of a project.
 Outcome<Exit> wait_until_stopped(Context& context, const std::string& project);
+
+// Lets a command stop or remove several jobs in the reverse order of their dependencies.
+class StopOrder {
+public:
+    // `jobs` may include some that are not stopped, but through which others depend on each other.
+    // Without jobs, nothing is reordered or waited for.
+    StopOrder(Context& context, const std::vector<Job>& jobs);
+
+    // Whether the job `first` is stopped before the job `second`. It is a strict weak ordering.
+    [[nodiscard]] bool precedes(const std::string& first, const std::string& second) const;
+
+    // Call this before each job is stopped. It waits for those dependents of the job for which it
+    // was called earlier. All waits together end with the command's timeout, and the remaining jobs
+    // are then stopped at once. It fails only if the user interrupts it.
+    Outcome<void> await_turn(const std::string& job);
+
+private:
+    Context& context_;
+    std::map<std::string, std::set<std::string>> dependents_{};  // direct or not
+    std::set<std::string> stopping_{};
+    std::chrono::milliseconds deadline_;
+};
 
 }  // namespace shoal::cli

@@ -196,7 +196,6 @@ Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Job
 // Returns the request to send for the job, and the words that report it.
 Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string& name,
                            const std::vector<std::string>& words) {
-    if (&verb == &kStop) return verb;
     const bool is_start = &verb == &kStart;
     const auto answer =
         fetch_job(context.client, name, fmt::format("{} job '{}'", verb.word, name));
@@ -274,8 +273,51 @@ std::vector<std::string> dependencies_first(Context& context,
     return out;
 }
 
+// The jobs and all that they come after. A job that cannot be read is left out.
+std::vector<Job> jobs_with_dependencies(Context& context, std::vector<std::string> names) {
+    std::vector<Job> out;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        auto job = fetch_job(context.client, names[i]);
+        if (!job) continue;
+        for (const auto& after : job->after) {
+            if (std::ranges::count(names, after.job) == 0) names.push_back(after.job);
+        }
+        out.push_back(std::move(*job));
+    }
+    return out;
+}
+
+Outcome<Exit> stop_jobs(Context& context, const ScaleArguments& arguments) {
+    auto names = jobs_to_change(context, arguments.words, kStop.word);
+    if (!names) return failed(names.error());
+    const bool is_ordered = !arguments.detach && names->size() > 1;
+    StopOrder order{context,
+                    is_ordered ? jobs_with_dependencies(context, *names) : std::vector<Job>{}};
+    std::stable_sort(names->begin(), names->end(),
+                     [&](const auto& a, const auto& b) { return order.precedes(a, b); });
+    const auto request = [](const std::string& name) {
+        return request_of_verb(kStop, kStop, name, {});
+    };
+    Written done;
+    for (const auto& name : *names) {
+        if (const auto is_due = order.await_turn(name); !is_due) {
+            note_failure(context, is_due.error(), done);
+            break;
+        }
+        write_one(context, name, kStop.done, request, done);
+    }
+    warn_of(context, done.answers);
+    auto told = answered(context, done);
+    if (arguments.detach || !told) return told;
+    context.world.out.flush();
+    return wait_until_stopped(context, join(done.names, ", "), [&](const std::string& job) {
+        return std::find(done.names.begin(), done.names.end(), job) != done.names.end();
+    });
+}
+
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
+    if (&verb == &kStop) return stop_jobs(context, arguments);
     const auto jobs = jobs_to_change(context, arguments.words, verb.word);
     if (!jobs) return failed(jobs.error());
     const auto allowed = arguments.pull ? refuse_jobs_with_hooks(context, *jobs) : Outcome<void>{};
@@ -294,14 +336,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
         write_one(context, job, action->done, request, done);
     }
     if (&verb == &kRestart) warn_of_canary_restarts(context, done.names);
-    if (&verb != &kStop) return await_written(context, done, arguments.detach, &verb == &kStart);
-    warn_of(context, done.answers);
-    auto told = answered(context, done);
-    if (arguments.detach || !told) return told;
-    context.world.out.flush();
-    return wait_until_stopped(context, join(done.names, ", "), [&](const std::string& job) {
-        return std::find(done.names.begin(), done.names.end(), job) != done.names.end();
-    });
+    return await_written(context, done, arguments.detach, &verb == &kStart);
 }
 
 Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
@@ -364,7 +399,10 @@ void add_scale_commands(Program& program) {
             [arguments, verb](Context& context) { return turn(context, *verb, *arguments); },
             {.acks = true, .objects = Objects::Jobs});
         turning.add_option("NAME", arguments->words, "job or project").required();
-        turning.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas");
+        turning.add_flag("-d,--detach", arguments->detach,
+                         verb == &kStop
+                             ? "do not wait for the replicas, and so stop all jobs at once"
+                             : "do not wait for the replicas");
     }
 
     auto removal =

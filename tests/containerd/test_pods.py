@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 import subprocess
+import subprocess
 
 from containerd_process import Containerd
 from docker_api import Docker
@@ -158,6 +159,44 @@ class Pods(ProcessTest):
         job = self.job(self.agent, "shop%2Fweb")
         self.assertEqual(job["generation"], 1)
         self.assertIn("@sha256:", job["containers"][0]["image"])
+
+    def test_depends_on_holds_through_the_life_of_a_project(self):
+        ask = "wget -qO- http://db:8000/answer"
+        database = "echo served > /tmp/answer; httpd -p 8000 -h /tmp; trap 'exit 0' INT; while :; do sleep 0.1; done"
+        app = f"trap 'sleep 1; {ask} >> /log/app; exit 0' INT; {ask} >> /log/app; while :; do sleep 0.1; done"
+        common = {"image": IMAGE, "volumes": [f"{self.root}/log:/log"]}
+        os.mkdir(f"{self.root}/log")
+        file = json.dumps({"name": "shop", "services": {
+            "db": {**common, "restart": "always", "command": shell(f"sleep 1; {database}"), "healthcheck": {
+                "test": "wget -qO- http://localhost:8000/answer", "start_period": "1m", "start_interval": "200ms"}},
+            "seed": {**common, "network_mode": "service:db", "depends_on": {"db": {"condition": "service_healthy"}},
+                     "command": shell("wget -qO- http://localhost:8000/answer >> /log/seed")},
+            "app": {**common, "command": shell(app),
+                    "depends_on": {"seed": {"condition": "service_completed_successfully"}}}}}).encode()
+
+        def answers(name):
+            with open(f"{self.root}/log/{name}", "a+", encoding="utf-8") as log:
+                log.seek(0)
+                return log.read().split().count("served")
+
+        def app_is_served(count):
+            until(lambda: answers("app") == count, f"the database has served {count} requests", self.agent)
+
+        self.assertEqual(self.agent.cli("up", "-y", "-d", "-", stdin=file).code, 0)
+        app_is_served(1)
+        self.assertEqual(self.agent.terminate(), 0)
+        environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
+        subprocess.run(self.agent.command("--end-containers"), stdin=subprocess.DEVNULL, env=environment, check=True)
+        self.assertEqual(answers("app"), 2, "a shutdown")
+        self.agent.start()
+        app_is_served(3)
+        self.assertEqual(answers("seed"), 1)
+        self.output("stop", "shop")
+        self.assertEqual(answers("app"), 4, "stop")
+        self.output("start", "-d", "shop")
+        app_is_served(5)
+        self.output("down", "-y", "-p", "shop")
+        self.assertEqual(answers("app"), 6, "down")
 
 
 if __name__ == "__main__":

@@ -96,6 +96,71 @@ TEST_F(Downs, EndsWithTheTimeGivenAndNeverWaitsWhenDetached) {
     EXPECT_EQ(now_.count(), 0);
 }
 
+// The database is listed first, and "web" depends on it through a job that has completed.
+class StopsInOrder : public Compose, public ::testing::WithParamInterface<std::string> {
+protected:
+    StopsInOrder() {
+        node_has(jobs_of(R"({name: shop, services: {db: {image: db},
+            migrate: {image: m, depends_on: [db]},
+            web: {image: web, depends_on: {migrate: {condition: service_completed_successfully}}}}})"));
+        for (const std::string name : {"db", "migrate", "web"}) {
+            node_.answers("DELETE /v1/jobs/shop%2F" + name, answer_for(name));
+            node_.answers("POST /v1/jobs/shop%2F" + name + "/stop", answer_for(name));
+        }
+        node_.answers("GET /v1/slots",
+                      R"([{"job": "shop/web", "index": 0, "node": "n1", "reachable": true}])");
+    }
+
+    auto stop(std::vector<std::string> words = {}) {
+        words.insert(words.begin(), {GetParam(), "-y"});
+        if (GetParam() == "down") words.emplace_back("-p");
+        words.emplace_back("shop");
+        return run(words);
+    }
+
+    // The services that were stopped, with "wait" for each run of questions about the replicas.
+    [[nodiscard]] std::vector<std::string> story() const {
+        std::vector<std::string> out;
+        for (const auto& line : node_.lines()) {
+            if (line.starts_with("GET /v1/slots")) out.emplace_back("wait");
+            if (line.starts_with("GET")) continue;
+            const auto name = line.substr(line.find("%2F") + 3);
+            out.push_back(name.substr(0, name.find_first_of("/?")));
+        }
+        out.erase(std::unique(out.begin(), out.end()), out.end());
+        return out;
+    }
+};
+
+INSTANTIATE_TEST_SUITE_P(Commands, StopsInOrder, ::testing::Values("down", "stop"));
+
+TEST_P(StopsInOrder, DependentsFirst) {
+    node_.answers("GET /v1/slots", "[]");
+    const auto ran = stop();
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(story(), ElementsAre("web", "wait", "migrate", "wait", "db", "wait"));
+}
+
+TEST_P(StopsInOrder, UntilTheTimeout) {
+    const auto ran = stop({"--timeout", "3s"});
+    EXPECT_EQ(ran.exit, Exit::TimedOut);
+    EXPECT_THAT(ran.err, HasSubstr("the remaining jobs are stopped at once"));
+    EXPECT_THAT(story(), ElementsAre("web", "wait", "migrate", "db", "wait"));
+}
+
+TEST_P(StopsInOrder, AnInterruptionLeavesTheDependenciesRunning) {
+    stops_after(1);
+    const auto ran = stop();
+    EXPECT_EQ(ran.exit, Exit::Interrupted);
+    EXPECT_THAT(ran.err, HasSubstr("run the same command again"));
+    EXPECT_THAT(story(), ElementsAre("web", "wait"));
+}
+
+TEST_P(StopsInOrder, NotWhenDetached) {
+    EXPECT_EQ(stop({"-d"}).exit, Exit::Ok);
+    EXPECT_THAT(story(), ElementsAre("db", "migrate", "web"));
+}
+
 TEST_F(Downs, AgainWaitsOn) {
     FakeNode other;
     environment_["SHOAL_ADDR"] = other.address();
