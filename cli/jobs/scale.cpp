@@ -256,7 +256,7 @@ Outcome<void> refuse_jobs_with_hooks(Context& context, const std::vector<std::st
     return {};
 }
 
-// A job waits for a dependency only if that one has been restarted before it.
+// A job waits for a dependency only if that one has been started or restarted before it.
 std::vector<std::string> dependencies_first(Context& context,
                                             const std::vector<std::string>& names) {
     std::set<std::string> left{names.begin(), names.end()};
@@ -324,7 +324,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
     if (!allowed) return failed(allowed.error());
     const auto release = arguments.pull ? context.world.draw_id() : "";
     Written done;
-    for (const auto& job : &verb == &kRestart ? dependencies_first(context, *jobs) : *jobs) {
+    for (const auto& job : dependencies_first(context, *jobs)) {
         const auto action = verb_for_job(context, verb, job, arguments.words);
         if (!action) {
             note_failure(context, action.error(), done);
