@@ -4,9 +4,11 @@
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/compose/mounts.h"
+#include "node/compose/pods.h"
 #include "node/compose/render.h"
 #include "node/job/docker_name.h"
 #include "node/job/image_volumes.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 #include <string>
@@ -40,7 +42,50 @@ Json with_released_modes(Json job, const compose::Project& project,
     return stays ? released : job;
 }
 
+bool keeps_containers(const Json& job, const compose::Project& project,
+                      const std::vector<Job>& existing, const Digests& digests) {
+    const auto steps = plan_project(std::vector<Json>(1, job), existing, digests, project.name);
+    return steps && steps->front().kind != Step::Kind::Create &&
+           !replaces_containers(steps->front());
+}
+
+bool has_node_without_companion_policies(Context& context) {
+    const auto nodes = fetch_nodes(context.client);
+    return nodes && std::ranges::any_of(*nodes, [](const ClusterNode& node) {
+               return node.counts_for_level && node.level < job::kCompanionOrderLevel;
+           });
+}
+
 }  // namespace
+
+Json with_released_companions(Context& context, Json job, const compose::Project& project,
+                              const std::vector<Job>& existing, const Digests& digests) {
+    auto released = job;
+    std::vector<std::string> names;
+    for (const compose::Service& service : project.services) {
+        if (!service.companion.is_restart_implied ||
+            compose::job_name(project.name, service.companion_of) != text_at(job, "name")) {
+            continue;
+        }
+        names.push_back(compose::container_name_of(service.name));
+        for (Json& container : released["containers"]) {
+            if (text_at(container, "name") == names.back()) container.erase("restart");
+        }
+    }
+    // The stored job may also lack the owners of its files, which with_released_files() then omits.
+    const auto is_stored = [&](const Json& wanted) {
+        return keeps_containers(wanted, project, existing, digests) ||
+               keeps_containers(without_user_owned_files(wanted), project, existing, digests);
+    };
+    if (names.empty() || is_stored(job)) return job;
+    const bool is_unchanged = is_stored(released);
+    if (!is_unchanged && !has_node_without_companion_policies(context)) return job;
+    warn(context, text_at(job, "name") + " restarts " + join(names, ", ") +
+                      " even after an exit with status 0, " +
+                      (is_unchanged ? "until a change replaces its containers"
+                                    : "because a node runs an older shoal"));
+    return released;
+}
 
 Json with_released_copies(Context& context, Json job, const compose::Project& project,
                           const std::vector<Job>& existing, const Digests& digests) {
@@ -57,12 +102,9 @@ Json with_released_copies(Context& context, Json job, const compose::Project& pr
     }
     if (directories.empty()) return with_released_modes(std::move(job), project, existing, digests);
     released = with_released_modes(std::move(released), project, existing, digests);
-    const auto steps =
-        plan_project(std::vector<Json>(1, released), existing, digests, project.name);
-    if (!steps || steps->front().kind == Step::Kind::Create || replaces_containers(steps->front()))
-        return job;
+    if (!keeps_containers(released, project, existing, digests)) return job;
     warn(context,
-         steps->front().name +
+         text_at(job, "name") +
              " gets its empty directories with the next change that replaces its containers: " +
              join(directories, ", "));
     return released;
@@ -73,15 +115,12 @@ Json with_released_files(Context& context, Json job, const compose::Project& pro
     if (gains_user_owned_files(job, existing)) {
         auto released = with_released_copies(context, without_user_owned_files(job), project,
                                              existing, digests);
-        const auto steps =
-            plan_project(std::vector<Json>(1, released), existing, digests, project.name);
-        if (steps && steps->front().kind != Step::Kind::Create &&
-            !replaces_containers(steps->front())) {
+        if (keeps_containers(released, project, existing, digests)) {
             const auto service = Job(job).labels[compose::kServiceLabel];
             const auto& keys = compose::at(compose::at(project.root, "services"), service);
             if (compose::is_said(compose::at(keys, "user"))) {
                 warn(context,
-                     steps->front().name +
+                     text_at(job, "name") +
                          ": its configs and secrets belong to root until a change replaces its "
                          "containers; if its user cannot read them, set 'uid'");
             }

@@ -101,6 +101,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         job = with_stored_image_volumes(std::move(job), *existing);
         job = with_released_cpus(std::move(job), *existing);
         job = with_stored_docker_names(std::move(job), *existing);
+        job = with_released_companions(context, std::move(job), project, *existing, *digests);
         job = with_released_files(context, std::move(job), project, *existing, *digests);
     }
     const auto adapted = adapt_owners_and_names(context, wanted, *existing);

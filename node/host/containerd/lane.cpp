@@ -94,6 +94,9 @@ Awaitable<void> Lane::work() {
             co_await pause(site_->executor, kRetrySlowly);
             continue;
         }
+        // The report of a pod's last container causes the request to release the network, which
+        // finds this stop still in the queue.
+        if (std::holds_alternative<Stop>(next) && ends_replica_) continue;
         if (!done) contain("reporting on a container", [&] { answer_unfinished(next); });
         queue_.pop_front();
     }
