@@ -12,6 +12,7 @@
 #include "cli/deploy/run_placement.h"
 #include "cli/deploy/share_plan.h"
 #include "cli/deploy/stale_folders.h"
+#include "cli/deploy/up_summary.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/gateway/deployed_routes.h"
@@ -195,8 +196,9 @@ Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Mad
     }
     auto settled = wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
                                       Ending::One);
-    if (!settled || *settled != Exit::Ok || !has_routes) return settled;
-    return wait_for_routes(context, {made.name});
+    if (!settled || *settled != Exit::Ok) return settled;
+    if (context.talkative()) warn_of_placement(context, made.name);
+    return has_routes ? wait_for_routes(context, {made.name}) : settled;
 }
 
 Outcome<Exit> run_job(Context& context, const RunWords& words) {

@@ -21,17 +21,18 @@ std::string down_again(const ComposeFile& file, const ComposeWords& words) {
     return files.empty() ? "shoal down" : "shoal down " + files;
 }
 
-void warn_of_shared_nodes(Context& context, const std::string& project) {
+}  // namespace
+
+void warn_of_placement(Context& context, const std::string& name) {
     const auto status = fetch_status(context.client, "read the status");
     if (!status) return;
     for (const auto& warning : status->warning_details) {
-        if (warning.kind == "shared-node" && warning.job.starts_with(project + "/")) {
+        const bool is_own =
+            name.ends_with('/') ? warning.job.starts_with(name) : warning.job == name;
+        if (is_own && (warning.kind == "shared-node" || warning.kind == "memory-controller"))
             warn(context, warning.text);
-        }
     }
 }
-
-}  // namespace
 
 void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWords& words,
                       const std::vector<std::string>& names) {
@@ -41,7 +42,7 @@ void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWo
         if (job) jobs.push_back(std::move(*job));
     }
     const auto nodes = fetch_nodes(context.client);
-    if (nodes && nodes->size() > 1) warn_of_shared_nodes(context, file.project.name);
+    warn_of_placement(context, file.project.name + "/");
     auto& out = context.world.out;
     if (nodes) out << list_of_places(file.project, jobs, *nodes);
     out << printable(fmt::format("next: shoal ps · shoal logs -f {} · {}",

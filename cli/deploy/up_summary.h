@@ -9,6 +9,10 @@
 
 namespace shoal::cli {
 
+// Repeats the warnings of the status about the nodes that the replicas have got. `name` is a job,
+// or a project with a slash at its end.
+void warn_of_placement(Context& context, const std::string& name);
+
 // Prints the addresses of the project's pages, and commands to go on with.
 void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWords& words,
                       const std::vector<std::string>& names);

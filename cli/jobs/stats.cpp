@@ -73,7 +73,9 @@ std::optional<double> cores_between(const Json& before, const Json& after, const
     return used < had ? 0.0 : static_cast<double>(used - had) / static_cast<double>(to - from);
 }
 
+// Empty if the node has no memory controller, and so reports no use.
 std::string memory_text(const Json& container) {
+    if (count_at(container, "memory_bytes") == 0) return "";
     const auto used = human_size(count_at(container, "memory_bytes"));
     const auto limit = count_at(container, "memory_limit_bytes");
     return limit == 0 ? used : used + " / " + human_size(limit);

@@ -242,9 +242,13 @@ Check cgroups(const Patient& patient) {
         if (std::find(have.begin(), have.end(), wanted) == have.end()) missing.emplace_back(wanted);
     }
     if (!missing.empty()) {
-        return warning("cgroups",
-                       "v2, without " + join(missing, ", ") + ": limits are not enforced",
-                       "add cgroup_enable=" + missing.front() + " to the kernel command line");
+        const char* effect = missing == std::vector<std::string>{"memory"}
+                                 ? "memory is neither limited nor measured"
+                                 : "containers cannot start";
+        return warning("cgroups", "v2, without " + join(missing, ", ") + ": " + effect,
+                       "add cgroup_enable=" + missing.front() +
+                           " to the kernel command line (on a Raspberry Pi, in "
+                           "/boot/firmware/cmdline.txt), and reboot");
     }
     return ok("cgroups", "v2");
 }

@@ -2,6 +2,7 @@
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/node.h"
+#include "node/host/oci/cgroup_parent.h"
 #include "node/host/runtime/fake_runtime.h"
 #include "node/job/platform.h"
 #include "node/os/architecture.h"
@@ -51,7 +52,9 @@ placement::NodeFacts Node::facts() const {
                       options_.network == NetworkKind::Bridge,
             .strict_permits = options_.strict_permits,
             .share_servers = options_.allow_mount,
-            .architecture = os::architecture() == job::kAmd64 ? std::string{} : os::architecture()};
+            .architecture = os::architecture() == job::kAmd64 ? std::string{} : os::architecture(),
+            .lacks_memory_controller =
+                options_.runtime == RuntimeKind::Containerd && oci::lacks_memory_controller()};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,

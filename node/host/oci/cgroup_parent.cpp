@@ -2,7 +2,10 @@
 
 #include "node/host/sys/files.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <string_view>
 
 namespace shoal::host::oci {
@@ -35,6 +38,15 @@ std::string find_cgroup_parent(const std::string& own, const std::string& cgroup
     path.replace(path.size() - kAgent.size(), kAgent.size(), kContainers);
     std::error_code error;
     return std::filesystem::is_directory(cgroups + path, error) ? path : kCgroupAtRoot;
+}
+
+bool lacks_memory_controller(const std::string& cgroups) {
+    if (std::ifstream controllers{cgroups + "/cgroup.controllers"}) {
+        return std::count(std::istream_iterator<std::string>{controllers}, {}, "memory") == 0;
+    }
+    std::error_code error;
+    return std::filesystem::exists(cgroups + "/cpu/cgroup.procs", error) &&
+           !std::filesystem::exists(cgroups + "/memory/cgroup.procs", error);
 }
 
 }  // namespace shoal::host::oci

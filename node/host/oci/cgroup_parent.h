@@ -1,4 +1,4 @@
-// Below which cgroup the cgroups of containers are.
+// Below which cgroup the cgroups of containers are, and whether they can limit memory.
 //
 // systemd owns the root of cgroup v2 and all that it made itself, except below a unit it is told to
 // hand over (Delegate=yes). The package brings such a unit beside the agent's; there containers
@@ -17,5 +17,9 @@ inline constexpr const char* kCgroupOfUnit = "/system.slice/shoal-containers.ser
 // what there is.
 [[nodiscard]] std::string find_cgroup_parent(const std::string& own = "/proc/self/cgroup",
                                              const std::string& cgroups = "/sys/fs/cgroup");
+
+// Whether the host has cgroups, but none for memory. A process that sees no cgroups at all cannot
+// tell, and must not drop any limit.
+[[nodiscard]] bool lacks_memory_controller(const std::string& cgroups = "/sys/fs/cgroup");
 
 }  // namespace shoal::host::oci

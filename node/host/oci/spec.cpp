@@ -1,6 +1,7 @@
 #include "node/host/oci/spec.h"
 
 #include "node/base/no_words.h"
+#include "node/host/oci/cgroup_parent.h"
 #include "node/host/oci/exec.h"
 #include "node/host/oci/health.h"
 #include "node/host/oci/process.h"
@@ -157,7 +158,7 @@ Json resources(const SpecWish& wish) {
     Json out = {{"devices", device_cgroup(wish)}, {"pids", {{"limit", pids}}}};
     if (auto limits = block_io(wish); !limits.empty()) out["blockIO"] = std::move(limits);
     const auto& need = wish.container.need;
-    if (need.memory_bytes != 0) {
+    if (need.memory_bytes != 0 && wish.host.memory_controller) {
         const auto limit = std::min<std::uint64_t>(need.memory_bytes, INT64_MAX);
         out["memory"] = {{"limit", limit}};
         // Memory and swap together: equal means no swap.
@@ -167,7 +168,8 @@ Json resources(const SpecWish& wish) {
         }
     }
     const auto& reservation = wish.container.reservation;
-    if (reservation.memory_bytes != 0) {  // memory.low, or the soft limit of cgroups version 1
+    // memory.low, or the soft limit of cgroups version 1
+    if (reservation.memory_bytes != 0 && wish.host.memory_controller) {
         out["memory"]["reservation"] = std::min<std::uint64_t>(reservation.memory_bytes, INT64_MAX);
     }
     const auto reserved = reservation.cpu_milli != 0 ? reservation.cpu_milli : need.cpu_milli;
@@ -308,6 +310,7 @@ HostFacts detect_host(const std::string& cgroups, const std::string& processors)
     out.swap_accounting =
         out.unified ? !lacks_swap(cgroups)
                     : fs::exists(cgroups + "/memory/memory.memsw.limit_in_bytes", ignored);
+    out.memory_controller = !lacks_memory_controller(cgroups);
     out.io_weights = out.unified || fs::exists(cgroups + "/blkio/blkio.bfq.io_serviced", ignored);
     for (const auto& folder : folders_in(processors)) {
         auto sensor = folder + "/thermal_throttle";

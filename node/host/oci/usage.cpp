@@ -114,10 +114,11 @@ void add_process(const std::string& group, const std::string& proc, Usage& out) 
 
 std::optional<Usage> of_version_2(const std::string& group, const std::string& proc) {
     const auto memory = number_in(group + "/memory.current");
-    if (!memory) return std::nullopt;
+    // Every group has cpu.stat, even without the memory controller.
+    if (!memory && !read_small_file(group + "/cpu.stat", kUsageFileMax)) return std::nullopt;
     const auto cache = number_of(group + "/memory.stat", "inactive_file");
     Usage out{.cpu_ns = number_of(group + "/cpu.stat", "usage_usec") * 1000,
-              .memory_bytes = without_cache(*memory, cache),
+              .memory_bytes = without_cache(memory.value_or(0), cache),
               .memory_limit_bytes = number_in(group + "/memory.max").value_or(0),
               .processes = number_in(group + "/pids.current").value_or(0),
               .cache_bytes = cache,
@@ -133,12 +134,14 @@ std::optional<Usage> of_version_1(const KernelFiles& files, const std::string& p
     const auto& cgroups = files.cgroups;
     const auto in_memory = cgroups + "/memory" + path;
     const auto memory = number_in(in_memory + "/memory.usage_in_bytes");
-    if (!memory) return std::nullopt;
+    const auto in_cpuacct = cgroups + "/cpuacct" + path;
+    const auto cpu = number_in(in_cpuacct + "/cpuacct.usage");
+    if (!memory && !cpu) return std::nullopt;
     const auto limit = number_in(in_memory + "/memory.limit_in_bytes").value_or(0);
     const auto cache = number_of(in_memory + "/memory.stat", "total_inactive_file");
     const auto shares = cgroups + "/cpu" + path + "/cpu.stat";
-    Usage out{.cpu_ns = number_in(cgroups + "/cpuacct" + path + "/cpuacct.usage").value_or(0),
-              .memory_bytes = without_cache(*memory, cache),
+    Usage out{.cpu_ns = cpu.value_or(0),
+              .memory_bytes = without_cache(memory.value_or(0), cache),
               .memory_limit_bytes = limit < kNoLimit ? limit : 0,
               .processes = number_in(cgroups + "/pids" + path + "/pids.current").value_or(0),
               .cache_bytes = cache,
@@ -147,7 +150,7 @@ std::optional<Usage> of_version_1(const KernelFiles& files, const std::string& p
               .throttled_periods = number_of(shares, "nr_throttled")};
     add_disks_of_version_1(cgroups + "/blkio" + path + "/blkio.throttle.io_service_bytes_recursive",
                            out);
-    add_process(in_memory, files.proc, out);
+    add_process(memory ? in_memory : in_cpuacct, files.proc, out);
     return out;
 }
 

@@ -57,6 +57,14 @@ TEST_F(StatsTest, WhatHasJustBegunHasNoShareYet) {
     EXPECT_THAT(run({"stats"}).out, HasSubstr("web.0   a      -"));
 }
 
+TEST_F(StatsTest, MemoryThatIsNotMeasuredIsLeftOut) {
+    auto unmeasured = container(0, 500);
+    unmeasured["memory_bytes"] = 0;
+    then(1'000'000'000, {unmeasured});
+    then(2'000'000'000, {unmeasured});
+    EXPECT_THAT(run({"stats"}).out, HasSubstr("0.0 %   -        3"));
+}
+
 TEST_F(StatsTest, OneJobAloneIsAskedForAndJsonHasTheNumbers) {
     node_.answers("GET /v1/jobs/web", R"({"name": "web"})");
     then(1'000'000'000, {container(0, 0)});

@@ -292,6 +292,10 @@ TEST_F(Doctor, TellsTheKindsOfCgroupsApart) {
     const auto limited =
         after("cgroups", [](Patient& patient) { patient.facts.controllers = "cpu pids"; });
     EXPECT_THAT(limited.finding, AllOf(HasSubstr("without memory"), Not(HasSubstr("pids"))));
+    EXPECT_THAT(limited.finding, HasSubstr("neither limited nor measured"));
+    const auto unusable =
+        after("cgroups", [](Patient& patient) { patient.facts.controllers = "cpu memory"; });
+    EXPECT_THAT(unusable.finding, HasSubstr("without pids: containers cannot start"));
 }
 
 TEST_F(Doctor, RepeatsWhatTheAgentSaysOfItsJournalAndOfContainers) {

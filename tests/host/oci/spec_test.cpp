@@ -196,6 +196,30 @@ TEST(HostFacts, AreThoseOfTheCgroupsThatDoTheWork) {
     fs::remove_all(folder);
 }
 
+TEST(Spec, HasNoMemorySettingsWithoutTheMemoryController) {
+    namespace fs = std::filesystem;
+    std::string folder = "/tmp/shoal-XXXXXX";
+    ASSERT_NE(::mkdtemp(folder.data()), nullptr);
+    auto limited = wish();
+    limited.container.need = {500, 64U << 20U};
+    limited.container.reservation.memory_bytes = 32U << 20U;
+    const auto limits_memory_with = [&](const std::string& path, const std::string& text) {
+        const auto file = fs::path{folder} / path;
+        fs::create_directories(file.parent_path());
+        std::ofstream{file} << text;
+        limited.host = detect_host(folder);
+        const Json resources = spec(limited)["linux"]["resources"];
+        EXPECT_EQ(resources["cpu"]["quota"], 50'000);
+        return resources.contains("memory");
+    };
+    EXPECT_TRUE(limits_memory_with("other", "")) << "no cgroups are visible";
+    EXPECT_FALSE(limits_memory_with("cpu/cgroup.procs", ""));
+    EXPECT_TRUE(limits_memory_with("memory/cgroup.procs", ""));
+    EXPECT_FALSE(limits_memory_with("cgroup.controllers", "cpuset cpu io pids\n"));
+    EXPECT_TRUE(limits_memory_with("cgroup.controllers", "cpuset cpu io pids memory\n"));
+    fs::remove_all(folder);
+}
+
 TEST(Spec, EntersTheNetworkItIsGiven) {
     auto networked = wish();
     networked.network_namespace = "/run/netns/x";

@@ -85,6 +85,17 @@ TEST_F(UsageTest, HasNoLimitWhereThereIsNone) {
     EXPECT_EQ(read(true)->memory_limit_bytes, 0U);
 }
 
+TEST_F(UsageTest, HasTheRestWithoutTheMemoryController) {
+    process("77");
+    file("/shoal/a/web/cpu.stat", "usage_usec 2500\n");
+    file("/shoal/a/web/cgroup.procs", "77\n");
+    file("/cpuacct/shoal/a/web/cpuacct.usage", "2500000\n");
+    file("/cpuacct/shoal/a/web/cgroup.procs", "77\n");
+    const Usage rest{.cpu_ns = 2'500'000, .received_bytes = 50, .sent_bytes = 60, .began_s = 1002};
+    EXPECT_EQ(read(true), rest);
+    EXPECT_EQ(read(false), rest);
+}
+
 TEST_F(UsageTest, OfWhatIsGoneIsNone) {
     EXPECT_EQ(read(false), std::nullopt);
     EXPECT_EQ(read(true), std::nullopt);

@@ -8,6 +8,7 @@
 #include "node/host/features/nodes/forget_route.h"
 #include "node/host/features/nodes/maintenance_routes.h"
 #include "node/host/features/nodes/maintenance_views.h"
+#include "node/host/features/nodes/memory_warnings.h"
 #include "node/host/features/nodes/waiting_deletions.h"
 
 #include <fmt/format.h>
@@ -78,6 +79,7 @@ api::Warnings NodesFeature::warnings(const Member& member) const {
         out.push_back({"node-name", text});
     }
     append(out, deletion_warnings(member.sight(), member.clock().wall()));
+    append(out, memory_controller_warnings(view));
     append(out, network_warnings(member.sight()));
     append(out, maintenance_warnings(member.cluster()));
     return out;
