@@ -53,7 +53,12 @@ public:
         // the same image out of the same files.
         if (buildah) add({"bud", "--layers", "--format", "docker"});
         if (podman) add({"build", "--format", "docker"});
-        if (!buildah && !podman) add({"build"});
+        if (!buildah && !podman) {
+            add({"build"});
+            // The attestation has the time of the build, and would give an unchanged image a new
+            // digest. Older versions of Docker refuse the equivalent flag, --provenance=false.
+            out_.variables["BUILDX_NO_DEFAULT_ATTESTATIONS"] = "1";
+        }
         each("-t", {image});
         each("-t", build_.tags);
         write_dockerfile();

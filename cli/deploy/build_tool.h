@@ -21,7 +21,7 @@ struct BuildTool {
 struct BuildCommands {
     std::vector<std::string> build{};
     std::string input{};                  // of `build`: a Dockerfile
-    Environment variables{};              // of `build`: what its secrets are taken from
+    Environment variables{};              // of `build`, unless they are set already
     std::vector<std::string> save{};      // writes an archive of the image to standard output
     std::vector<std::string> left_out{};  // sentences on what this tool cannot be told
 };

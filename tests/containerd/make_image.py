@@ -103,6 +103,41 @@ def saved(path, name, text, plain):
             "Layers": ["layer0/layer.tar", "again/layer.tar"]}]).encode())
 
 
+class StoredImage:
+    """An image in the containerd store of Docker 29. With an attestation, its ID is that of an index."""
+
+    def __init__(self, text, plain, attestation=""):
+        self.blobs = {}
+        self.manifest = self.target = self.add_manifest(text, plain)
+        if attestation:
+            attested = self.add_manifest(b'{"architecture": "unknown", "os": "unknown"}', [attestation.encode()])
+            self.target = self.add_document("index.v1+json", manifests=[
+                {**self.manifest, "platform": {"os": "linux", "architecture": "amd64"}},
+                {**attested, "platform": {"os": "unknown", "architecture": "unknown"}}])
+        self.id = self.target["digest"]
+
+    def add_blob(self, kind, data):
+        self.blobs[digest(data)] = data
+        return descriptor(kind, data)
+
+    def add_document(self, kind, **members):
+        return self.add_blob(kind, json.dumps({"schemaVersion": 2, "mediaType": TYPES + kind, **members}).encode())
+
+    def add_manifest(self, text, plain):
+        return self.add_document("manifest.v1+json", config=self.add_blob("config.v1+json", text),
+                                 layers=[self.add_blob("layer.v1.tar", part) for part in plain])
+
+    def export(self, is_complete=True):
+        """If the store lacks one layer, it exports the manifest without any of its parts."""
+        def fill(tar):
+            add(tar, "oci-layout", b'{"imageLayoutVersion":"1.0.0"}')
+            offer = {**self.target, "annotations": {"io.containerd.image.name": NAME}}
+            add(tar, "index.json", json.dumps({"schemaVersion": 2, "manifests": [offer]}).encode())
+            for name in self.blobs if is_complete else {self.id, self.manifest["digest"]}:
+                add(tar, "blobs/" + name.replace(":", "/"), self.blobs[name])
+        return layer(fill)
+
+
 def save_oci(path, name=NAME):
     """The image alone, by its name."""
     plain = [layer(programs), layer(files)]

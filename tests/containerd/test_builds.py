@@ -9,22 +9,23 @@ from harness import main
 from one_node import OneNode
 
 KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal/buildah")
-# Its image holds `page` of the folder that it was to build.
+# Its image holds `page` of the folder that it was to build. Like Docker 29, it attests each build by default.
 STAND_IN = """#!{python}
-import shutil, sys
+import os, shutil, sys, time
 sys.path[:0] = {paths!r}
 import make_image
 kept, last = {kept!r}, sys.argv[-1]
 if sys.argv[1] == "build":
     print("Step 1/1 :", shutil.copy(last + "/page", kept + ".page"))
+    with open(kept + ".time", "w") as file:
+        file.write("" if os.environ.get("BUILDX_NO_DEFAULT_ATTESTATIONS") == "1" else str(time.time_ns()))
 else:
     with open(kept + ".page", "rb") as file:
         page = file.read()
     plain = [make_image.layer(make_image.programs), make_image.layer(lambda tar: make_image.add(tar, "page", page))]
     config = make_image.config(plain, "", Cmd=["sh", "-c", "cat /page; exec sleep 1000"])
-    make_image.saved(kept + ".tar", last, config, plain)
-    with open(kept + ".tar", "rb") as file:
-        shutil.copyfileobj(file, sys.stdout.buffer)
+    with open(kept + ".time") as file:
+        sys.stdout.buffer.write(make_image.StoredImage(config, plain, file.read()).export())
 """
 DOCKERFILE = """FROM scratch
 ARG GREETING=nobody

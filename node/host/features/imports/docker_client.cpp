@@ -107,6 +107,22 @@ DockerContainer read_docker_container(const json& item, std::string& problem) {
     return container;
 }
 
+// The containerd store makes up an entry of RepoDigests for each tag. Since Docker 29.2, Identity
+// has the repositories that the image was really pulled from or pushed to.
+void read_image_origin(FieldReader& fields, std::string& problem, DockerDetails& out) {
+    if (fields.value("Identity").is_object()) {
+        auto identity = fields.nested("Identity");
+        for (const auto& pull : docker_list(identity, "Pull")) {
+            out.repo_digests.push_back(FieldReader{pull, problem}.text("Repository") + "@" +
+                                       out.id);
+        }
+        return;
+    }
+    out.repo_digests = fields.texts("RepoDigests");
+    if (fields.value("Descriptor").is_object())
+        out.built_by = fields.nested("Config").nested("Labels").text("com.docker.compose.project");
+}
+
 Result<json> parse_docker_json(const std::string& text,
                                json::value_t type = json::value_t::object) {
     const auto is_bracket = [](char c) { return c == '[' || c == '{'; };
@@ -176,7 +192,12 @@ Result<DockerDetails> parse_docker_details(const std::string& text) {
             fields.text("Driver") == "local" &&
             (options.text("device").empty() || options.text("o").find("bind") != std::string::npos),
         .environment = fields.nested("Config").texts("Env"),
-        .repo_digests = fields.texts("RepoDigests")};
+        .id = fields.text("Id"),
+        .image_manifest = fields.nested("ImageManifestDescriptor").text("digest")};
+    read_image_origin(fields, problem, details);
+    for (const auto& manifest : docker_list(fields, "Manifests")) {
+        details.manifests.push_back(FieldReader{manifest, problem}.text("ID"));
+    }
     auto bindings = host.nested("PortBindings");
     for (const auto& port : bindings.names()) {
         for (const auto& binding : docker_list(bindings, port)) {
@@ -242,6 +263,18 @@ Result<bool> DockerClient::restarts_always(const std::string& id) const {
 Result<DockerDetails> DockerClient::inspect(const std::string& kind, const std::string& id) const {
     return get("/" + kind + "/" + url_escaped(id) + (kind == "volumes" ? "" : "/json"),
                parse_docker_details);
+}
+
+// In the containerd store, even an unchanged build gives the tag a new ID and drops the old one.
+// Compose keeps the container, because its manifest is the same.
+Result<DockerDetails> DockerClient::image_of(const DockerDetails& container) const {
+    auto by_id = inspect("images", container.image_id);
+    if (by_id || by_id.error().code != Errc::NotFound) return by_id;
+    auto by_name = get("/images/" + url_escaped(container.image_name) + "/json?manifests=1",
+                       parse_docker_details);
+    const bool differs =
+        by_name && std::ranges::count(by_name->manifests, container.image_manifest) == 0;
+    return differs ? by_id : by_name;
 }
 
 Result<void> DockerClient::change(const std::string& id, const std::string& action,

@@ -49,6 +49,12 @@ struct DockerDetails {
     std::vector<std::string> environment{};  // as KEY=VALUE
     std::vector<std::string> host_ports{};
     std::vector<std::string> repo_digests{};  // of an image, as REPOSITORY@DIGEST
+    std::string id{};
+    // Only Docker's containerd store has the remaining fields.
+    std::string image_manifest{};          // the digest of the manifest that a container runs
+    std::vector<std::string> manifests{};  // the digests of those that an image has
+    // The Compose project that has built the image, if `repo_digests` may be made up.
+    std::string built_by{};
 };
 
 // The directory that has the data of each volume, by the volume's name.
@@ -80,6 +86,9 @@ public:
     // `kind` is "containers", "images" or "volumes".
     [[nodiscard]] Result<DockerDetails> inspect(const std::string& kind,
                                                 const std::string& id) const;
+
+    // Returns the image that a container runs. NotFound if Docker no longer has it.
+    [[nodiscard]] Result<DockerDetails> image_of(const DockerDetails& container) const;
 
     // `action` is "start", "stop" or "update".
     [[nodiscard]] Result<void> change(const std::string& id, const std::string& action,

@@ -183,11 +183,12 @@ private:
             return fail(Errc::Conflict, container.name + " has an image that was not copied");
         const bool is_taken = std::ranges::any_of(
             record_.images, [&](const auto& other) { return other.first.starts_with(name + " "); });
-        const auto pinned = announce("loading the image of " + container.name)
-                                .and_then([&] { return docker(); })
-                                .and_then([&](const auto& client) {
-                                    return load_image(worker_, client, container, is_taken);
-                                });
+        const auto pinned =
+            announce("loading the image of " + container.name)
+                .and_then([&] { return docker(); })
+                .and_then([&](const auto& client) {
+                    return load_image(worker_, client, request_.name, container, is_taken);
+                });
         if (!pinned) return fail(pinned.error());
         record_.images[key] = *pinned;
         return enter(record_.phase);

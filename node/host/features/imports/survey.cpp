@@ -107,6 +107,17 @@ private:
         return std::move(result).value_or(Value{});
     }
 
+    DockerDetails image_of(const DockerContainer& container, const DockerDetails& details) {
+        if (details.image_id.empty()) return {};  // The container could not be inspected.
+        auto image = docker_.image_of(details);
+        if (image || image.error().code != Errc::NotFound) return value_of(std::move(image));
+        refuse(
+            "Docker no longer has the image that {} runs; first run: docker compose up -d "
+            "--force-recreate {}",
+            container.name, container.compose_service);
+        return {};
+    }
+
     void add_job(job::Spec spec) {
         auto& depth = depths_[spec.name];
         for (const auto& after : spec.after) {
@@ -121,8 +132,7 @@ private:
                 out_.differences.insert(
                     fmt::format("{} is scaled from {} to {}", spec.name, count, spec.replicas));
             }
-            const auto& image = details.image_id;
-            auto folders = value_of(docker_.inspect("images", image)).declared_volumes;
+            auto folders = image_of(*first, details).declared_volumes;
             std::erase_if(folders, std::not_fn(job::is_plain_path));
             placement::imply(
                 spec, {.folders = images::unkept(folders, spec.container), .submission = release_});
@@ -146,9 +156,10 @@ private:
         for (const auto& one : containers_) {
             if (job_name_for(one) != name) continue;
             const auto details = value_of(docker_.inspect("containers", one.id));
-            image_ids.insert(details.image_id);
+            const auto image_id = image_of(one, details).id;
+            if (!image_id.empty()) image_ids.insert(image_id);
             if (details.auto_remove) refuse("Docker would delete {} when it stops", one.name);
-            out_.containers.push_back({one.id, one.name, one.compose_service, tag, details.image_id,
+            out_.containers.push_back({one.id, one.name, one.compose_service, tag, image_id,
                                        details.image_name, details.started, details.running,
                                        details.restart_policy, details.restart_retries,
                                        depths_[spec.name]});

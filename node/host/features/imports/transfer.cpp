@@ -22,13 +22,48 @@ Result<void> set_policy(const DockerClient& docker, const Container& container) 
 }
 
 // Empty if Docker has neither pulled nor pushed the image under that name.
-std::string registry_digest_of(const DockerClient& docker, const Container& container) {
+std::string registry_digest_of(const DockerClient& docker, const std::string& project,
+                               const Container& container) {
     const auto details = docker.inspect("images", container.image_id).value_or(DockerDetails{});
+    if (details.built_by == project) return {};
     for (const auto& text : details.repo_digests) {
         const auto name = api::parse_image_name(text);
         if (name && name->name == job::image_repository(container.tag)) return name->digest;
     }
     return {};
+}
+
+Result<images::ImageRecord> load_export(backup::Worker& worker, const DockerClient& docker,
+                                        const Container& container) {
+    backup::Scratch::remove_stale(worker);
+    const backup::Scratch scratch{worker};
+    const auto path = scratch.path + "/image.tar";
+    std::ofstream archive{path, std::ios::binary};
+    if (auto saved = docker.save_image(container.image_id, archive); !saved)
+        return fail(saved.error());
+    const auto loaded =
+        worker.await<std::vector<HeldImage>>([&](Member& member, const auto& reply) {
+            if (member.images().store() == nullptr)
+                return reply(fail(Errc::Conflict, "this node cannot hold images"));
+            member.images().store()->load(path, {.name = container.tag}, reply);
+        });
+    if (!loaded && loaded.error().code == Errc::NotFound) {
+        return fail(Errc::NotFound, "Docker's export of " + container.tag +
+                                        " is incomplete: " + loaded.error().detail);
+    }
+    return loaded.map([](const auto& all) { return images::record_of(all.at(0)); });
+}
+
+// `shoal pull` can pass on the user's own login, which the agent does not have.
+Result<images::ImageRecord> look_up_instead(backup::Worker& worker, const std::string& pinned,
+                                            const Error& why) {
+    auto found = worker.await<images::ImageRecord>([&](Member& member, const auto& reply) {
+        if (auto known = images::named(member.cluster(), pinned)) return reply(std::move(*known));
+        member.images().supply().puller().look_up({.image = pinned}, {}, reply);
+    });
+    if (found) return found;
+    return fail(why.code, why.detail + "\nits registry does not provide it either: " +
+                              found.error().detail + "\nfirst run: shoal pull " + pinned);
 }
 
 }  // namespace
@@ -60,23 +95,20 @@ Result<void> copy_round(const Survey& found, const std::string& stage,
 }
 
 Result<std::string> load_image(backup::Worker& worker, const DockerClient& docker,
-                               const Container& container, bool is_taken) {
+                               const std::string& project, const Container& container,
+                               bool is_taken) {
     const auto& name = container.tag;
-    backup::Scratch::remove_stale(worker);
-    const backup::Scratch scratch{worker};
-    const auto path = scratch.path + "/image.tar";
-    std::ofstream archive{path, std::ios::binary};
-    if (auto saved = docker.save_image(container.image_id, archive); !saved)
-        return fail(saved.error());
-    const auto loaded =
-        worker.await<std::vector<HeldImage>>([&](Member& member, const auto& reply) {
-            if (member.images().store() == nullptr)
-                return reply(fail(Errc::Conflict, "this node cannot hold images"));
-            member.images().store()->load(path, {.name = name}, reply);
-        });
-    if (!loaded) return fail(loaded.error());
-    ImageMeaning meaning{name, images::record_of(loaded->at(0))};
-    meaning.record.origin = registry_digest_of(docker, container);
+    const auto origin = registry_digest_of(docker, project, container);
+    auto record = load_export(worker, docker, container);
+    // The containerd store may never have downloaded a layer that it had in unpacked form. Its
+    // export then omits all layers.
+    if (!record && record.error().code == Errc::NotFound && !origin.empty()) {
+        record = look_up_instead(worker, api::pinned(name, origin), record.error());
+    } else if (record) {
+        record->origin = origin;
+    }
+    if (!record) return fail(record.error());
+    ImageMeaning meaning{name, std::move(*record)};
     const auto& digest = meaning.record.digest;
     const auto named = worker.await<void>([&](Member& member, const auto& reply) {
         const auto known = images::named(member.cluster(), name);

@@ -14,7 +14,8 @@ Result<void> copy_round(const Survey& found, const std::string& stage,
 // Loads the container's image under its tag, and returns it pinned. It gets a longer tag if
 // `is_taken`, or if jobs run another image of that name.
 Result<std::string> load_image(backup::Worker& worker, const DockerClient& docker,
-                               const Container& container, bool is_taken);
+                               const std::string& project, const Container& container,
+                               bool is_taken);
 
 // Disables all restart policies, and then stops each container before those that it depends on.
 Result<void> stop_containers(const DockerClient& docker, const std::vector<Container>& containers);
