@@ -48,10 +48,15 @@ choose_file() {
     [ "$(echo "$file" | wc -l)" = 1 ] || fail "SHA256SUMS lists more than one $kind for $arch"
 }
 
+# download URL FILE: AppArmor may forbid curl to write into the cache, even through an inherited descriptor.
+download() {
+    { curl -fsSL --proto =https --speed-time 60 "$1" || touch "$2.failed"; } | cat >"$2" && [ ! -e "$2.failed" ]
+}
+
 # fetch SOURCE FILE
 fetch() {
     case $1 in
-        https://*) curl -fsSL --proto =https --speed-time 60 -o "$incoming/$2" "$1/$2" ;;
+        https://*) download "$1/$2" "$incoming/$2" ;;
         *://*) fail 'the URL of a release must start with https://' 2 ;;
         *) cat -- "$1/$2" >"$incoming/$2" ;;
     esac || fail "cannot read $1/$2"
@@ -103,10 +108,25 @@ is_installed() {
     [ "$(dpkg-query -W -f '${db:Status-Status} ${Version}' shoal)" = "installed $(dpkg-deb -f "$incoming/$file" Version)" ]
 }
 
+# apt waits only for the locks of dpkg. This also waits 5 minutes for those of the lists and of the downloads.
+apt_get() {
+    for attempt in $(seq 150); do
+        status=0
+        apt-get "$@" </dev/null 2>"$unpacked/apt-errors" || status=$?
+        [ "$status" != 0 ] || break
+        grep -qE 'Could not get lock .*/(lists|archives)/lock' "$unpacked/apt-errors" || break
+        [ "$attempt" != 1 ] || echo 'waiting for another apt process'
+        sleep 2
+    done
+    cat "$unpacked/apt-errors" >&2
+    return "$status"
+}
+
 # It removes no package, such as Docker's, keeps agent.yaml, and does not let needrestart restart other services.
 apt_install() {
-    DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get install -qq --no-remove --reinstall --allow-downgrades \
-        -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@" "$incoming/$file" </dev/null
+    export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+    apt_get install -qq --no-remove --reinstall --allow-downgrades \
+        -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@" "$incoming/$file"
 }
 
 install_file() {
@@ -115,7 +135,7 @@ install_file() {
         return
     fi
     # A new machine often has old package lists, or none.
-    if [ ! -e /usr/bin/shoal ] || ! apt_install --download-only >/dev/null 2>&1; then apt-get update -qq || true; fi
+    if [ ! -e /usr/bin/shoal ] || ! apt_install --download-only >/dev/null 2>&1; then apt_get update -qq || true; fi
     apt_install
 }
 

@@ -32,9 +32,10 @@ step_upload() {
 step_discard() { rm -rf "$incoming"; }
 
 # It runs in a unit of its own, so that a lost connection cannot interrupt dpkg.
+# The start of a oneshot service lasts until it has ended. Unlike --wait, that needs no D-Bus.
 step_install() {
     : >"$cache/install.log"
-    systemd-run --quiet --wait --collect --unit=shoal-install \
+    systemd-run --quiet --service-type=oneshot --collect --unit=shoal-install \
         flock --close "$cache" sh -c "sh $incoming/install.sh $incoming >$cache/install.log 2>&1" ||
         fail "$(tail -n 15 "$cache/install.log")" 4
 }
