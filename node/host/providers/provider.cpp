@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <filesystem>
 #include <sys/stat.h>
 #include <system_error>
@@ -42,7 +41,7 @@ Result<std::string> protected_path(const std::string& path) {
     return resolved.string();
 }
 
-// `timeout` kills the whole process group, even if the agent has died meanwhile.
+// `timeout` makes a process group, and kills the program even if the agent has died meanwhile.
 std::vector<std::string> confined_command(const Provider& provider, const std::string& program) {
     std::vector<std::string> out{"timeout", "-sKILL", std::to_string(provider.timeout.count())};
     out.insert(out.end(), {"prlimit", "--core=0", "--fsize=8388608", "setpriv", "--no-new-privs"});
@@ -134,10 +133,13 @@ Result<std::string> run_program(const Provider& provider, const std::vector<std:
          .isolated = true});
     if (!process) return not_started(process.error());
     while (!process->exits_within(std::chrono::milliseconds{100})) {
-        if (!is_wanted()) process->send_signal(SIGALRM);  // `timeout` acts as if the time were up.
+        if (!is_wanted()) process->kill_group();
     }
+    const bool is_late = std::chrono::steady_clock::now() >= deadline;
+    // The `timeout` of uutils, as in Ubuntu 26.04, does not kill the children of the program.
+    if (is_late) process->kill_group();
     const auto status = process->wait();
-    if (status.failed() && std::chrono::steady_clock::now() >= deadline) {
+    if (status.failed() && is_late) {
         return fail(Errc::TimedOut, subject + "did not finish within " +
                                         std::to_string(provider.timeout.count()) + " seconds");
     }
