@@ -139,7 +139,8 @@ Json docker_login(const World& world, const std::string& registry,
                   std::chrono::milliseconds patience, std::string& warned) {
     // Continuous integration hands logins to its jobs in this variable.
     if (auto text = world.variable("DOCKER_AUTH_CONFIG"); !text.empty()) {
-        return login_in({std::move(text)}, registry, patience, warned);
+        auto login = login_in({std::move(text)}, registry, patience, warned);
+        if (!login.is_null()) return login;
     }
     if (const auto folder = world.variable("DOCKER_CONFIG"); !folder.empty()) {
         return login_in({configuration_in(folder, warned)}, registry, patience, warned);

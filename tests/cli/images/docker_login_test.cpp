@@ -86,6 +86,16 @@ TEST_F(DockerLogin, IsThatOfTheConfiguration) {
     EXPECT_EQ(sent("hub.example:5000/app"), nullptr);
 }
 
+TEST_F(DockerLogin, IsThatOfTheVariableOnlyForTheRegistriesThatItNames) {
+    configure({{"credsStore", "all"}});
+    keychain("all", "hub.example");
+    const json bob = {{"auth", api::to_base64("bob:b")}};
+    environment_["DOCKER_AUTH_CONFIG"] = json{{"auths", {{"ci.example", bob}}}}.dump();
+    EXPECT_EQ(sent(), kAnn);
+    environment_["DOCKER_AUTH_CONFIG"] = json{{"auths", {{"hub.example", bob}}}}.dump();
+    EXPECT_EQ(sent(), json({{"user", "bob"}, {"password", "b"}}));
+}
+
 TEST_F(DockerLogin, IsThatOfTheHelperForAllRegistries) {
     keychain("all", "hub.example");
     configure({{"credsStore", "all"}, {"auths", {{"hub.example", json::object()}}}});
