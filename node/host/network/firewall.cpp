@@ -209,6 +209,14 @@ void Firewall::take_notice(const ChainsListing& chains) {
                                       names_.link_prefix + "+ and firewall-cmd --reload"
                                 : ""));
     }
+    // A packet that a chain of one table accepts must still pass the chains of the others.
+    if (drops_ && std::ranges::count(chains.to_look_at, "ip docker-bridges filter-FORWARD") != 0) {
+        notices_.emplace_back(
+            "Docker uses its nftables backend, whose rules do not override the drop policy of "
+            "chain "
+            "FORWARD in table ip filter; if Docker's containers have no network, accept their "
+            "bridges in that chain, or use --allow-forwarding");
+    }
     if (has_legacy_filter()) {
         notices_.push_back(
             "iptables-legacy has a filter table; if published ports do not answer, "

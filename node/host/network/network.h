@@ -61,10 +61,11 @@ struct Attachment {
     friend bool operator==(const Attachment&, const Attachment&) = default;
 };
 
-// What a check found. Both lists are sentences for the log.
+// What a check found. All lists are sentences for the log.
 struct WatchReport {
     std::vector<std::string> restored{};  // was not as it should be, and is again
     std::vector<std::string> failed{};    // could not be restored; said once, not at every check
+    std::vector<std::string> noticed{};   // new conflicts with the firewall rules of others
 };
 
 class Network {

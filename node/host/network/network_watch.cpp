@@ -56,7 +56,11 @@ WatchReport Network::watch() {
     const std::lock_guard lock{mutex_};
     WatchReport report;
     note(report, forwarding_.ensure());
+    const auto known = firewall_.notices();
     repair_rules(report);  // before the bridge, as at the start
+    for (const auto& notice : firewall_.notices()) {
+        if (std::ranges::count(known, notice) == 0) report.noticed.push_back(notice);
+    }
     if (watch_.begin_check()) {
         note(report, ensure_bridge(kernel_, bridge_));
         repair_links(report);

@@ -90,6 +90,21 @@ TEST_F(Forwards, ForWhomRulesOfOthersAccept) {
     expect_well(*network);
 }
 
+TEST_F(Forwards, NotForDockersOwnTableAndSaysSo) {
+    auto network = opened(settings());
+    nft("table ip docker-bridges { chain filter-FORWARD { type filter hook forward priority 0; "
+        "iifname uplink accept; iifname second accept; }; }");
+    EXPECT_FALSE(passes());
+    EXPECT_THAT(network->watch().noticed, ElementsAre(HasSubstr("nftables backend")));
+    EXPECT_THAT(network->watch().noticed, IsEmpty());
+    Settings open = settings();
+    open.forward_for_all = true;
+    network.reset();
+    network = opened(open);
+    EXPECT_THAT(network->notices(), IsEmpty());
+    EXPECT_TRUE(passes());
+}
+
 TEST_F(Forwards, ForEverybodyWhereItWasOnBefore) {
     write_sysctl("net/ipv4/ip_forward", "1");
     const auto network = opened(settings());

@@ -347,9 +347,8 @@ private:
         for (const auto& line : found.restored) {
             tell_("restored: " + line);
         }
-        for (const auto& line : found.failed) {
-            tell_(line);
-        }
+        std::ranges::for_each(found.failed, tell_);
+        std::ranges::for_each(found.noticed, tell_);
     }
 
     void watch_later() {
