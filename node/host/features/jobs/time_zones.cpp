@@ -56,10 +56,12 @@ Result<job::ZoneTable> read_time_zone(const std::string& name, WallTime now) {
     if (const auto named = job::validate_zone_name(name); !named) return fail(named.error());
     absl::TimeZone zone;
     if (!absl::LoadTimeZone(name, &zone)) {
-        return fail(Errc::Malformed,
-                    fmt::format("'{}' is not in the node's time zone database (tzdata); expected "
-                                "an IANA name, such as Europe/Berlin or UTC",
-                                name));
+        return fail(
+            Errc::Malformed,
+            fmt::format("'{}' is not in the node's time zone database (tzdata); expected "
+                        "an IANA name, such as Europe/Berlin or UTC. For an older name, install "
+                        "the package tzdata-legacy and restart the agent",
+                        name));
     }
     return table_of_zone(zone, now.ms / 1000);
 }

@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <cstdlib>
+
 namespace shoal::host {
 namespace {
 
@@ -26,6 +28,14 @@ TEST(NodeTimeZones, AreNeitherPathsNorDirectories) {
         ASSERT_FALSE(table) << name;
         EXPECT_THAT(table.error().detail, HasSubstr("such as Europe/Berlin"));
     }
+}
+
+TEST(NodeTimeZones, ThatAreMissingMayBeInAnotherPackage) {
+    ::setenv("TZDIR", "/nonexistent", 1);  // Ubuntu 24.04 lacks this zone.
+    const auto table = read_time_zone("Asia/Saigon", kStartOf2020);
+    ::unsetenv("TZDIR");
+    ASSERT_FALSE(table);
+    EXPECT_THAT(table.error().detail, HasSubstr("tzdata-legacy"));
 }
 
 TEST(NodeTimeZones, AreComparedWithTheTablesOfJobs) {
