@@ -16,15 +16,10 @@ bool has_memory_settings(const job::Template& pod) {
     return has_own(pod) || std::ranges::any_of(pod.containers, has_own);
 }
 
-}  // namespace
+using JobsByNodeAndProject = std::map<std::pair<NodeId, std::string>, std::set<std::string>>;
 
-api::Warnings memory_controller_warnings(const placement::View& view) {
-    std::set<NodeId> nodes;
-    for (const auto& [node, facts] : view.facts) {
-        if (facts.lacks_memory_controller && view.is_present(node)) nodes.insert(node);
-    }
-    if (nodes.empty()) return {};
-    std::map<std::pair<NodeId, std::string>, std::set<std::string>> affected;
+JobsByNodeAndProject affected_jobs(const placement::View& view, const std::set<NodeId>& nodes) {
+    JobsByNodeAndProject affected;
     for (const auto& [slot, claims] : view.claims) {
         const job::Spec* spec = view.spec(slot.job);
         if (spec == nullptr || !has_memory_settings(spec->container)) continue;
@@ -34,8 +29,19 @@ api::Warnings memory_controller_warnings(const placement::View& view) {
                 affected[{owner.first, project.empty() ? slot.job : project}].insert(slot.job);
         }
     }
+    return affected;
+}
+
+}  // namespace
+
+api::Warnings memory_controller_warnings(const placement::View& view) {
+    std::set<NodeId> nodes;
+    for (const auto& [node, facts] : view.facts) {
+        if (facts.lacks_memory_controller && view.is_present(node)) nodes.insert(node);
+    }
+    if (nodes.empty()) return {};
     api::Warnings out;
-    for (const auto& [place, jobs] : affected) {
+    for (const auto& [place, jobs] : affected_jobs(view, nodes)) {
         out.push_back({.kind = "memory-controller",
                        .text = fmt::format(
                            "node {} does not enforce the memory settings of {}, because its kernel "
