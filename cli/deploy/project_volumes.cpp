@@ -64,13 +64,11 @@ std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words
     const auto loaded = load_project(source);
     if (!loaded) return std::nullopt;
     auto out = declared_volumes(*loaded);
-    auto earlier = volumes_of_earlier_reading(source, out, volumes);
-    if (own->name != project.name) {
-        // A volume with a fixed name may hold the data of the project that the file itself names.
-        const auto prefix = project.name + "_";
-        std::erase_if(out, [&](const std::string& name) { return !name.starts_with(prefix); });
-    }
-    out.merge(earlier);
+    out.merge(volumes_of_earlier_reading(source, out, volumes));
+    if (own->name == project.name) return out;
+    // A volume with a fixed name may hold the data of the project that the file itself names.
+    const auto prefix = project.name + "_";
+    std::erase_if(out, [&](const std::string& name) { return !name.starts_with(prefix); });
     return out;
 }
 

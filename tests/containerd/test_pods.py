@@ -4,7 +4,6 @@ import os
 import signal
 import socket
 import subprocess
-import subprocess
 
 from containerd_process import Containerd
 from docker_api import Docker
