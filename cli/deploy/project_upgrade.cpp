@@ -60,11 +60,12 @@ bool has_node_without_companion_policies(Context& context) {
 
 Json with_released_companions(Context& context, Json job, const compose::Project& project,
                               const std::vector<Job>& existing, const Digests& digests) {
+    const auto name = Job(job).name;
     auto released = job;
     std::vector<std::string> names;
     for (const compose::Service& service : project.services) {
         if (!service.companion.is_restart_implied ||
-            compose::job_name(project.name, service.companion_of) != text_at(job, "name")) {
+            compose::job_name(project.name, service.companion_of) != name) {
             continue;
         }
         names.push_back(compose::container_name_of(service.name));
@@ -80,8 +81,7 @@ Json with_released_companions(Context& context, Json job, const compose::Project
     if (names.empty() || is_stored(job)) return job;
     const bool is_unchanged = is_stored(released);
     if (!is_unchanged && !has_node_without_companion_policies(context)) return job;
-    warn(context, text_at(job, "name") + " restarts " + join(names, ", ") +
-                      " even after an exit with status 0, " +
+    warn(context, name + " restarts " + join(names, ", ") + " even after an exit with status 0, " +
                       (is_unchanged ? "until a change replaces its containers"
                                     : "because a node runs an older shoal"));
     return released;
@@ -104,7 +104,7 @@ Json with_released_copies(Context& context, Json job, const compose::Project& pr
     released = with_released_modes(std::move(released), project, existing, digests);
     if (!keeps_containers(released, project, existing, digests)) return job;
     warn(context,
-         text_at(job, "name") +
+         Job(job).name +
              " gets its empty directories with the next change that replaces its containers: " +
              join(directories, ", "));
     return released;
@@ -120,7 +120,7 @@ Json with_released_files(Context& context, Json job, const compose::Project& pro
             const auto& keys = compose::at(compose::at(project.root, "services"), service);
             if (compose::is_said(compose::at(keys, "user"))) {
                 warn(context,
-                     text_at(job, "name") +
+                     Job(job).name +
                          ": its configs and secrets belong to root until a change replaces its "
                          "containers; if its user cannot read them, set 'uid'");
             }
@@ -146,9 +146,9 @@ Json with_stored_docker_names(Json job, const std::vector<Job>& existing) {
 }
 
 Json with_released_cpus(Json job, const std::vector<Job>& existing) {
+    const auto name = Job(job).name;
     const auto has_limit_alone = [&](const Job& there) {
-        return there.name == text_at(job, "name") &&
-               member(there.json, "cpus") == member(job, "cpus") &&
+        return there.name == name && member(there.json, "cpus") == member(job, "cpus") &&
                number_at(there.json, "cpu_reservation") == 0;
     };
     if (member(job, "cpu_reservation") == member(job, "cpus") &&
@@ -159,9 +159,9 @@ Json with_released_cpus(Json job, const std::vector<Job>& existing) {
 }
 
 Json with_stored_image_volumes(Json job, const std::vector<Job>& existing) {
+    const auto name = Job(job).name;
     const auto lacks_label = [&](const Job& there) {
-        return there.name == text_at(job, "name") &&
-               !there.labels.contains(job::kImageVolumesLabel);
+        return there.name == name && !there.labels.contains(job::kImageVolumesLabel);
     };
     if (std::ranges::any_of(existing, lacks_label)) job["labels"].erase(job::kImageVolumesLabel);
     return job;

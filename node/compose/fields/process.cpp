@@ -57,6 +57,10 @@ std::string read_apparmor(const Value& options, Problems& problems) {
     return out;
 }
 
+const Value& item_of(const Value& value, std::size_t index) {
+    return index < value.items.size() ? value.items[index] : value;
+}
+
 class ProcessReader {
 public:
     ProcessReader(const Member& service, std::uint64_t memory, std::vector<Problem>& privileges,
@@ -119,10 +123,6 @@ private:
             if (!out[i].empty() && !fits(out[i])) problems_.unfit(item_of(value, i), key, allowed);
         }
         std::erase(out, "");  // as `${DNS:-}` may be
-    }
-
-    static const Value& item_of(const Value& value, std::size_t index) {
-        return index < value.items.size() ? value.items[index] : value;
     }
 
     void read_identity() {
