@@ -16,7 +16,7 @@
 namespace shoal::cli {
 namespace {
 
-// What shows that a project comes from a reading, from the weakest to the strongest.
+// The signs that a project comes from a reading, from the weakest to the strongest.
 enum class Trace : std::uint8_t {
     None,
     UnclaimedData,  // Data exists under its name, and nothing records who has used it.

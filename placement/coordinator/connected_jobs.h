@@ -26,7 +26,7 @@ struct ConnectedJobs {
 
     std::vector<Member> members{};  // The job that was asked about comes first.
     std::vector<Anchor> anchors{};  // The nearest one comes first.
-    bool replaces_volume = false;   // One of the new volumes replaces one that was given up.
+    bool replaces_volume = false;   // A new volume replaces a lost volume.
     bool lacks_external = false;    // No node is known to hold an external volume of a member.
     bool has_unseen_user = false;   // See has_unseen_user().
 };

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint64_t kWholeNode = 1'000'000;
 
-// What keeps the members from running together on a node.
+// The obstacles to running the members together on a node.
 struct Separation {
     std::size_t volumes = 0;    // that other nodes hold
     std::size_t obstacles = 0;  // to running the other members

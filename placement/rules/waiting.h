@@ -22,8 +22,8 @@ namespace shoal::placement {
 // Returns the newest claim of a replica of this node, or nothing if the node has no such replica.
 using OwnClaim = std::function<std::optional<Claim>(const ContainerId&)>;
 
-// What a replica waits for when its node has booted: a dependency of which no replica meets the
-// condition, while one is starting or is on an absent node. The caller limits the wait.
+// After a boot, a replica waits for a dependency of which no replica meets the condition, while a
+// replica is starting or is on an absent node. Returns the reason. The caller limits the wait.
 [[nodiscard]] std::optional<std::string> waits_after_boot(const View& view, const job::Spec& placed,
                                                           Instant now, const OwnClaim& own_claim);
 

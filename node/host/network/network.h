@@ -61,7 +61,7 @@ struct Attachment {
     friend bool operator==(const Attachment&, const Attachment&) = default;
 };
 
-// What a check found. All lists are sentences for the log.
+// The findings of a check. All lists are sentences for the log.
 struct WatchReport {
     std::vector<std::string> restored{};  // was not as it should be, and is again
     std::vector<std::string> failed{};    // could not be restored; said once, not at every check

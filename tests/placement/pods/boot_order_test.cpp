@@ -1,4 +1,4 @@
-// What a replica waits for when its node has booted.
+// The wait for dependencies after a boot.
 #include "tests/placement/lone_executor.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// What prevents the restore of a saved job.
+// The obstacles to the restore of a saved job.
 #include "node/host/features/backups/restore_obstacles.h"
 
 #include "node/agent/facts.h"
