@@ -119,19 +119,22 @@ void add_companion(Service& pod, const Service& companion) {
     pod.after.insert(pod.after.end(), companion.after.begin(), companion.after.end());
 }
 
+void redirect_to_pod(const Service& companion, Dependency& dependency) {
+    dependency.service = companion.companion_of;
+    // Its replica is healthy only when the companion has completed.
+    if (companion.companion.must_complete &&
+        condition_of(dependency.condition) == job::After::Condition::Complete) {
+        dependency.condition = "service_healthy";
+    }
+}
+
 // `companions` are those of all pods, by name.
 void redirect_references(Service& service,
                          const std::map<std::string, const Service*>& companions) {
     std::vector<Dependency> after;
     for (Dependency dependency : service.after) {
-        if (const auto found = companions.find(dependency.service); found != companions.end()) {
-            dependency.service = found->second->companion_of;
-            // Its replica is healthy only when the companion has completed.
-            if (found->second->companion.must_complete &&
-                condition_of(dependency.condition) == job::After::Condition::Complete) {
-                dependency.condition = "service_healthy";
-            }
-        }
+        if (const auto found = companions.find(dependency.service); found != companions.end())
+            redirect_to_pod(*found->second, dependency);
         if (dependency.service == service.name) continue;
         const auto same = std::ranges::find(after, dependency.service, &Dependency::service);
         if (same == after.end()) {

@@ -93,6 +93,12 @@ bool needs_more_room(const View& view, const job::Spec& spec) {
     return !borrows_volumes(spec) && filled_slots(view, spec) < spec.replicas;
 }
 
+bool lacks_its_port(const Occupancy& used, const NodeId& node, const job::Spec& spec) {
+    if (used.replicas(node, spec.name) != 0) return false;
+    const auto objection = used.objection(node, spec);
+    return objection && objection->filter == Filter::Port;
+}
+
 }  // namespace
 
 Gathering::Gathering(const View& view, const Pins& pins, Instant now, const job::Spec& spec,
@@ -193,9 +199,7 @@ Gathering::Fit Gathering::fit_of(const ConnectedJobs& group, const NodeId& node)
     };
     for (const auto& member : group.members) {
         if (member.spec == &spec_ || needs_more_room(view_, *member.spec)) count(member);
-        if (member.spec == &spec_ || used.replicas(node, member.spec->name) != 0) continue;
-        const auto objection = used.objection(node, *member.spec);
-        if (objection && objection->filter == Filter::Port) ++out.taken_ports;
+        if (member.spec != &spec_ && lacks_its_port(used, node, *member.spec)) ++out.taken_ports;
     }
     for (const auto& [member, at] : awaited()) {
         if (at == node) count(member);

@@ -5,6 +5,8 @@
 #include "node/job/newer.h"
 #include "tests/compose/files.h"
 
+#include <gmock/gmock.h>
+
 namespace shoal::compose {
 namespace {
 
