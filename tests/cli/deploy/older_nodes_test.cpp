@@ -84,9 +84,14 @@ TEST_F(ReleasedCompanions, KeepItUntilTheirContainersAreReplaced) {
     const auto ran = up_with_companion();
     EXPECT_THAT(ran.err, HasSubstr("until a change replaces its containers"));
     EXPECT_THAT(writes(), IsEmpty());
+    node_.answers("POST /v1/releases/shop%2F", R"({"jobs": [)" + answer_for("shop/web") + "]}");
     const auto changed = up_with_companion("seed2");
     ASSERT_EQ(changed.exit, Exit::Ok) << changed.err;
-    EXPECT_EQ(last_job()["containers"][0]["restart"], "on-failure");
+    std::string sent;
+    for (const auto& request : node_.asked()) {
+        if (request.line.starts_with("POST")) sent = nlohmann::json::parse(request.body).dump();
+    }
+    EXPECT_THAT(sent, HasSubstr(R"("restart":"on-failure")"));
 }
 
 TEST_F(OlderNodes, GetNoUpdateSettings) {
