@@ -3,7 +3,9 @@ import json
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import ProcessTest, main, until
+from harness import DEADLINE, ProcessTest, main, until
+
+SETTLE_ALONE_SECONDS = 60  # An agent that reaches no peer after its start waits this long before it bids.
 
 
 def shop(version, hook="fake/exit:0", database=1, **standby):
@@ -117,7 +119,8 @@ class Takeovers(ProcessTest):
         standby.kill()
         holder.terminate()
         holder.start()
-        until(lambda: holder.api("GET", "/v1/status")[1]["settled"], "the agent has settled", holder)
+        until(lambda: holder.api("GET", "/v1/status")[1]["settled"], "the agent has settled", holder,
+              deadline=SETTLE_ALONE_SECONDS + DEADLINE)
         self.assertIn("a standby still lacks the writes", self.up(holder, shop(2, database=2, unwitnessed=True)))
         self.assertNotIn("isolated", self.shoal(holder, "volume", "ls"))
 
