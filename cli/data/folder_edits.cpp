@@ -166,7 +166,7 @@ Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arg
         return failed(originals.failure.value_or(
             Failure{Exit::Failed, wanted,
                     "no available node has recorded a host directory that became this volume",
-                    "shoal node ls; a restored volume has no such record, so use 'shoal cp'"}));
+                    "shoal node ls; without such a record, use 'shoal cp'"}));
     }
     std::string text;
     std::vector<std::string> paths;

@@ -98,6 +98,37 @@ class Backups(BackupTest):
         self.backup(a, "restore", "rows", "-y", "--id", first["id"])
         self.assertEqual(os.listdir(self.path(a, "rows")), ["starts"])
 
+    def test_a_restore_fails_if_the_target_of_a_link_is_in_doubt(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        self.run_job(a, "db", ["rows"], {"from": "running"})
+        for number in range(200):  # Their tags need more than 1 MiB. U+FFFD is in doubt with every restic.
+            (self.path(a, "rows") / str(number)).symlink_to("\ufffd" * 1000)
+        self.saved(a, "rows", "saved")
+        self.refused(a, ["restore", "rows", "--as", "old"], "is restored, but symbolic links may have a wrong target")
+        self.assertEqual((self.path(a, "old") / "file").read_text(), "saved")
+
+    def test_a_new_cluster_notices_the_edits_of_a_restored_host_directory(self):
+        old, new = (self.cluster(name)[0] for name in ("old", "new"))
+        config = Path(self.root, "config")
+        config.mkdir()
+        (config / "file").write_text("saved")
+        model = {"services": {"db": {"image": "example/db", "volumes": [f"{config}:/config"]}}}
+
+        def up(node):
+            return node.cli("up", "-y", "-p", "shop", "-", stdin=json.dumps(model).encode())
+        self.init(old, self.target)
+        self.assertEqual(up(old).code, 0)
+        volume = old.api("GET", "/v1/volumes")[1][0]["volume"]
+        self.backup(old, "now", volume)
+        self.backup(new, "restore", "--all", "--from", self.target, "--password-file", "-")
+        self.assertEqual(up(new).code, 0)
+        (config / "added").write_text("edited")
+        self.backup(new, "restore", volume, "-y")  # It must not dismiss the edit.
+        self.assertEqual(up(new).code, 6)
+        self.assertEqual(new.cli("volume", "edits", volume, "--apply").code, 0)
+        self.assertEqual((self.path(new, volume) / "added").read_text(), "edited")
+
     def test_a_missed_backup_of_a_host_directory_is_made_and_restored(self):
         day, photos = Path(self.root, "day"), Path(self.root, "photos")
         a, = self.joined(self.shifted_node("a", day))
@@ -118,7 +149,7 @@ class Backups(BackupTest):
         (photos / "file").write_text("saved")
         links = {"latin": "caf\udce9", "other\udce9": "caf\udce8", "replacement": "caf\ufffd"}
         (photos / "links").mkdir()
-        for name, target in {**links, **{f"links/{i}": "\udce9" * 1200 for i in range(30)}}.items():
+        for name, target in {**links, **{f"links/{i}": "\udce9" * 1200 for i in range(60)}}.items():
             (photos / name).symlink_to(target)
         day.touch()
         a.start()
@@ -137,9 +168,7 @@ class Backups(BackupTest):
         self.assertIn(f"the host directory {photos} on a is unchanged", restore.result().err)
         self.assertEqual({name: os.readlink(self.path(a, volume) / name) for name in links}, links)
         self.assertEqual(self.path(a, volume).stat().st_mtime_ns, photos.stat().st_mtime_ns)
-        wrong = [one for one in (self.path(a, volume) / "links").iterdir() if "\ufffd" in os.readlink(one)]
-        self.assertEqual(f"({len(wrong)} in all)" in " ".join(restore.result().err.split()), bool(wrong))
-        self.assertLessEqual(len(wrong), 3)
+        self.assertEqual({os.readlink(one) for one in (self.path(a, volume) / "links").iterdir()}, {"\udce9" * 1200})
         self.assertTrue(has_waited, "the command waits for the replica")
         self.assertEqual(self.healthy_on(a, "shop/db"), ["a"])
         self.assertEqual([(one / "file").read_text() for one in (self.path(a, volume), photos)], ["saved", "later"])
@@ -178,7 +207,9 @@ class Backups(BackupTest):
         self.assertEqual(a.cli("node", "label", "b", "disk=ssd").code, 0)
         self.refused(a, restore, "without the data of uploads.0")
         self.assertIsNone(self.job(a, "unsaved"))
-        self.assertNotIn("differs", self.backup(a, *restore, "--allow-empty").err)
+        ran = self.backup(a, *restore, "--allow-empty")
+        self.assertNotIn("differs", ran.err)
+        self.assertIn("the restore has finished; shoal ls shows which jobs are running", ran.out)
         until(lambda: self.healthy_on(a, "db") == ["b"] and self.healthy_on(a, "unsaved"), "the jobs run", a, b)
         self.assertEqual((self.path(b, "rows") / "file").read_text(), "saved")
         self.assertEqual(b.api("GET", "/v1/kv/colour")[1]["value"], "green")
@@ -245,7 +276,7 @@ class Backups(BackupTest):
         self.refused(a, ["init", self.target, "--password-file", "-"], "8 characters", password="")
         self.refused(a, ["init", self.target, "--password-file", "-"], "one line", password="first line\nsecond line")
         self.refused(a, ["try", "../rows"], "NAME.INDEX")
-        self.refused(a, ["restore", "--all"], "--from", code=2)
+        self.refused(a, ["restore", "--all"], "--all needs --at or --id", code=2)
         self.refused(a, ["restore", "rows", "--from", self.target], "--all", code=2)
         self.assertEqual(a.api("GET", "/v1/backup"), (200, {"configured": False}))
 

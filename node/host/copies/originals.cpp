@@ -49,15 +49,10 @@ Result<std::string> tree_of_volume(const std::string& root, const job::VolumeId&
     return volumes::path_of(real, id);
 }
 
-}  // namespace
-
-// A failure must not hold up a move or a takeover.
-void record_original(const std::string& root, const job::VolumeId& id) {
-    const auto linked = volumes::linked_to(root, id);
-    if (linked.empty()) return;
-    (void)forget_original(root, id);
+// A failure must not hold up a move, a takeover or a restore.
+void record_directory(const std::string& root, const job::VolumeId& id, const std::string& path) {
     std::error_code missing;
-    OriginalRecord record{fs::canonical(linked, missing)};
+    OriginalRecord record{fs::canonical(path, missing)};
     if (missing) return;
     if (auto files = stamp_files(record.path)) {
         record.files = std::move(*files);
@@ -65,7 +60,22 @@ void record_original(const std::string& root, const job::VolumeId& id) {
         record.error = files.error().detail;
     }
     if (const auto written = write_original(root, id, record); !written)
-        spdlog::warn("edits of {} will not be noticed: {}", linked, written.error().detail);
+        spdlog::warn("edits of {} will not be noticed: {}", path, written.error().detail);
+}
+
+}  // namespace
+
+void record_original(const std::string& root, const job::VolumeId& id) {
+    const auto linked = volumes::linked_to(root, id);
+    if (linked.empty()) return;
+    (void)forget_original(root, id);
+    record_directory(root, id, linked);
+}
+
+void adopt_original(const std::string& root, const job::VolumeId& id, const std::string& path) {
+    std::error_code ignored;
+    if (path.starts_with('/') && !fs::exists(original_record_path(root, id), ignored))
+        record_directory(root, id, path);
 }
 
 Result<OriginalEdits> edits_of_original(const std::string& root, const job::VolumeId& id) {

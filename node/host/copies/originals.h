@@ -16,6 +16,10 @@ struct OriginalEdits {
 // Does nothing unless the volume is a host directory. Its containers must have stopped.
 void record_original(const std::string& root, const job::VolumeId& id);
 
+// For a volume that was the host directory `path` in another cluster. It records that directory as
+// it is now, if it exists here and the volume has no original yet.
+void adopt_original(const std::string& root, const job::VolumeId& id, const std::string& path);
+
 // An original that was deleted or emptied has no edits: its owner has cleaned up.
 [[nodiscard]] Result<OriginalEdits> edits_of_original(const std::string& root,
                                                       const job::VolumeId& id);

@@ -264,6 +264,8 @@ private:
             auto tags = group_tags();
             tags.push_back("since=" + show_time(plan_.lineages[i]));
             tags.push_back(fmt::format("order={}", order));
+            if (const auto directory = volumes::linked_to(volume_root_, id); !directory.empty())
+                tags.push_back("directory=" + hex_of_bytes(directory));
             const auto links = link_tags(path);
             tags.insert(tags.end(), links.begin(), links.end());
             const auto made = repository(id).save(path, time_, tags);

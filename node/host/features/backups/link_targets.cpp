@@ -17,26 +17,9 @@
 namespace shoal::host::backup {
 namespace {
 
-constexpr std::size_t kLinkTagsMax = std::size_t{64} << 10U;  // half of the limit of one argument
-
-std::string hex_of_bytes(std::string_view bytes) {
-    std::string out;
-    for (const char byte : bytes) {
-        out += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-    }
-    return out;
-}
-
-// Empty if the text is malformed.
-std::string bytes_of_hex(std::string_view text) {
-    std::string out;
-    for (; text.size() >= 2; text.remove_prefix(2)) {
-        const auto byte = parse_number<unsigned>(text.substr(0, 2), 16).value_or(0);
-        if (byte == 0) return {};
-        out += static_cast<char>(byte);
-    }
-    return text.empty() ? out : "";
-}
+// Each tag is an argument of restic, and Linux usually allows 2 MiB for all of them.
+constexpr std::size_t kLinkTagsMax = std::size_t{1} << 20U;
+constexpr std::size_t kArgumentOverhead = 16;
 
 bool has_replacement_character(const std::string& target) {
     return target.find("\xEF\xBF\xBD") != std::string::npos;
@@ -78,6 +61,24 @@ bool retarget_link(const std::filesystem::path& path, const std::string& target)
 
 }  // namespace
 
+std::string hex_of_bytes(std::string_view bytes) {
+    std::string out;
+    for (const char byte : bytes) {
+        out += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+    }
+    return out;
+}
+
+std::string bytes_of_hex(std::string_view text) {
+    std::string out;
+    for (; text.size() >= 2; text.remove_prefix(2)) {
+        const auto byte = parse_number<unsigned>(text.substr(0, 2), 16).value_or(0);
+        if (byte == 0) return {};
+        out += static_cast<char>(byte);
+    }
+    return text.empty() ? out : "";
+}
+
 // A target that really has U+FFFD gets a tag too, or its restore would be in doubt.
 Words link_tags(const std::string& root) {
     Words out;
@@ -86,7 +87,7 @@ Words link_tags(const std::string& root) {
         if (is_utf8(target) && !has_replacement_character(target)) return;
         auto tag = fmt::format("link={}:{}", hex_of_bytes(path), hex_of_bytes(target));
         if (size + tag.size() >= kLinkTagsMax) return;
-        size += tag.size() + 1;
+        size += tag.size() + kArgumentOverhead;
         out.push_back(std::move(tag));
     });
     return out;

@@ -370,11 +370,15 @@ Result<std::string> Repository::save(const std::string& path, WallTime time,
     std::error_code failure;
     const auto real = std::filesystem::canonical(path, failure);
     if (failure) return fail(Errc::Io, "the data cannot be read: " + failure.message());
-    const auto output = run(
-        {"backup", "--json", "--host=shoal",
-         "--time=" + show_time(time).substr(0, 19).replace(10, 1, " "),
-         fmt::format("--tag=run={},{}", time.ms, shoal::join(tags, ",")), "--", real.filename()},
-        {}, real.parent_path());
+    Words command{"backup", "--json", "--host=shoal",
+                  "--time=" + show_time(time).substr(0, 19).replace(10, 1, " "),
+                  fmt::format("--tag=run={}", time.ms)};
+    // One argument can have only 128 KiB.
+    for (const auto& tag : tags) {
+        command.push_back("--tag=" + tag);
+    }
+    command.insert(command.end(), {"--", real.filename().string()});
+    const auto output = run(command, {}, real.parent_path());
     if (!output) return fail(output.error());
     auto id = last_json_line(*output).value("snapshot_id", "").substr(0, kShortId);
     if (id.empty()) return fail(Errc::Io, "restic has not reported a snapshot");

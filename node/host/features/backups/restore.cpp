@@ -1,6 +1,7 @@
 // Restores one group into a new copy, and makes that copy current.
 #include "node/host/copier/system.h"
 #include "node/host/copies/copies.h"
+#include "node/host/copies/originals.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/install.h"
 #include "node/host/features/backups/link_targets.h"
@@ -107,18 +108,32 @@ Result<void> make_empty_root(const std::string& path, const std::string& attribu
     return {};
 }
 
-// A doubtful link does not fail the restore, because the other files are needed all the same.
+// A doubtful link fails the command, but the volume is installed, because its other files are
+// needed.
 Result<void> download_volume(const Task& task, const Backup& backup, const std::string& path,
                              Report& report) {
     auto done = task.repository(backup.cluster, backup.volume).restore(backup.snapshot.id, path);
     if (!done) return done;
     const auto doubtful = repair_links(path, backup.snapshot);
     if (doubtful.empty()) return {};
-    report.note(fmt::format(
-        "volume {}: symbolic links may have a wrong target, because restic has replaced the bytes "
-        "that are not UTF-8 with U+FFFD: {} ({} in all)",
+    report.problems.push_back(fmt::format(
+        "volume {} is restored, but symbolic links may have a wrong target, because restic has "
+        "replaced the bytes that are not UTF-8 with U+FFFD: {} ({} in all)",
         job::to_string(backup.volume), copier::printable(doubtful.front()), doubtful.size()));
     return {};
+}
+
+// In the cluster that has made a backup, the node of a host directory records that directory
+// itself.
+void adopt_originals(const Task& task, const std::vector<Backup>& run) {
+    if (!task.as.empty() || run.front().cluster == task.worker->cluster) return;
+    const auto root = task.worker->on_loop<std::string>(
+        [](Member& member) { return member.birth().volume_path; });
+    if (!root) return;
+    for (const auto& backup : run) {
+        copies::adopt_original(*root, backup.volume,
+                               bytes_of_hex(backup.snapshot.value("directory")));
+    }
 }
 
 Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Report& report) {
@@ -162,6 +177,7 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
                 {.volumes = restored, .copy = copies::Copies::new_id(), .force = true});
         });
     if (!installed) return fail(installed.error());
+    adopt_originals(task, run);
     return report.to_json();
 }
 
