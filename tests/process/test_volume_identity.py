@@ -190,6 +190,22 @@ class VolumeIdentity(VolumeTest):
         (copy / "accept").touch()
         self.shoal(standby, *use)
 
+    def test_a_copy_that_0_3_0_has_updated_is_in_doubt_until_its_next_round(self):
+        self.cluster("a", "b")
+        holder = self.run_job(self.nodes[0], "db", ["data"], standby={"copies": 1, "every_ms": 3600_000})
+        until(lambda: ready_standbys(holder), "the standby is ready", *self.nodes)
+        standby, = set(self.nodes) - {holder}
+        number = copy_directories(standby)[0] / "round"
+        earlier = number.read_bytes()
+        self.shoal(holder, "volume", "sync", "data")
+        standby.kill()
+        number.write_bytes(earlier)  # The rounds of 0.3.0 do not update this file.
+        standby.start()
+        self.warns(holder, "or its node was downgraded to 0.3.0; the next round repairs it")
+        self.shoal(holder, "volume", "sync", "data")
+        self.assertEqual(ready_standbys(holder), [standby.name])
+        self.assertNotIn("listed age", self.shoal(holder, "status").out)
+
     def test_the_record_outlives_the_database(self):
         a, = self.cluster("a")
         self.run_job(a, "db", ["data"], restart="always")

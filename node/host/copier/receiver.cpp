@@ -201,9 +201,11 @@ Event verify_copy(const VerifyOptions& options) {
         if (!is_older && found.fingerprint == copy.state()->fingerprint) return;
         const auto consent = options.directory + "/accept";
         if (!stat_in(AT_FDCWD, consent)) {
-            const std::string fault = is_older ? "the copy is older than its listed age, as if its "
-                                                 "disk was restored or was not mounted for a while"
-                                               : "another program has changed the copy";
+            const std::string fault =
+                is_older ? "the copy may be older than its listed age, because its disk was "
+                           "restored or was not mounted for a while, or its node was downgraded to "
+                           "0.3.0; the next round repairs it"
+                         : "another program has changed the copy";
             throw Failure{fault + "; to use it as it is, create the file " + consent};
         }
         adopt_volumes(copy, options.round);
