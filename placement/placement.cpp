@@ -175,6 +175,10 @@ void Placement::step_controllers(Instant now, Effects& out) {
     coordinator_.run(now, out);
 }
 
+void Placement::end_runs_at(Instant time) {
+    copies_->end_runs_at(time);
+}
+
 Instant Placement::wakeup() const {
     Instant next = std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
     next = std::min({next, reloader_.wakeup(), copies_->wakeup()});

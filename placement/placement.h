@@ -48,6 +48,9 @@ public:
     // The signer computes the digests of strict permits, and must outlive this object.
     void use_signer(const Signer& signer) { view_.permits.use_signer(signer); }
 
+    // From that time on, a move interrupts the runs that mount its volumes.
+    void end_runs_at(Instant time);
+
     // The only way in. `now` never runs backwards.
     Effects step(Instant now, const Input& input);
 

@@ -90,6 +90,7 @@ Effects Agent::step(Instant now, const Input& input) {
         std::visit(route, input);
     run_errands(now, out);
     if (maintenance_.advance(now, placement_.view())) {
+        placement_.end_runs_at(maintenance_.runs_end_at());
         if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {
             on(now, Leave{false, leaving_.deadline}, out);
         } else {

@@ -135,6 +135,11 @@ Instant NodeMaintenance::wakeup() const {
     return std::min({evict_at_, move_expires_at_, check_at_});
 }
 
+Instant NodeMaintenance::runs_end_at() const {
+    if (state_.departure != Departure::Moving) return kNever;
+    return moves_from_ + (depart_by_ - moves_from_) / 2;
+}
+
 NodeFacts NodeMaintenance::applied_to(NodeFacts configured) const {
     configured.labels = with_overrides(std::move(configured.labels), settings_.labels);
     configured.availability = state_;

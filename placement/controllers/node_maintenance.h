@@ -37,6 +37,9 @@ public:
 
     [[nodiscard]] bool has_departed() const { return state_.departure == Departure::Finished; }
 
+    // A departure waits for runs for half of its time, and needs the rest to move their volumes.
+    [[nodiscard]] Instant runs_end_at() const;
+
 private:
     [[nodiscard]] Departure next_phase(Instant now, const View& view);
 

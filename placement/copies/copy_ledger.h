@@ -68,6 +68,7 @@ struct CopyStep {
     Random& random;
     Instant now{};
     WallTime wall{};
+    Instant runs_end_at = kNever;  // A shutdown waits no longer for them.
     CopyChange change{};
 
     [[nodiscard]] std::uint64_t new_id() const { return random.next() | 1U; }

@@ -20,6 +20,8 @@ public:
 
     void start(Effects& out) const { ledger_.publish_all(out); }
 
+    void end_runs_at(Instant time) { runs_end_at_ = time; }
+
     void settle(Instant now);
     // Returns the volumes that the fact concerns.
     std::vector<VolumeId> see(Instant now, const CopyFactSeen& seen, Effects& out);
@@ -64,6 +66,7 @@ private:
     std::set<VolumeId> outranked_;
     std::vector<VolumeId> remembered_;  // the volumes that the ledger had at the start
     Instant due_ = kNever;
+    Instant runs_end_at_ = kNever;
     bool settled_ = false;
     bool write_failed_ = false;
 };

@@ -349,6 +349,13 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
         run.times_out = kNever;
         run.exit_code = result->exit_code;
         run.detail = result->detail;
+        if (result->state == ClaimState::Failed &&
+            is_cut_off_by_takeover(view_, promise.spec, run.data, wall_)) {
+            // Without a claim, the hook is placed again once its dependencies are back.
+            tell(id, "runs again after the takeover", run.detail, out);
+            release(now, id, out);
+            return report_drained(out);
+        }
         if (result->state != ClaimState::Backoff)
             return give_up(now, id, result->state, false, out);
         out.push_back(Persist{++last_token_, {ledger_.row(promise)}});

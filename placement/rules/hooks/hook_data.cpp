@@ -2,9 +2,11 @@
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 
@@ -109,6 +111,18 @@ WallTime data_at(const VolumeRecord& record, WallTime time) {
 
 void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>& stamps) {
     if (hook.hooks.kind == job::HookKind::PreStart) stamp_volumes(view, hook, stamps);
+}
+
+bool is_cut_off_by_takeover(const View& view, const job::Spec& hook,
+                            const std::vector<DataStamp>& stamps, WallTime now) {
+    if (!is_pre_start_in_force(view, hook) || view.has_member_below(kHookDataLevel)) return false;
+    return std::ranges::any_of(stamps, [&](const DataStamp& stamp) {
+        if (judge_stamp(view, stamp, now) == HookData::Lost) return true;
+        const auto holder = view.holder(stamp.volume);
+        // A hook that has nothing to wait for would fail again and again until the takeover.
+        return holder && !view.is_present(*holder) && is_volume_arriving(view, stamp.volume) &&
+               waits_for(view, hook).has_value();
+    });
 }
 
 std::optional<VolumeId> replaced_since_rollback(const View& view, const job::Spec& service) {

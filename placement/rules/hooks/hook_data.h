@@ -32,6 +32,11 @@ struct HookResult {
 // The result is Current unless the job is a pre_start job that is in force and has completed.
 [[nodiscard]] HookResult judge_hook(const View& view, const job::Spec& hook);
 
+// True if a pre_start job that fails now has lost its data to an automatic takeover, or has lost a
+// dependency that such a takeover will bring back. `stamps` are those of its start.
+[[nodiscard]] bool is_cut_off_by_takeover(const View& view, const job::Spec& hook,
+                                          const std::vector<DataStamp>& stamps, WallTime now);
+
 // A rollback removes the hook jobs of a service, and their claims with them. This returns a volume
 // that has lost some of the data that it had at the rollback, and perhaps a migration with it.
 [[nodiscard]] std::optional<VolumeId> replaced_since_rollback(const View& view,
