@@ -20,7 +20,7 @@ public:
 
     void start(Effects& out) const { ledger_.publish_all(out); }
 
-    void end_runs_at(Instant time) { runs_end_at_ = time; }
+    void end_runs_at(Instant time) { queued_.runs_end_at = time; }
 
     void settle(Instant now);
     // Returns the volumes that the fact concerns.
@@ -45,6 +45,7 @@ private:
     struct QueuedInputs {
         std::deque<CopyRequest> requests;
         std::deque<CopyTaskDone> results;
+        Instant runs_end_at = kNever;
     };
 
     [[nodiscard]] bool is_active() const;
@@ -66,7 +67,6 @@ private:
     std::set<VolumeId> outranked_;
     std::vector<VolumeId> remembered_;  // the volumes that the ledger had at the start
     Instant due_ = kNever;
-    Instant runs_end_at_ = kNever;
     bool settled_ = false;
     bool write_failed_ = false;
 };
