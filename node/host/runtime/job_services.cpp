@@ -142,6 +142,8 @@ NamedProject JobServices::part_of(const std::string& project,
         }
     }
     if (!members.contains(job_)) return out;
+    replicas_.add_addresses(job_, out.addresses);
+    if (spec_ == nullptr) return out;
     NamedService service{.name = name_of(job_), .aliases = spec_->naming.aliases};
     if (is_network) service.aliases.emplace(service.aliases.begin(), job::service_of(job_));
     service.needs_readiness = catalog::needs_readiness(from_.view, job_);
@@ -156,7 +158,6 @@ NamedProject JobServices::part_of(const std::string& project,
     replicas_.add_parts(*spec_, service, out.parts);
     out.services.push_back(std::move(service));
     replicas_.add_slots(*spec_, out.slots);
-    replicas_.add_addresses(job_, out.addresses);
     out.fallback_ports = fallback_ports();
     return out;
 }

@@ -118,6 +118,12 @@ void ServiceIndex::update_job(const std::string& job, Pass& pass) {
     const JobServices services{pass.from, pass.replicas, job};
     JobRoles& roles = roles_[job];
     const JobRoles before = std::exchange(roles, services.roles());
+    const auto claims = pass.from.view.claims_of_job(job);
+    if (pass.from.view.spec(job) == nullptr && claims.begin() != claims.end()) {
+        roles.serves = deleted_.try_emplace(job, before.serves).first->second;
+    } else {
+        deleted_.erase(job);
+    }
     move_job(job, before, roles, pass);
     std::set<std::string> projects;
     for (const JobRoles* of : {&before, &std::as_const(roles)}) {

@@ -10,17 +10,26 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace shoal::host {
 
 class ServiceIndex {
 public:
+    // The projects and networks of each deleted job that still has claims. Its containers keep
+    // their access while they stop, although the view no longer says where they belong.
+    using DeletedJobs = std::map<std::string, std::set<std::string>>;
+
+    explicit ServiceIndex(DeletedJobs deleted = {}) : deleted_(std::move(deleted)) {}
+
     // Returns whether the table has changed. Every call passes the same view and the same ledger,
     // which tell what changed in them. `jobs` names those whose containers have other addresses
     // or exemptions. Only a change of the nodes makes it look at all jobs.
     bool update(const ServiceSources& from, std::set<std::string> jobs = {});
 
     [[nodiscard]] const ServiceTable& table() const { return table_; }
+
+    [[nodiscard]] const DeletedJobs& deleted_jobs() const { return deleted_; }
 
     // The caller keeps this part of the table up to date.
     [[nodiscard]] agent::PublishedAddresses& published() { return table_.published; }
@@ -79,6 +88,7 @@ private:
     std::uint64_t view_read_ = 0;
     std::uint64_t ledger_read_ = 0;
     std::map<std::string, JobRoles> roles_;  // of all jobs in the view or in the ledger
+    DeletedJobs deleted_;
     JobsBy by_;
     std::map<std::string, ProjectRuns> projects_;  // of those in the table
     Runs<std::string> internal_;

@@ -114,6 +114,24 @@ TEST_F(OneNetworkTable, AnIsolatedJobIsInItsNetworksAloneUntilItsContainerHasEnd
     EXPECT_THAT(table().internal, ElementsAre(promised_[1]));
 }
 
+TEST_F(OneNetworkTable, AReplicaOfADeletedJobKeepsItsAccessUntilItHasStopped) {
+    submit({.name = "shop/web"});
+    submit({.name = "shop/db", .naming = {.networks = {"shop_back"}, .isolated = true}});
+    submit({.name = "shop/worker", .naming = {.networks = {"shop_back"}, .isolated = true}});
+    promise("shop/web");
+    promise("shop/db");
+    runs_there("shop/worker", 5, ClaimState::Healthy);
+    EXPECT_THAT(table().projects.at(0).services, SizeIs(2));
+    view_.see(placement::JobChanged{.job = "shop/worker", .gen = 2});
+    EXPECT_THAT(table().projects.at(0).services, SizeIs(1));
+    runs_there("shop/worker", 5, ClaimState::Draining);
+    EXPECT_THAT(table().projects.at(0).addresses, ElementsAre(kFarBase + 5));
+    EXPECT_THAT(table().projects.at(1).addresses, IsEmpty());
+    view_.see(placement::ClaimSeen{kFarNode, {"shop/worker", 0}, 5});
+    EXPECT_THAT(table().projects.at(0).addresses, IsEmpty());
+    EXPECT_THAT(index_.deleted_jobs(), IsEmpty());
+}
+
 TEST_F(OneNetworkTable, APortGoesToWhoIsHereThenToWhoHadItThenToTheOlder) {
     for (const char* name : {"a", "b", "c"}) {
         publish(name, 80);

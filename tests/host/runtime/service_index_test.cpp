@@ -43,8 +43,9 @@ public:
     }
 
     // Derives all jobs at once. Who has a port depends on who had it in the table `before`.
-    [[nodiscard]] ServiceTable whole(const ServiceTable& before) const {
-        ServiceIndex fresh;
+    [[nodiscard]] ServiceTable whole(const ServiceTable& before,
+                                     const ServiceIndex::DeletedJobs& deleted) const {
+        ServiceIndex fresh{deleted};
         fresh.update(from_);
         ServiceTable out = fresh.table();
         out.shared.clear();
@@ -145,7 +146,8 @@ TEST(ServiceIndex, EqualsTheWholeDerivationAfterAnyChanges) {
             }
             const ServiceTable before = index.table();
             const bool changed = index.update(cluster.sources(), readdressed);
-            ASSERT_TRUE(index.table() == cluster.whole(before)) << "round " << round;
+            ASSERT_TRUE(index.table() == cluster.whole(before, index.deleted_jobs()))
+                << "round " << round;
             ASSERT_EQ(changed, index.table() != before) << "round " << round;
         }
     }
