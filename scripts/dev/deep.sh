@@ -269,7 +269,7 @@ deep_soak() {
 }
 
 # The guarantees under random operations and faults: half of chaos_minutes on five nodes, and half on one to three.
-# Short runs with two teams, pauses, an address, releases and takeovers follow.
+# Short runs with two teams, pauses, an address, releases, takeovers and dependencies follow.
 deep_chaos() {
     local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
     compile release shoal >&2
@@ -280,6 +280,7 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --address --actions $((2 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --failover --actions "$half"
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --dependencies --actions "$half"
 }
 
 # Replicas that register themselves, while callers keep their lists; and services that take turns.

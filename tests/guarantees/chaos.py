@@ -31,6 +31,7 @@ def action_names():
     sys.path += HELPERS
     from callers import ACTIONS as CALLER_ACTIONS
     from data.scenario import ACTIONS
+    from dependencies import ACTIONS as DEPENDENCY_ACTIONS
     from failover.actions import ACTIONS as FAILOVER_ACTIONS
     from floating import ACTIONS as ADDRESS_ACTIONS
     from members import ACTIONS as MEMBER_ACTIONS
@@ -38,7 +39,7 @@ def action_names():
     from teams.actions import ACTIONS as TEAM_ACTIONS
     return sorted(ACTIONS), {"teams": sorted(TEAM_ACTIONS), "releases": sorted(RELEASE_ACTIONS),
                              "address": ADDRESS_ACTIONS, "callers": CALLER_ACTIONS, "members": MEMBER_ACTIONS,
-                             "failover": sorted(FAILOVER_ACTIONS)}
+                             "failover": sorted(FAILOVER_ACTIONS), "dependencies": DEPENDENCY_ACTIONS}
 
 
 def parse_options():
@@ -63,14 +64,15 @@ def parse_options():
     parser.add_argument("--callers", action="store_true", help="replicas that register themselves, and their callers")
     parser.add_argument("--members", action="store_true", help="releases of three services that take turns")
     parser.add_argument("--failover", action="store_true", help="takeovers, reboots and drains of a site's database")
+    parser.add_argument("--dependencies", action="store_true", help="stops, reboots and piped input of a project")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     chosen = [flag for flag in (*by_flag, "pauses") if getattr(options, flag)]
     if len(chosen) > 1:
         parser.error(f"--{chosen[0]} excludes --{chosen[1]}")
-    if options.releases and options.nodes == 5:
-        parser.error("--releases needs one to three nodes")
+    if (options.releases or options.dependencies) and options.nodes == 5:
+        parser.error(f"--{chosen[0]} needs one to three nodes")
     if (options.address or options.callers or options.failover) and options.nodes in (1, 5):
         parser.error(f"--{chosen[0]} needs two or three nodes")
     if options.members and options.nodes in (1, 2, 5):
@@ -104,7 +106,7 @@ def play(options, seed):
 
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
-    kinds = ("teams", "releases", "address", "callers", "members", "failover")
+    kinds = ("teams", "releases", "address", "callers", "members", "failover", "dependencies")
     flags += "".join(f" --{kind}" for kind in kinds if getattr(options, kind))
     if options.pauses:
         flags += f" --pauses {options.pauses}"

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import scratch_disks
 from callers import Callers
 from data.scenario import Data
+from dependencies import Dependencies
 from failover.scenario import Failover
 from floating import Floating
 from members import Members
@@ -20,8 +21,8 @@ from services.scenario import Services
 from teams.scenario import Teams
 from violations import known_fault
 
-SCENARIOS = {"address": Floating, "callers": Callers, "failover": Failover, "members": Members, "pauses": Pauses,
-             "releases": Releases, "teams": Teams}
+SCENARIOS = {"address": Floating, "callers": Callers, "dependencies": Dependencies, "failover": Failover,
+             "members": Members, "pauses": Pauses, "releases": Releases, "teams": Teams}
 
 
 def play(options):
