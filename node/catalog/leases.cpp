@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <string_view>
 #include <tuple>
 
 namespace shoal::catalog {
@@ -65,14 +66,17 @@ void hide_lost_containers(const placement::View& view, std::vector<const Lease*>
     });
 }
 
+using HeldIds = std::set<std::pair<NodeId, std::string_view>>;
+
 // Of all that are there and can keep the whole registration, this node is the one that everybody
-// expects to do it. Release 0.1.0 has no registrations.
-bool is_first(const placement::View& view, const Registration& what) {
+// expects to do it. Release 0.1.0 has no registrations, and no node can hold an ID twice.
+bool is_first(const placement::View& view, const HeldIds& held, const Registration& what) {
     const auto level = has_details(what) ? kReservationLevel : kOneNetworkLevel;
     const std::string& key = what.id;
     const auto own = std::make_tuple(rendezvous_score(key, view.self), view.self);
     return std::none_of(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
         return present(peer.second.standing) && !view.is_below(peer.first, level) &&
+               !held.contains({peer.first, key}) &&
                std::make_tuple(rendezvous_score(key, peer.first), peer.first) > own;
     });
 }
@@ -137,6 +141,10 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
                                   const std::vector<Lease>& all) {
     std::vector<Registration> out;
     if (SHOAL_MUTANT(LeaveOrphans)) return out;
+    HeldIds held;
+    for (const Lease& lease : all) {
+        held.emplace(lease.node, lease.what.id);
+    }
     for (const auto& [key, leases] : by_subject(all)) {
         const auto* last =
             *std::max_element(leases.begin(), leases.end(),
@@ -147,7 +155,8 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
             return is_reduced || is_lost(now, view, lease->node);
         });
         if (whole->what.binding) continue;
-        if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, whole->what)) continue;
+        if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, held, whole->what))
+            continue;
         out.push_back(whole->what);
         out.back().moves = last->what.moves + 1;
         out.back().maintenance = last->what.maintenance;

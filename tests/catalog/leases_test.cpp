@@ -96,6 +96,15 @@ TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
     EXPECT_THAT(orphans(kLater, view_of(kOne, Standing::Alive), all), IsEmpty());
 }
 
+TEST(Leases, OfALostNodeGoOnAtANodeThatDoesNotHaveTheirId) {
+    auto namesake = api();
+    namesake.address = "192.0.2.78";
+    for (const auto& [holder, other] : {std::pair{kOne, kTwo}, std::pair{kTwo, kOne}}) {
+        const std::vector<Lease> all{{kLost, api()}, {holder, namesake}};
+        EXPECT_THAT(orphans(kLater, view_of(other, Standing::Dead), all), SizeIs(1));
+    }
+}
+
 // As kOne sees it, if kTwo is of that level.
 placement::View beside_level(std::uint32_t level, Standing of_lost = Standing::Dead) {
     auto out = view_of(kOne, of_lost);
