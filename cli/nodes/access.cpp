@@ -75,14 +75,33 @@ Outcome<View> access_token_list(Context& context) {
         context.client.call({.wanted = "list the access tokens", .path = "/v1/access"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"}};
+    std::vector<std::string> names;
     for (const auto& token : answer->body) {
-        table.row({{text_at(token, "name")},
+        names.push_back(text_at(token, "name"));
+        table.row({{names.back()},
                    {text_at(token, "role")},
                    {join(texts_at(token, "projects"), ",")},
                    {join(texts_at(token, "kv"), ",")},
                    token_expiry_cell(token)});
     }
-    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+    return View{answer->body, std::move(names), context.printed(table), {}};
+}
+
+void warn_of_token_services(Context& context, const std::string& name,
+                            std::vector<std::string> services) {
+    constexpr std::size_t kNamedMax = 5;
+    const auto count = services.size();
+    if (count == 0) return;
+    if (count > kNamedMax) {
+        services.resize(kNamedMax);
+        services.push_back(fmt::format("and {} more", count - kNamedMax));
+    }
+    warn(
+        context,
+        fmt::format("this token has registered {}; instances that send heartbeats will drop out of "
+                    "the lists until their clients have a new token: shoal access add {} --role "
+                    "service",
+                    join(services, ", "), name));
 }
 
 Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
@@ -91,13 +110,13 @@ Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
         return failed({Exit::Usage, "remove the access token",
                        "expected the name of a token, not the token itself", "shoal access ls"});
     }
-    auto done = send_write(context,
-                           {.wanted = "remove access token '" + name + "'",
-                            .method = "DELETE",
-                            .path = access_token_path(name)},
-                           name, fmt::format("access token '{}' removed", printable(name)));
-    if (!done) return failed(naming_older_agent(done.error()));
-    return done;
+    const auto answer = write(context, {.wanted = "remove access token '" + name + "'",
+                                        .method = "DELETE",
+                                        .path = access_token_path(name)});
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    warn_of_token_services(context, name, texts_at(*answer, "services"));
+    show_written(context, *answer, name, fmt::format("access token '{}' removed", printable(name)));
+    return Exit::Ok;
 }
 
 }  // namespace

@@ -220,6 +220,9 @@ class Access(FacesTest):
         for token, status in ((other, 403), (own, 200)):
             self.assertEqual(self.call(a.consul, token, "PUT", "/v1/agent/service/register", service)[0], status)
             self.assertEqual(self.call(a.consul, token, "PUT", "/v1/agent/service/deregister/billing")[0], status)
+        unused, used = (a.cli("access", "rm", name) for name in ("other", "own"))
+        self.assertEqual((unused.code, unused.err, used.code), (0, "", 0))
+        self.assertIn("this token has registered users; instances that send heartbeats will drop out", used.err)
 
     def test_an_ended_service_token_sends_heartbeats_for_a_day_or_until_it_is_removed(self):
         day = pathlib.Path(self.root, "day")

@@ -1,7 +1,10 @@
 #include "node/host/features/access/feature.h"
 
+#include "node/agent/all_logs.h"
+#include "node/agent/facts.h"
 #include "node/api/values.h"
 #include "node/base/level.h"
+#include "node/catalog/leases.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
@@ -12,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace shoal::host {
@@ -93,6 +97,21 @@ void add_access_token(const Call& call) {
                        WriteOptions{.acks = requested->acks}, done);
 }
 
+std::set<std::string> services_registered_by(const ClusterView& cluster, const std::string& token) {
+    auto records =
+        agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix});
+    // Decoding thousands of unrelated records would block the event loop.
+    std::erase_if(records, [&](const auto& record) {
+        return to_text(record.second.view()).find(token) == std::string::npos;
+    });
+    const auto leases = catalog::leases_in(records);
+    std::set<std::string> out;
+    for (const auto* lease : catalog::current(cluster.view(), leases)) {
+        if (lease->what.owner == token) out.insert(lease->what.client_name());
+    }
+    return out;
+}
+
 void remove_access_token(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
@@ -109,8 +128,12 @@ void remove_access_token(const Call& call) {
         if (!access::is_session_of(name, call.name)) continue;
         write_access_token(call.member(), name, std::nullopt, {}, [](const auto& /*written*/) {});
     }
-    write_access_token(call.member(), call.name, std::nullopt, *options,
-                       answering(call, "name", call.name));
+    const json details{{"services", services_registered_by(cluster, call.name)}};
+    const auto done = [respond = call.respond, name = call.name,
+                       details](const OperationResult<WriteReceipt>& written) {
+        respond(answer_write(written, "name", name, details));
+    };
+    write_access_token(call.member(), call.name, std::nullopt, *options, done);
 }
 
 // clang-format off
@@ -122,7 +145,7 @@ constexpr auto kAccessShapes = std::to_array<Shape>({
 constexpr auto kAccessRoutes = std::to_array<Route>({
     {"GET", "/v1/access", Who::Member, "", "", "[AccessToken]", "lists the access tokens, without their secrets", list_access_tokens},
     {"POST", "/v1/access/{name}", Who::Member, "acks:number", "role:text projects?:[text] kv?:[text] lifetime_ms?:number|text", "Written AccessToken token:text", "creates an access token and returns it once", add_access_token},
-    {"DELETE", "/v1/access/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes an access token", remove_access_token},
+    {"DELETE", "/v1/access/{name}", Who::Member, kOfWrite, "", "Written name:text services?:[text]", "removes an access token", remove_access_token},
 });
 
 // clang-format on
