@@ -5,6 +5,7 @@ import re
 import signal
 import unittest
 
+from cluster import Cluster
 from registering import Registering
 
 
@@ -102,6 +103,20 @@ class Registrations(Registering):
                 text = client.send("GET", port, path)[1]
                 self.assertEqual(tuple(one for one in (shop, preview) if f'"{one.address}"' in text), wanted, path)
 
+        def pushes_to(client, *wanted):
+            addresses = sorted(one.address for one in wanted)
+            self.eventually(lambda: [sorted(host["ip"] for host in push["serviceInfo"]["hosts"]) for push in
+                                     connections[client].pushed("NotifySubscriberRequest")[-1:]] == [addresses],
+                            f"{addresses} is pushed")
+
+        def resolves_for(client, *wanted):
+            def found(name):
+                words = self.inside(client.pid, "/bin/busybox", "nslookup", "-type=a", name).stdout.split()
+                return tuple(one for one in (shop, preview) if one.address in words)
+
+            for name in ("by-consul.service.consul", "by-eureka.shoal.internal"):
+                self.eventually(lambda name=name: found(name) == wanted, f"{name} leads to {wanted}")
+
         self.deploy()
         self.deploy("pr-7")
         shop, preview = *self.clients(1), *self.clients(1, "pr-7")
@@ -109,23 +124,36 @@ class Registrations(Registering):
             client.register()
         self.eventually(lambda: len(self.instances("by-eureka")) == 2, "both are listed")
         lists_for(self.outside, shop, preview)
+        self.deploy("front", networks=["shop_default"])
+        front, = self.clients(1, "front")
+        lists_for(front, shop)
+        resolves_for(front, shop, preview)
+        connections = {}
         for client in (shop, preview):
             lists_for(client, client)
-            connection = client.connect_to_nacos()
-            self.addCleanup(connection.close)
-            connection.ok("SubscribeServiceRequest", serviceName="by-consul", subscribe=True)
-            self.eventually(lambda: connection.pushed("NotifySubscriberRequest"), "the list is pushed")
-            push = connection.pushed("NotifySubscriberRequest")[-1]
-            self.assertEqual([host["ip"] for host in push["serviceInfo"]["hosts"]], [client.address])
-        self.deploy("front", networks=["shop_default"])
-        lists_for(*self.clients(1, "front"), shop)
+            resolves_for(client, client)
+            connections[client] = client.connect_to_nacos()
+            self.addCleanup(connections[client].close)
+            connections[client].ok("SubscribeServiceRequest", serviceName="by-consul", subscribe=True)
+            pushes_to(client, client)
         self.first.shoal("isolation", "allow", "pr-7")
         lists_for(preview, shop, preview)
+        pushes_to(preview, shop, preview)
+        self.first.shoal("isolation", "rm", "pr-7")
+        pushes_to(preview, preview)
 
     def test_a_canary_is_listed_at_its_address_and_not_at_the_name_of_its_slot(self):
         def hosts():
             text = self.outside.send("GET", 8761, "/eureka/apps/NAMED")[1]
             return sorted(re.findall('"hostName":"(.*?)"', text))
+
+        def warns():
+            return "a canary of shop/api gets no calls" in self.second.agent.cli("status").out
+
+        def restart_second(way, *flags):
+            self.second.agent.terminate()
+            self.second.agent.start(*flags)
+            Cluster(self.members).all_go_by(way)
 
         self.deploy(wait=True)
         old, = self.clients(1)
@@ -136,6 +164,11 @@ class Registrations(Registering):
             client.send("POST", 8761, "/eureka/apps/NAMED",
                         {"instance": {"hostName": "shop-api-0", "ipAddr": client.address}})
         self.eventually(lambda: hosts() == [canary.address] * 2 + ["shop-api-0"] * 2, "both replicas get calls")
+        self.assertFalse(warns())
+        self.addCleanup(restart_second, "tunnel")
+        restart_second("host-ports", "--tunnel-port", "0")
+        canary.consul("service/register", {"Name": "named", "Address": "shop-api-0"})
+        self.eventually(warns, "the status says that the name leads to the old replica")
 
     def test_a_renamed_service_is_replaced_in_the_same_order(self):
         settings = {"ports": [], "x-shoal": {"linger": "1h"}}

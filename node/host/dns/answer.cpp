@@ -1,6 +1,7 @@
 #include "node/host/dns/answer.h"
 
 #include "node/base/hash.h"
+#include "node/host/dns/project_key.h"
 #include "node/host/dns/records.h"
 
 #include <algorithm>
@@ -41,10 +42,9 @@ public:
         const auto* one = ldns_rr_list_rr(ldns_pkt_question(question), 0);
         name_ = text_of(ldns_rr_owner(one));
         type_ = ldns_rr_get_type(one);
-        known_here_ = known_.zone.find(name_);
-        if (known_here_ == nullptr) {
-            known_here_ = known_.zone.find(catalog::canonical_consul_name(name_));
-        }
+        known_here_ = find_in_zone(name_);
+        if (known_here_ == nullptr)
+            known_here_ = find_in_zone(catalog::canonical_consul_name(name_));
         near_ = find_near(name_);
         choose_host();
     }
@@ -111,6 +111,13 @@ private:
 
     [[nodiscard]] bool has_newer_edns() const { return ldns_pkt_edns_version(question_) != 0; }
 
+    [[nodiscard]] const catalog::Records* find_in_zone(const std::string& name) const {
+        const auto* own = asked_.near == nullptr
+                              ? nullptr
+                              : known_.zone.find(project_key(asked_.near->project, name));
+        return own != nullptr ? own : known_.zone.find(name);
+    }
+
     [[nodiscard]] std::optional<catalog::Records> find_near(const std::string& name) const {
         return asked_.near == nullptr ? std::nullopt : asked_.near->find(name, known_.domain);
     }
@@ -131,7 +138,7 @@ private:
     // In another order each time, so that callers who take the first spread.
     void collect() {
         const auto& own = near_ ? *near_ : *known_here_;
-        const auto* addressed = host_.empty() ? &own : known_.zone.find(host_);
+        const auto* addressed = host_.empty() ? &own : find_in_zone(host_);
         if (addressed != nullptr) add_addresses(addressed->addresses);
         if (wants(LDNS_RR_TYPE_SRV)) {
             for (const auto& place : (known_here_ != nullptr ? *known_here_ : own).places) {
@@ -211,7 +218,7 @@ private:
         if (near) place.port = place.container_port;
         ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER, place_record(name_, place));
         // Where that host is: it saves the next question.
-        const auto* host = near ? &*near : known_.zone.find(place.host);
+        const auto* host = near ? &*near : find_in_zone(place.host);
         if (!with_addresses || host == nullptr) return;
         for (const auto& address : host->addresses) {
             push_address(out, LDNS_SECTION_ADDITIONAL, place.host, address);
@@ -229,7 +236,7 @@ private:
     const Asked& asked_;
     ldns_pkt* question_;
     std::string name_{};
-    const catalog::Records* known_here_ = nullptr;  // what all are told of that name,
+    const catalog::Records* known_here_ = nullptr;  // what the zone has for that name,
     std::optional<catalog::Records> near_{};        // and this asker
     std::string host_{};                            // whose alias the name is in this answer
     ldns_rr_type type_ = LDNS_RR_TYPE_A;

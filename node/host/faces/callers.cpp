@@ -53,9 +53,13 @@ catalog::Requester requester_of(const FaceCall& call) {
                 std::ranges::any_of(call.cluster().membership().members(), has_address)};
 }
 
-ReachedProjects projects_reached_by(const FaceCall& call) {
+std::string job_of_caller(const FaceCall& call) {
     const auto replica = replica_at(call.node, caller_ip(call));
-    return replica ? projects_reached_by(call.cluster(), replica->slot.job) : ReachedProjects{};
+    return replica ? replica->slot.job : std::string{};
+}
+
+ReachedProjects projects_reached_by(const FaceCall& call) {
+    return projects_reached_by(call.cluster(), job_of_caller(call));
 }
 
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {

@@ -14,6 +14,9 @@ namespace shoal::host {
 
 [[nodiscard]] catalog::Requester requester_of(const FaceCall& call);
 
+// Returns an empty string if the caller is not a container of this node.
+[[nodiscard]] std::string job_of_caller(const FaceCall& call);
+
 [[nodiscard]] ReachedProjects projects_reached_by(const FaceCall& call);
 
 // Sets `wish.job` if the service has the name of a job, and the caller is a replica of that job. If

@@ -2,7 +2,9 @@
 
 #include "node/base/ascii.h"
 #include "node/catalog/zone_index.h"
+#include "node/host/dns/project_key.h"
 #include "node/host/features/services/known_services.h"
+#include "node/host/features/services/reached_projects.h"
 #include "node/host/features/services/registrations.h"
 #include "node/job/plain_name.h"
 #include "node/job/words.h"
@@ -33,6 +35,40 @@ void add_virtual_services(const placement::View& view, const catalog::SelfRegist
             services.push_back(std::move(service));
         } else {
             std::ranges::move(service.instances, std::back_inserter(same->instances));
+        }
+    }
+}
+
+// The projects whose replicas have registered an instance that gets connections.
+std::set<std::string> serving_projects(const catalog::Service& service) {
+    std::set<std::string> out;
+    for (const auto& instance : service.instances) {
+        const auto& binding = instance.registration->binding;
+        if (binding && instance.answers) out.emplace(job::project_of(binding->job));
+    }
+    return out;
+}
+
+catalog::Service as_reached_from(const std::string& project, const catalog::ZoneOptions& options,
+                                 catalog::Service service) {
+    for (auto& instance : service.instances) {
+        const bool is_published = std::ranges::any_of(
+            options.nodes, [&](const auto& node) { return node.second == instance.address; });
+        if (!is_published && !is_reached({project}, instance, {})) instance.answers = false;
+    }
+    return service;
+}
+
+// A project that serves a name itself is not led to the containers of other projects, which may be
+// isolated from it.
+void add_project_records(const catalog::ZoneOptions& options, const catalog::Service& service,
+                         catalog::Zone& zone) {
+    if (!spans_projects(service)) return;
+    auto whole = catalog::zone_of_services(options, {&service, 1});
+    for (const auto& project : serving_projects(service)) {
+        const auto reached = as_reached_from(project, options, service);
+        for (const auto& [name, records] : catalog::zone_of_services(options, {&reached, 1})) {
+            if (records != whole[name]) zone[dns::project_key(lower(project), name)] = records;
         }
     }
 }
@@ -116,6 +152,9 @@ RegisteredNames::Computed RegisteredNames::compute(catalog::ZoneOptions options,
     options.is_reserved = [&](const std::string& name) { return !jobs_named(view, name).empty(); };
     for (const auto& [part, members] : by_part) {
         out.zones[part] = catalog::zone_of_services(options, members);
+        for (const auto& service : members) {
+            add_project_records(options, service, out.zones[part]);
+        }
     }
     return out;
 }

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
+#include "node/host/core/isolation_policy.h"
 #include "node/host/faces/nacos/nacos_configuration.h"
 #include "node/host/faces/nacos/nacos_payload.h"
 #include "node/host/router/answers.h"
@@ -81,13 +82,21 @@ Watch Subjects::watch_configuration(const std::string& key) {
 
 void Subjects::refresh_services(Directory& directory) {
     if (services_.empty() || !listing_.expired()) return;
-    const std::pair state{node_.changes().last(service_prefixes()), restarting_nodes(node_)};
+    auto prefixes = service_prefixes();
+    prefixes.emplace_back(isolation::kPrefix);
+    const std::pair state{node_.changes().last(prefixes), restarting_nodes(node_)};
     if (std::exchange(listed_, state) == state) return;
     const auto lists = std::make_shared<Lists>();
     listing_ = lists;
     ++round_;
+    std::map<WatchedService, const Subject*> sources;  // They point into `lists`.
+    std::map<std::string, ReachedProjects> reaches;
     for (const auto& [service, subject] : services_) {
-        (*lists)[service.first][service.second].round = round_;
+        const auto [reach, is_new] = reaches.try_emplace(service.first);
+        if (is_new) reach->second = projects_reached_by(node_.member()->cluster(), service.first);
+        Subject& list = (*lists)[reach->second][service.second];
+        list.round = round_;
+        sources[service] = &list;
     }
     const auto render = [lists, restarting = state.second](const Listing& listing) {
         for (auto& group : *lists) {
@@ -97,14 +106,14 @@ void Subjects::refresh_services(Directory& directory) {
         }
         return http::Response{};
     };
-    const auto adopt = [this, lists](const http::Response& rendered) {
+    const auto adopt = [this, lists, sources = std::move(sources)](const http::Response& rendered) {
         if (rendered.status != 200) {
             listed_ = {};
             return;
         }
         for (auto& [service, subject] : services_) {
-            auto list = (*lists)[service.first].extract(service.second);
-            if (list) *subject = std::move(list.mapped());
+            const auto source = sources.find(service);
+            if (source != sources.end()) *subject = *source->second;
         }
         ++version_;
     };

@@ -23,7 +23,9 @@ struct Subject {
     std::vector<std::pair<std::string, std::string>> hosts{};  // the cluster and the JSON of each
 };
 
-using WatchedService = std::pair<ReachedProjects, ServiceName>;
+// The job of the subscriber, if it is a container, and the service. The projects that a job reaches
+// can change during a subscription.
+using WatchedService = std::pair<std::string, ServiceName>;
 
 struct Watch {
     std::shared_ptr<const Subject> subject{};

@@ -95,7 +95,7 @@ void on_service(const FaceCall& call, const json& body, Client& client) {
     if (member_of(body, "subscribe") == false) client.watches.remove(names);
     const bool subscribes = member_of(body, "subscribe") == true;
     const auto weak = client.weak_from_this();
-    const WatchedService watched{projects_reached_by(call), service};
+    const WatchedService watched{job_of_caller(call), service};
     answer_nacos(converting(call, [weak, watched, names, subscribes](const std::string& list) {
         const auto self = weak.lock();
         if (!self) return http::Response{};

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/services/canary_names.h"
 #include "node/host/features/services/service_routes.h"
 #include "node/host/sys/lowered_limit.h"
 
@@ -71,7 +72,7 @@ api::Warnings ServicesFeature::warnings(const Member& member) const {
                          if (names && read_at_) registered_ = std::move(*names);
                      });
     }
-    api::Warnings out;
+    auto out = canary_name_warnings(member.cluster());
     for (const auto& [name, own_job] : registered_) {
         const auto jobs = jobs_named(member.cluster().view(), name);
         if (jobs.empty() || jobs.contains(own_job)) continue;
