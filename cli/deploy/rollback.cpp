@@ -190,14 +190,14 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
     const auto answers = send_rollback(context, subject, *plan, {}, id);
     if (!answers) return failed(answers.error());
     const auto awaited = restored_jobs(*plan, *answers);
-    auto settled = Outcome<Exit>{Exit::Ok};
+    auto settled = Outcome<bool>{true};
     if (!awaited.empty()) {
-        settled = wait_until_settled(context, awaited, Ending::Recovery,
-                                     rollout_of(context, subject, id));
+        settled = is_recovery_complete(wait_until_settled(context, awaited, Ending::Recovery,
+                                                          rollout_of(context, subject, id)));
     }
     if (!settled) return failed(settled.error());
     return fmt::format("project {} {} back to release {}", subject_name(subject),
-                       *settled == Exit::Ok ? "was rolled" : "is still rolling", plan->to);
+                       *settled ? "was rolled" : "is still rolling", plan->to);
 }
 
 // The cluster has restored the earlier versions. A rollback to them clears the failure of the jobs,
@@ -229,7 +229,7 @@ Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_b
     if (rolls_back && ended->state != "rolled-back") {
         return roll_back_project(context, rollout.project, rollout.id, std::move(failure));
     }
-    const auto recovered = wait_for_recovery(context, *ended);
+    const auto recovered = is_recovery_complete(wait_for_recovery(context, *ended));
     if (!rolls_back) return failure;
     failure.hint = fmt::format("shoal history {0}; shoal logs {0}", rollout.project);
     if (!recovered) {
@@ -238,9 +238,8 @@ Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_b
     }
     const auto target = confirm_rollback(context, rollout);
     await_gateways(context, column(ended->jobs, &api::RolloutJob::name));
-    failure.happened +=
-        fmt::format("\nproject {} {} back{}", rollout.project,
-                    *recovered == Exit::Ok ? "was rolled" : "is still rolling", target);
+    failure.happened += fmt::format("\nproject {} {} back{}", rollout.project,
+                                    *recovered ? "was rolled" : "is still rolling", target);
     return failure;
 }
 

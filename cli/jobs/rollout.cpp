@@ -122,7 +122,19 @@ Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout) {
         awaited.push_back({.name = one.name, .is_restored = true});
     }
     if (awaited.empty()) return Exit::Ok;
+    if (context.talkative()) {
+        context.world.err << printable(fmt::format("release {} has failed; rolling back {}",
+                                                   rollout.number,
+                                                   join(column(awaited, &Awaited::name), ", ")))
+                          << '\n';
+    }
     return wait_until_settled(context, awaited, Ending::Recovery);
+}
+
+Outcome<bool> is_recovery_complete(const Outcome<Exit>& waited) {
+    if (waited) return *waited == Exit::Ok;
+    if (waited.error().exit == Exit::TimedOut) return false;
+    return failed(waited.error());
 }
 
 void add_abort_command(Program& program) {

@@ -26,4 +26,7 @@ Outcome<api::Rollout> end_rollout(Context& context, const RolloutId& rollout);
 // Waits until the jobs that the cluster has rolled back run their earlier versions.
 Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout);
 
+// Judges the wait for a rollback. If it timed out or was interrupted, the rollback continues.
+[[nodiscard]] Outcome<bool> is_recovery_complete(const Outcome<Exit>& waited);
+
 }  // namespace shoal::cli

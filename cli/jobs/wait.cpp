@@ -81,8 +81,10 @@ public:
         for (;;) {
             const Exit if_late = exit_if_late();  // A rollback hides what the release waited for.
             const auto polled = poll();
+            auto ended = follow_rollout(if_late);
+            show_unless_outdated(ended.has_value());
             if (auto expired = early_expiry()) return failed(std::move(*expired));
-            if (auto ended = follow_rollout(if_late)) return failed(std::move(*ended));
+            if (ended) return failed(std::move(*ended));
             if (!polled) return failed(polled.error());
             const auto limit = context_.flags.timeout.value_or(std::max(kWait, patience_) +
                                                                configured_wait(jobs_));
@@ -95,6 +97,8 @@ public:
     }
 
     [[nodiscard]] const std::vector<Job>& jobs() const { return jobs_; }
+
+    [[nodiscard]] bool is_undone_on_failure() const { return rolls_back_; }
 
     [[nodiscard]] WaitMessages messages() const {
         return {awaited_, ending_, jobs_, ahead_, reasons_};
@@ -158,7 +162,8 @@ private:
         if (!rollout_) return std::nullopt;
         const auto found = fetch_rollout(context_, *rollout_);
         awaits_outcome_ = !found || (found->decisive && found->state != "held");
-        rolls_back_ = found && found->rollback && found->state == "rolling";
+        rolls_back_ = found && found->rollback &&
+                      (found->state == "rolling" || found->state == "rolled-back");
         // The cluster has the last word if its deadline is the longer one.
         if (found && milliseconds{found->deadline_ms} > kWait)
             patience_ = milliseconds{found->deadline_ms} + kWait;
@@ -239,8 +244,13 @@ private:
         skip_waiting_verify_jobs(ahead_);
         settling_.observe(now(), ahead_);
         if (!settling_.unplaced_since()) reasons_.forget();
-        show();
         return {};
+    }
+
+    // After a rollback, the healthy replicas of the previous version would look like a success.
+    void show_unless_outdated(bool has_failed) {
+        const bool is_rolled_back = has_failed && rolls_back_;
+        if (!silent_since_ && !is_rolled_back) show();
     }
 
     void show() {
@@ -294,7 +304,10 @@ private:
 
     Failure too_late() {
         reasons_.ask(ahead_);
-        return messages().not_settled(exit_if_late(), rolls_back_);
+        auto out = messages().not_settled(exit_if_late(), rolls_back_);
+        if (settling_.stage() == Stage::Steady || settling_.stage() == Stage::Settled)
+            out.happened += "\nthe time ran out while the replicas were still being monitored";
+        return out;
     }
 
     Exit interrupted() {
@@ -327,8 +340,7 @@ bool is_complete(const Job& job) {
 }
 
 void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
-    const bool has_answered = ending == Ending::Remarks || ending == Ending::Recovery;
-    if (has_answered && !context.talkative()) return;
+    if (ending == Ending::Recovery || (ending == Ending::Remarks && !context.talkative())) return;
     std::vector<Replica> slots;
     for (const auto& job : waiting.jobs()) {
         for (auto& slot : slots_of(job)) {
@@ -357,7 +369,8 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
     if (context.world.heed_interrupt) context.world.heed_interrupt();
     Waiting waiting{context, jobs, ending, rollout};
     auto verdict = waiting.run();
-    show_jobs(context, waiting, ending);
+    const bool is_undone = !verdict && waiting.is_undone_on_failure();
+    if (!is_undone || !context.talkative()) show_jobs(context, waiting, ending);
     if (verdict && *verdict == Exit::Ok) print_canary_hints(context, waiting.jobs());
     const bool names_next = ending != Ending::Project && ending != Ending::Recovery;
     if (verdict && *verdict == Exit::Ok && context.talkative() && names_next) {

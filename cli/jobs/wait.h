@@ -19,7 +19,7 @@ enum class Ending : std::uint8_t {
     List,      // the jobs are, as a list
     Project,   // so are they, and what comes next the command says itself
     Remarks,   // the command has answered already; what comes now is for people alone
-    Recovery,  // like Remarks, but no next step is suggested
+    Recovery,  // a release has failed, so only the progress is shown
 };
 
 // Shows what happens, then what runs where, then the verdict. With `rollout`, it also waits for

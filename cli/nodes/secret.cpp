@@ -85,6 +85,23 @@ Outcome<std::string> read_secret_input(Context& context, const std::string& want
     return std::move(*value);
 }
 
+// An older agent refuses `only_outdated`. Without it, all services that mount the secret restart.
+Outcome<Json> send_secret_release(Context& context, Request request, Json body) {
+    body["only_outdated"] = true;
+    request.body.emplace(body);
+    auto answer = write(context, request);
+    if (answer || answer.error().code != "malformed") return answer;
+    body.erase("only_outdated");
+    request.body.emplace(std::move(body));
+    return write(context, std::move(request));
+}
+
+std::string secret_rollback_text(const Outcome<bool>& is_complete) {
+    if (!is_complete) return "the rollback failed: " + is_complete.error().happened;
+    return *is_complete ? "the secret and its services were rolled back"
+                        : "the secret was rolled back, and its services are still rolling back";
+}
+
 // Stores the secret, and restarts its users in one project as a release that rolls back.
 Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments, Json secret) {
     const RolloutId id{arguments.release, context.world.draw_id()};
@@ -94,24 +111,30 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
                     .query = {{"submission", id.id}, {"message", "secret " + arguments.name}}};
     secret["name"] = arguments.name;
     secret["project"] = arguments.project;
-    request.body.emplace(Json{{"secrets", Json::array({secret})},
-                              {"restart_users", true},
-                              {"rollback", true},
-                              {"deadline_ms", default_deadline_ms(context)}});
-    const auto answer = write(context, std::move(request));
+    const auto answer = send_secret_release(context, std::move(request),
+                                            Json{{"secrets", Json::array({secret})},
+                                                 {"restart_users", true},
+                                                 {"rollback", true},
+                                                 {"deadline_ms", default_deadline_ms(context)}});
     if (!answer) return failed(answer.error());
     std::vector<Awaited> awaited;
     for (auto& name : texts_of(items_at(*answer, "jobs"), "name")) {
         awaited.push_back({std::move(name)});
+    }
+    if (awaited.empty()) {
+        const auto text = fmt::format("secret '{}' is unchanged, and the services of {} have it",
+                                      arguments.name, id.project);
+        print(View{Json::array(), {}, printable(text) + "\n", {}}, context.flags.shape,
+              context.world.out);
+        return Exit::Ok;
     }
     auto settled = wait_until_settled(context, awaited, Ending::Project, id);
     if (settled || settled.error().exit == Exit::Conflict) return settled;
     const auto ended = end_rollout(context, id);
     if (!ended || ended->state != "rolled-back") return settled;
     settled = failed(rollout_failure(context, id.project, *ended, settled.error().exit));
-    const auto recovered = wait_for_recovery(context, *ended);
-    settled.error().happened += recovered ? "\nthe secret and its services were rolled back"
-                                          : "\nthe rollback failed: " + recovered.error().happened;
+    const auto recovered = is_recovery_complete(wait_for_recovery(context, *ended));
+    settled.error().happened += "\n" + secret_rollback_text(recovered);
     return settled;
 }
 

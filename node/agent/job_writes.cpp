@@ -157,13 +157,22 @@ private:
         return {};
     }
 
+    [[nodiscard]] bool restarts_for_secrets() const {
+        return request_.info.restores == 0 &&
+               std::ranges::any_of(request_.jobs, [](const ClientJob& one) {
+                   return one.release && one.release->changes_secrets;
+               });
+    }
+
     void add_secret(const std::string& name, placement::SecretRecord secret) {
         if (const auto known = find_secret(context_.store, name)) {
             auto earlier = placement::secret_in_use(view_, name, *known);
             if (record_.rollback && placement::may_roll_back(view_, known->release)) {
                 earlier = placement::earlier_secret(*known).value_or(earlier);
             }
-            if (known->value == secret.value && earlier.value == secret.value) return;
+            const bool is_unchanged = known->value == secret.value && earlier.value == secret.value;
+            // The secret records the first release that restarts jobs for its value.
+            if (is_unchanged && !(known->release.empty() && restarts_for_secrets())) return;
             // A change of secrets alone belongs to the current release. Its rollback is final.
             const bool is_alone =
                 request_.jobs.empty() && request_.removals.empty() && request_.stops.empty();

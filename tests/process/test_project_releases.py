@@ -183,12 +183,21 @@ class Failures(Project):
         self.up("-d", "--rollback", web=service(2, deploy=NOWHERE), api=service(2))
         ran = self.up("--rollback", code=4, web=service(3, CRASHES), renamed=service(3))
         self.assertIn("was rolled back to release 1", ran.err)
+        self.assertIn("release 3 has failed; rolling back ", ran.err)
+        self.assertEqual(ran.out, "", "a table of healthy replicas would look like a success")
         self.assertEqual(self.versions(), {"web": 1, "api": 1, "tick": 1})
         schedule(4)
         self.up("-d", "--rollback", web=service(4, deploy=NOWHERE))
         schedule(1)
         self.deploy("--rollback", web=service(5), api=service())
         self.assertEqual(self.versions(), {"web": 5, "api": 1, "tick": 1})
+
+    def test_a_timeout_is_not_reported_as_a_failed_rollback(self):
+        self.a, = self.cluster("a")
+        self.deploy(web=service())
+        ran = self.up("--rollback", "--timeout", "3s", code=5, env={"SHOAL_TEST_STEADY_MS": "600000"},
+                      web=service(2, deploy={"update_config": {"monitor": "10m"}}))
+        self.assertIn("project shop is still rolling back to release 1", ran.err)
 
     def test_after_an_abort_earlier_jobs_still_run_and_no_hook_starts(self):
         self.a, = self.cluster("a")
@@ -273,6 +282,29 @@ class Secrets(Project):
         self.runs_with(b"second")
         self.assertIn("restore secret key", self.run_cli("rollback", "-y", "-d", "--secrets", "shop").err)
         self.runs_with(b"first")
+
+    def test_an_unchanged_secret_restarts_only_services_that_may_have_another_value(self):
+        self.a, = self.cluster("a")
+
+        def restarts(value):
+            epoch = self.job(self.a, "shop%2Fweb")["slots"][0]["epoch"]
+            self.run_cli("secret", "put", "--release", "shop", "key", stdin=value)
+            return self.job(self.a, "shop%2Fweb")["slots"][0]["epoch"] != epoch
+        self.run_cli("secret", "put", "key", stdin=b"first")
+        self.top = {"secrets": {"key": {"external": True}}}
+        self.deploy(web=service(image="fake/files", secrets=["key"]))
+        self.assertFalse(restarts(b"first"))
+        self.run_cli("secret", "put", "key", stdin=b"second")
+        self.assertEqual([restarts(b"second"), restarts(b"second")], [True, False])
+        self.run_cli("node", "cordon", "a")
+        secret = {"name": "key", "value_base64": base64.b64encode(b"third").decode()}
+        release = {"secrets": [secret], "restart_users": True, "rollback": True}
+        stalled = self.a.api("POST", "/v1/releases/shop", release)
+        self.assertEqual([job["name"] for job in stalled[1]["jobs"]], ["shop/web"])
+        self.run_cli("abort", "shop")
+        self.run_cli("node", "uncordon", "a")
+        self.assertEqual([restarts(b"third"), restarts(b"third")], [True, False])
+        self.runs_with(b"third")
 
     def test_the_secret_of_a_route_is_checked_and_can_be_rolled_back_alone(self):
         self.a, = self.joined(self.node("a", flags=["--gateway", "off"]))

@@ -151,6 +151,13 @@ TEST_F(Waits, WhoGivesATimeoutIsLeftToHopeThatLong) {
     EXPECT_LT(now_, seconds{2});
 }
 
+TEST_F(Waits, ATimeoutWithHealthyReplicasIsExplained) {
+    becomes({{.state = "healthy"}});
+    const auto ran = run_web({"--timeout", "1s"});
+    EXPECT_EQ(ran.exit, Exit::TimedOut);
+    EXPECT_THAT(ran.err, HasSubstr("while the replicas were still being monitored"));
+}
+
 TEST_F(Waits, SomebodyWhoBidsIsAReasonToGoOn) {
     becomes({{.state = "pending"}});
     node_.answers("GET /v1/jobs/web/explain",

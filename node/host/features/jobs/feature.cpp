@@ -26,7 +26,7 @@ namespace {
 constexpr auto kJobShapes = std::to_array<Shape>({
     {"RollbackWrite", "Written name:text action:text"},
     {"NewSecret", "name:text value_base64:text project?:text"},
-    {"NewRelease", "jobs?:[NewJob] restart?:[text] remove?:[text] keep?:[text] secrets?:[NewSecret] restart_users?:flag start_here?:flag rollback?:flag deadline_ms?:number based_on?:number dry_run?:flag"},
+    {"NewRelease", "jobs?:[NewJob] restart?:[text] remove?:[text] keep?:[text] secrets?:[NewSecret] restart_users?:flag only_outdated?:flag start_here?:flag rollback?:flag deadline_ms?:number based_on?:number dry_run?:flag"},
     {"ReleaseWrite", "Written name:text unkept?:[text] volumes?:[text] release?:number"},
 });
 

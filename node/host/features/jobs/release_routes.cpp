@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/release_routes.h"
 
 #include "node/agent/release_records.h"
+#include "node/agent/secret_content.h"
 #include "node/api/job_json.h"
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/history_routes.h"
@@ -12,6 +13,7 @@
 #include "node/host/features/secrets/secret_requests.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
+#include "placement/rules/released_secret.h"
 #include "placement/rules/rollback.h"
 
 #include <algorithm>
@@ -20,6 +22,32 @@ namespace shoal::host {
 namespace {
 
 using nlohmann::json;
+
+// Whether all containers of the job are known to have that value already. Nothing records which
+// value a container has read, so the evidence is that the secret has never had another value, or
+// that the job was created or successfully restarted since a release of its project stored it.
+bool runs_with_secret(const ClusterView& cluster, const std::string& job_name,
+                      const std::string& secret, const Blob& value) {
+    const auto& view = cluster.view();
+    const auto known = agent::find_secret(cluster.store(), secret);
+    if (!known || known->value != value ||
+        placement::secret_in_use(view, secret, *known).value != value)
+        return false;
+    const auto key = agent::secret_key(secret);
+    if (cluster.store().map().conflict(key)) return false;
+    const store::Version& stored = *cluster.store().find(key);
+    if (stored.parent == 0) return true;
+    if (known->release != placement::release_name(job::project_of(job_name), stored.submission))
+        return false;
+    const auto has_read_it = [&](const placement::ReleaseRecord& version) {
+        const job::ReleaseInfo& release = version.spec.release;
+        const bool is_since = release.id == stored.submission || release.number > known->number;
+        return release.first > known->number ||
+               (is_since && release.changes_secrets &&
+                version.outcome == placement::RecordedOutcome::Good);
+    };
+    return std::ranges::any_of(agent::read_history(cluster.store(), view, job_name), has_read_it);
+}
 
 class ReleaseReader {
 public:
@@ -40,6 +68,8 @@ public:
         const auto restarts = body.texts("restart");
         release.info.starts_here = body.flag("start_here");
         const bool restarts_users = body.flag("restart_users");
+        const bool only_outdated = body.flag("only_outdated");
+        if (only_outdated && !restarts_users) body.refuse("only_outdated", "needs restart_users");
         const json& specs = list_in(body, "jobs");
         const json& secrets = list_in(body, "secrets");
         body.refuse_unread();
@@ -55,7 +85,7 @@ public:
         each(secrets, &ReleaseReader::add_secret);
         each(specs, &ReleaseReader::add_job);
         each(restarts, &ReleaseReader::add_restart);
-        if (good && restarts_users) good = restart_users();
+        if (good && restarts_users) good = restart_users(only_outdated);
         if (!good) return reject(good.error());
         return std::move(out_);
     }
@@ -130,9 +160,19 @@ private:
         return {};
     }
 
+    [[nodiscard]] bool has_all_secrets(const job::Spec& spec) const {
+        return std::ranges::all_of(spec.container.secrets, [&](const job::SecretMount& mount) {
+            const auto written = out_.release.secrets.find(mount.source);
+            return written == out_.release.secrets.end() ||
+                   runs_with_secret(call_.member().cluster(), spec.name, mount.source,
+                                    written->second.value);
+        });
+    }
+
     // Jobs that run once are left out, because a restart would run them again.
-    OperationResult<void> restart_users() {
+    OperationResult<void> restart_users(bool only_outdated) {
         const auto& view = call_.member().cluster().view();
+        bool has_users = false;
         auto& release = out_.release;
         const auto is_written = [&](const job::SecretMount& mount) {
             return release.secrets.contains(mount.source);
@@ -143,10 +183,12 @@ private:
                 std::ranges::none_of(spec->container.secrets, is_written) ||
                 placement::is_one_off_task(view, placement::record_release(view, *spec)))
                 continue;
+            has_users = true;
+            if (only_outdated && has_all_secrets(*spec)) continue;
             if (auto good = add_restart(name); !good) return good;
             release.jobs.back().release.emplace(release.info).changes_secrets = true;
         }
-        if (!release.jobs.empty()) return {};
+        if (has_users || !release.jobs.empty()) return {};
         return reject(Errc::Conflict,
                       "no service of project " + release.project + " mounts the secret",
                       "store it without a release");
