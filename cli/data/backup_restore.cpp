@@ -42,8 +42,11 @@ Outcome<void> confirm_cluster_restore(Context& context, const BackupTask& task,
 
 BackupTask cluster_restore_task(const BackupArguments& arguments) {
     if (arguments.all && has_target_flags(arguments)) {
-        return {"restore-all", "restore the whole cluster", "restored",
-                "the cluster is restored; shoal ls shows its jobs\n"};
+        return {.action = "restore-all",
+                .wanted = "restore the whole cluster",
+                .verb = "restored",
+                .summary = "the restore has finished; shoal ls shows which jobs are running\n",
+                .if_nothing = "nothing was restored\n"};
     }
     return {.action = "restore-all",
             .wanted = "restore from the backup",
@@ -65,7 +68,10 @@ Outcome<Exit> run_cluster_restore(Context& context, BackupArguments arguments) {
         if (arguments.target.empty() || arguments.password_file.empty()) {
             return failed(
                 {Exit::Usage, task.wanted,
-                 "another cluster's backup needs --from and --password-file",
+                 has_target_flags(arguments)
+                     ? "another cluster's backup needs --from and --password-file"
+                     : "--all needs --at or --id, or for another cluster's backup --from and "
+                       "--password-file",
                  "for what this cluster has deleted: shoal backup restore --all --at TIME"});
         }
         const auto target = read_backup_target(context, arguments);
@@ -157,7 +163,8 @@ Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
     BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
     if (arguments.volume.empty() || has_target_flags(arguments) || arguments.allow_empty) {
         return failed({Exit::Usage, "restore a backup",
-                       "expected either VOLUME, or --all with --from and its credentials",
+                       "expected VOLUME or --all; --from, its credentials and --allow-empty do not "
+                       "apply to VOLUME",
                        "--job, --value and --secret restore what was deleted"});
     }
     if (arguments.as.empty()) {

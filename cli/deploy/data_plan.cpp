@@ -31,6 +31,11 @@ bool changes_mounts(const Step& step) {
             items_at(step.there.json, "mounts") != items_at(step.job.json, "mounts"));
 }
 
+// See folder_volume(). The name of another volume can have a dot too.
+bool is_named_after_folder(const Step& step, const std::string& volume) {
+    return volume.starts_with(step.name.substr(0, step.name.find('/')) + ".");
+}
+
 bool is_left_behind_by(const std::vector<Step>& steps, const Volume& volume) {
     const auto& name = volume.volume;
     bool is_dropped = false;
@@ -83,7 +88,7 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
         if (!may_have_data(volume)) continue;
         auto text = fmt::format("the data in volume {} stays on disk, and is no longer mounted",
                                 volume_with_size(volume));
-        if (volume.path.empty() && volume.volume.find('.') != std::string::npos) {
+        if (volume.path.empty() && is_named_after_folder(steps.front(), volume.volume)) {
             text += fmt::format(
                 "; its original host directory is outdated, so mount a volume with "
                 "'{{name: {}, external: true}}' instead",

@@ -59,12 +59,17 @@ Outcome<Exit> show_releases(Context& context, const std::string& subject) {
     if (!releases) return failed(releases.error());
     Table table{{"RELEASE", "AGE", "BY", "STATE", "CHANGED", "MESSAGE"}};
     table.wrap_last_column(context.width());
+    bool has_newer_current = false;
     for (const auto& release : *releases) {
+        auto state = release_state_cell(release.state);
+        // The newer release has replaced only some of the jobs.
+        if (release.state == "current" && std::exchange(has_newer_current, true))
+            state = {"partly current", Tone::Plain};
         table.row(
             {{release.release},
              {age_of(release.at, context.world.wall())},
              {fmt::format("{}{}{}", release.user, release.user.empty() ? "" : "@", release.node)},
-             release_state_cell(release.state),
+             std::move(state),
              {changed_column(release, context.wide())},
              {release.message}});
     }

@@ -310,7 +310,19 @@ std::string text_of_file(const json& file) {
     return out;
 }
 
+// "shop/db (healthy), shop/cache (started, optional)"
+std::string text_of_dependencies(const json& dependencies) {
+    std::string out;
+    for (const auto& one : dependencies) {
+        out.append(out.empty() ? "" : ", ").append(text_at(one, "job"));
+        out.append(" (").append(one.contains("condition") ? text_at(one, "condition") : "started");
+        out.append(member(one, "required") == false ? ", optional)" : ")");
+    }
+    return out.empty() ? "none" : out;
+}
+
 std::string text_of_value(const FieldChange& change, const json& value) {
+    if (change.field == "after") return text_of_dependencies(value);
     if (change.field == "schedule") return schedules_text(value);
     if (change.field == "ttl_ms" && value == 0) return "none";
     if (is_duration_change(change) && value.is_number())

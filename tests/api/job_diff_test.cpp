@@ -113,6 +113,13 @@ TEST_F(JobDiff, ReplacesNoContainerOfAScheduledJob) {
     EXPECT_FALSE(diff_specs(before, after).at(0).replaces_containers);
 }
 
+TEST_F(JobDiff, DescribesDependenciesInWords) {
+    before.after.push_back({.job = "web/pre-1", .condition = job::After::Condition::Complete});
+    before.after.push_back({.job = "db", .required = false});
+    EXPECT_THAT(lines(false), testing::ElementsAre(
+                                  "after: web/pre-1 (complete), db (started, optional) -> none"));
+}
+
 TEST_F(JobDiff, DescribesAFileInWords) {
     after.container.files.push_back({.target = "/c", .content = to_blob("text")});
     EXPECT_THAT(lines(true).at(0), testing::StartsWith("files./c: added digest "));

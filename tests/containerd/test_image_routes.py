@@ -34,6 +34,8 @@ class ImageRoutes(OneNode, RouteTest):
         for action, body in (("exec", {"command": ["true"]}), ("input", {})):  # See test_exec.py and test_habits.py.
             status, answer = a.api("POST", f"/v1/slots/web.0/{action}", body)
             self.assertEqual((status, self.routes.answer("POST /v1/slots/{name}/" + action, status, answer)), (426, []))
+        # Behind HAProxy, the first attempt of each exec ends like this.
+        self.assertNotIn("EXEC", a.cli("audit").out)
 
         take_route = "POST /v1/addresses/{name}/take"  # It needs a container network: see test_addresses.py.
         status, answer = a.api("POST", "/v1/addresses/192.0.2.5/take", {})

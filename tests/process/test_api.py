@@ -207,6 +207,9 @@ class Api(ProcessTest):
         self.assertIn("UNIX socket", answer["error"]["message"])
         ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", "SHOAL_API_TOKEN": bearer[7:]})
         self.assertEqual(ran.code, 0, ran)
+        for token, message in (("", "SHOAL_API_TOKEN is unset or empty"), ("x", "token is wrong or expired")):
+            ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", "SHOAL_API_TOKEN": token})
+            self.assertIn(message, ran.err)
         # The token outlives a restart.
         a.kill()
         a.start()

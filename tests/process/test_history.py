@@ -115,6 +115,7 @@ class History(ProcessTest):
         self.assertEqual(self.job(a, "shop%2Fweb")["slots"][0]["epoch"], epoch, "the good replica stays")
         self.assertIsNotNone(self.job(a, "shop%2Fold"), "a failed release removes nothing")
         self.assertEqual(self.states(a), [("3", "current"), ("2", "failed"), ("1", "current")])
+        self.assertRegex(ran.stdout, r"(?s)\n3 +\S+ +\S+ +current .*\n1 +\S+ +\S+ +partly current ")
 
     def test_a_message_is_checked_and_an_unused_one_is_reported(self):
         a, = self.cluster("a")

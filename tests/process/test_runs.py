@@ -31,6 +31,13 @@ class Runs(ProcessTest):
         until(lambda: any(run["time"] > done["time"] and run["state"] == "complete"
                           for run in self.job(b, "pulse")["runs"]), "it runs again", a, b)
 
+    def test_status_does_not_miss_completed_replicas(self):
+        (a,) = self.cluster("a")
+        self.apply(a, name="web", image="example/web")
+        self.apply(a, name="once", image="fake/exit:0", restart="never")
+        self.shows(a, ("ps", "once"), "complete")
+        self.shows(a, ("status",), "1 of 1 replica healthy")
+
     def test_a_chain_runs_its_steps_and_fails_with_them(self):
         (a,) = self.cluster("a")
         self.up(a, 0)

@@ -1,4 +1,4 @@
-// The audit log of this node: who has changed what, and who was refused. See docs/guides/audit.md.
+// The audit log of this node: who has changed what, and who was refused (docs/reference/audit.md).
 #pragma once
 
 #include "node/host/core/audit_files.h"

@@ -78,7 +78,8 @@ void RequestAudit::note(std::string_view verb, const std::string& path) {
 void RequestAudit::finish(int status) {
     const auto log = log_.lock();
     log_.reset();
-    if (!log) return;
+    // A proxy can drop the offer of an upgrade. The client then sends its exec again.
+    if (!log || status == 426) return;
     request_.status = status;
     if (status == 401) request_.who = kAnonymousCaller;
     if (changes_.empty() || request_.action == "EXEC") {

@@ -109,7 +109,12 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
     const auto bearer = credentials_of(authorization, "bearer ");
     if (token_is_right(bearer, *door.token)) return std::nullopt;
     if (door.is_access_token && door.is_access_token(bearer)) return std::nullopt;
-    return Refusal{401, "unauthorized", "the bearer token is missing, wrong or expired",
+    if (bearer.empty()) {
+        return Refusal{401, "unauthorized", "the bearer token is missing",
+                       "SHOAL_API_TOKEN is unset or empty; set it to a token from "
+                       "'shoal access add'"};
+    }
+    return Refusal{401, "unauthorized", "the bearer token is wrong or expired",
                    "set SHOAL_API_TOKEN to a token from 'shoal access add'; on a node, "
                    "'shoal access ls' shows which have expired"};
 }

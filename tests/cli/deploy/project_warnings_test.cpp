@@ -39,6 +39,16 @@ TEST_F(PlanWarnings, AReaderMakesAVolumeShared) {
                       HasSubstr("the data in shop_d.1 on b stays on disk")));
 }
 
+TEST_F(PlanWarnings, AVolumeWithADotIsNoFormerHostDirectory) {
+    node_has(running(jobs_of(
+        "name: shop\nvolumes: {d: {name: my.d}}\nservices: {db: {image: a, volumes: ['d:/d']}}")));
+    node_.answers("GET /v1/nodes", R"([{"name": "a"}])");
+    node_.answers("GET /v1/volumes", R"([{"name": "my.d.0", "volume": "my.d", "node": "a",
+                                          "holder": true, "used": true, "size": 1}])");
+    EXPECT_THAT(run({"up", "--dry-run", "-"}, "name: shop\nservices: {db: {image: a}}").err,
+                HasSubstr("shoal volume restore my.d.0 --as VOLUME"));
+}
+
 TEST_F(PlanWarnings, AReaderMakesAVolumeSharedAfterDown) {
     node_has({});
     EXPECT_THAT(up("", file(two_, reader_)), HasSubstr("the data in shop_d.1 on b"));

@@ -37,6 +37,14 @@ bool is_unplaced(const api::Slot& slot) {
     return slot.state == "pending" || slot.state == "waiting";
 }
 
+// A replica that has completed is not meant to run any more.
+std::uint32_t count_completed(const ClusterView& agent, const placement::JobSummary& job) {
+    if (job.healthy >= job.wanted) return 0;
+    const auto count =
+        std::ranges::count(slots_of(agent, job.name, job.spec), "complete", &api::Slot::state);
+    return std::min(static_cast<std::uint32_t>(count), job.wanted - job.healthy);
+}
+
 // The replicas of a service wait for ever behind a hook that has failed.
 std::string with_hook_result(const placement::View& view, const job::Spec& spec,
                              const std::string& state) {
@@ -95,7 +103,7 @@ void add_totals(const ClusterView& agent, api::Status& status) {
     const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
         if (job::is_hook(job.spec) || job::is_one_off(job.name)) continue;
-        status.replicas_wanted += job.wanted;
+        status.replicas_wanted += job.wanted - count_completed(agent, job);
         status.replicas_healthy += job.healthy;
     }
     status.jobs = jobs.size();
