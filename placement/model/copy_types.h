@@ -109,9 +109,9 @@ struct CopyTask {
     CopyTaskKind kind = CopyTaskKind::Fetch;
     CopyId copy = 0;
     std::vector<VolumeId> volumes{};
-    NodeId holder{};  // The remaining fields belong to Fetch; see plan_round() in rules.h.
+    NodeId holder{};  // This and `history` belong to Fetch; see plan_round() in rules.h.
     HistoryId history = 0;
-    std::uint64_t round = 0;
+    std::uint64_t round = 0;  // the round that Fetch attempts; otherwise the one that the copy has
     friend bool operator==(const CopyTask&, const CopyTask&) = default;
 };
 

@@ -14,6 +14,9 @@ namespace shoal::placement {
 struct GatewayPorts {
     std::vector<std::uint16_t> ports{};  // none if the gateway is off or has no routes
     std::string address{};               // empty: all addresses of the host
+    // The ports also before the first route, of which this node may learn late. A range that offers
+    // one takes it last.
+    std::vector<std::uint16_t> configured{};
     friend bool operator==(const GatewayPorts&, const GatewayPorts&) = default;
 
     // Returns one of the ports that the wish names too, or 0.
@@ -26,7 +29,7 @@ struct GatewayPorts {
 };
 
 auto fields(Is<GatewayPorts> auto& v) {
-    return std::tie(v.ports, v.address);
+    return std::tie(v.ports, v.address, v.configured);
 }
 
 }  // namespace shoal::placement

@@ -122,7 +122,8 @@ std::vector<std::uint16_t> PortBook::free_within(const PortWish& wish,
         const auto all = overlapping(span_at(one.host_port, one));
         const bool is_unused = std::all_of(
             all.begin(), all.end(), [&](const Entry* other) { return other->id == instead; });
-        (is_unused ? out : last_resort).push_back(one.host_port);
+        const bool is_spare = std::ranges::count(gateway_.configured, one.host_port) == 0;
+        (is_unused && is_spare ? out : last_resort).push_back(one.host_port);
     }
     out.insert(out.end(), last_resort.begin(), last_resort.end());
     return out;

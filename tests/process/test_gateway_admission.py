@@ -127,10 +127,8 @@ class GatewayAdmission(FacesTest):
         self.shoal("rm -y blog/web blog/next")
         self.assertEqual(self.await_proxy()["ports"], [port])
 
-    def test_a_range_skips_the_ports_of_the_gateway(self):
+    def test_a_range_skips_the_ports_of_the_gateway_before_its_first_route(self):
         port = self.start_with_gateway()
-        self.apply(self.a, **routed("blog/web"))
-        until(lambda: self.ask(port, "GET", "/"), "the gateway has its ports", self.a)
         self.apply(self.a, **proxy(ports=[f"{port - 1}-{port + 2}:{inside}" for inside in (1, 2)]))
         self.assertNotIn(port, self.await_proxy()["ports"])
 

@@ -110,6 +110,7 @@ void Supervisor::reserve_ports() {
         const auto& option = node_.options().gateway;
         wanted = {{settings.http_port, settings.https_port}, option == "on" ? "" : option};
     }
+    if (!is_off()) wanted.configured = {settings.http_port, settings.https_port};
     if (std::exchange(progress_.reserved, wanted) != wanted) member.publish({.gateway = wanted});
 }
 
