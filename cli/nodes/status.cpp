@@ -94,10 +94,11 @@ Table table_of(const Status& status, const std::string& degraded) {
     table.row({{"capacity"}, {capacity(status)}});
     const bool all_alive = status.absent.empty();
     table.row({{"nodes"}, {standings(status), all_alive ? Tone::Plain : Tone::Warning}});
+    const auto to_run = status.replicas_wanted - status.replicas_complete;
     table.row({{"jobs"},
                {fmt::format("{}, {} of {} healthy", status.jobs, status.replicas_healthy,
-                            counted(status.replicas_wanted, "replica")),
-                status.replicas_healthy >= status.replicas_wanted ? Tone::Plain : Tone::Warning}});
+                            counted(to_run, "replica")),
+                status.replicas_healthy >= to_run ? Tone::Plain : Tone::Warning}});
     if (!degraded.empty()) table.row({{"degraded"}, {degraded, Tone::Bad}});
     for (const auto& release : status.releases) {
         Cell cell = release_cell(release);

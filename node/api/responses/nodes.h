@@ -166,6 +166,7 @@ struct Status {
     std::uint64_t jobs = 0;
     std::uint64_t replicas_wanted = 0;
     std::uint64_t replicas_healthy = 0;
+    std::uint64_t replicas_complete = 0;  // These are among the wanted ones, and not healthy.
     std::vector<JobRelease> releases{};
     Resources capacity{};
     Resources committed{};

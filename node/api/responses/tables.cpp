@@ -328,8 +328,9 @@ static Table table_of(Status& v) {
                  ROW(settled).when(in_cluster), ROW(nodes).when(in_cluster),
                  ROW(absent).when(in_cluster), ROW(lone_images).when(in_cluster),
                  ROW(jobs).when(in_cluster), ROW(replicas_wanted).when(in_cluster),
-                 ROW(replicas_healthy).when(in_cluster), ROW(releases).when(in_cluster),
-                 ROW(capacity).when(in_cluster), ROW(committed).when(in_cluster));
+                 ROW(replicas_healthy).when(in_cluster), ROW(replicas_complete).when(in_cluster),
+                 ROW(releases).when(in_cluster), ROW(capacity).when(in_cluster),
+                 ROW(committed).when(in_cluster));
 }
 
 static Table table_of(ImportContainer& v) {

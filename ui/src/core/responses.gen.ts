@@ -579,6 +579,7 @@ export interface Status {
   jobs?: number;
   replicas_wanted?: number;
   replicas_healthy?: number;
+  replicas_complete?: number;
   releases?: JobRelease[];
   capacity?: Resources;
   committed?: Resources;

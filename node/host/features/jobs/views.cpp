@@ -103,7 +103,8 @@ void add_totals(const ClusterView& agent, api::Status& status) {
     const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
         if (job::is_hook(job.spec) || job::is_one_off(job.name)) continue;
-        status.replicas_wanted += job.wanted - count_completed(agent, job);
+        status.replicas_wanted += job.wanted;
+        status.replicas_complete += count_completed(agent, job);
         status.replicas_healthy += job.healthy;
     }
     status.jobs = jobs.size();

@@ -12,7 +12,7 @@ namespace shoal::host {
 // Images that would go with one node, although jobs need them.
 [[nodiscard]] std::vector<api::LoneImage> view_lone_images(const ClusterView& agent);
 
-// jobs, replicas_wanted, replicas_healthy
+// jobs, replicas_wanted, replicas_healthy, replicas_complete
 void add_totals(const ClusterView& agent, api::Status& status);
 
 [[nodiscard]] std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now);
