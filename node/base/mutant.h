@@ -186,6 +186,8 @@ enum class Mutant : std::uint8_t {
     CountDeafTime,         // a standby that was cut off takes its holder for dead since then
     TakeOverInReboot,      // a standby does not wait for a holder that has shut down cleanly
     KeepLostHooks,         // a hook stays complete although a takeover has lost its writes
+    FailCutOffHooks,       // a hook that has lost its database to a takeover stays failed
+    AwaitRunsAtShutdown,   // a run keeps its volume on a node that shuts down
     StopDependencies,      // a drain or a release stops the dependencies of a running job
     StartEmptyBesideCopy,  // an empty volume is created although a copy is known
     ForgetInstallation,    // an agent that restarts takes an interrupted installation for complete

@@ -47,7 +47,7 @@ bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups)
 }  // namespace
 
 const Promise* run_in_group(const CopyStep& step, const GroupRecord& group) {
-    if (step.now >= step.runs_end_at) return nullptr;
+    if (step.now >= step.runs_end_at && !SHOAL_MUTANT(AwaitRunsAtShutdown)) return nullptr;
     for (const GroupVolume& volume : group.volumes) {
         for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
             if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) return promise;

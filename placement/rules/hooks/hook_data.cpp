@@ -115,6 +115,7 @@ void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>&
 
 bool is_cut_off_by_takeover(const View& view, const job::Spec& hook,
                             const std::vector<DataStamp>& stamps, WallTime now) {
+    if (SHOAL_MUTANT(FailCutOffHooks)) return false;
     if (!is_pre_start_in_force(view, hook) || view.has_member_below(kHookDataLevel)) return false;
     return std::ranges::any_of(stamps, [&](const DataStamp& stamp) {
         if (judge_stamp(view, stamp, now) == HookData::Lost) return true;
