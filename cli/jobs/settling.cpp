@@ -60,11 +60,13 @@ bool Settling::note(milliseconds now, const std::string& name, const api::Slot& 
     known.state = slot.state;
     known.epoch = slot.epoch;
     known.restarts = slot.restarts;
+    known.has_failed_companion = slot.detail.code.cause == Cause::CompanionFailed;
     return same;
 }
 
 bool Settling::crashes(milliseconds now, const Slot& slot) const {
-    if (slot.state == "failed" && now - slot.since >= kGivenUp) return true;
+    const bool has_failed = slot.state == "failed" || slot.has_failed_companion;
+    if (has_failed && now - slot.since >= kGivenUp) return true;
     return !api::is_healthy_or_complete(slot.state) && slot.crashes >= kCrashesMax;
 }
 

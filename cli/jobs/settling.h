@@ -68,6 +68,7 @@ private:
         std::uint64_t epoch = 0;
         std::uint64_t restarts = 0;  // in this epoch
         std::uint64_t crashes = 0;   // since we look
+        bool has_failed_companion = false;
     };
 
     // False: it differs from the last time.

@@ -44,6 +44,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "unregistered",
     "lingering",
     "takeover-pending",
+    "companion-failed",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -45,10 +45,11 @@ enum class Cause : std::uint8_t {
     Unregistered = 34,     // it has not done so in time
     Lingering = 35,        // a replaced replica runs on for callers that still list it
     TakeoverPending = 36,  // the replica's volumes are absent, and a standby takes over by itself
+    CompanionFailed = 37,  // Its restart policy leaves it stopped, so the replica never gets ready.
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::TakeoverPending;
+    return cause <= Cause::CompanionFailed;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

@@ -345,10 +345,14 @@ StatusText Pod::member_status(const Member& member) {
     } else if (member.phase == Phase::Starting || what.empty()) {
         what = own_words("starting");
     }
+    if (member.has_failed) what.code.cause = Cause::CompanionFailed;
     return describe_container(member.name, member.is_init(), what);
 }
 
 StatusText Pod::obstacle() const {
+    // The other containers may be waiting for the failed companion.
+    const auto failed = std::ranges::find_if(members_, &Member::has_failed);
+    if (failed != members_.end()) return member_status(*failed);
     for (const Member& member : members_) {
         if (member.is_init() || member.name.empty()) continue;
         if (auto status = member_status(member); !status.empty()) return status;

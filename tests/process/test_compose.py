@@ -1,4 +1,5 @@
 """Compose files on real agents with the fake runtime: up, again, changed, down."""
+import json
 import os
 import subprocess
 
@@ -331,6 +332,16 @@ services:
         ran = a.cli("up", "-y", "-", "--timeout", "3s", stdin=text)
         self.assertEqual(ran.code, 5, ran)
         self.assertRegex(ran.err, "shop/web.0 outdated on .: 1 of 1 not changed yet: .*needs 3")
+
+    def test_up_ends_when_a_one_shot_service_in_another_network_has_failed(self):
+        (a,) = self.cluster("a")
+        seed = {"image": "fake/exit:3", "network_mode": "service:db"}
+        app = {"image": "app", "depends_on": {"seed": {"condition": "service_completed_successfully"}}}
+        file = {"name": "shop", "services": {"db": {"image": "db", "restart": "always"}, "seed": seed, "app": app}}
+        ran = a.cli("up", "-y", "-", stdin=json.dumps(file).encode())
+        self.assertEqual(ran.code, 4, ran)
+        self.assertIn("a container of shop/db.0 has failed", ran.err)
+        self.assertIn("container seed: exited with status 3", ran.err)
 
 
 if __name__ == "__main__":

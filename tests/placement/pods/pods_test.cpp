@@ -195,6 +195,7 @@ TEST_F(PodsAndProbes, AFailedCompanionThatIsNeverRestartedKeepsTheReplicaUnready
         (void)requests();
         pass(10);
         EXPECT_EQ(claim.detail, "running; container seed: exited with status 3");
+        EXPECT_EQ(claim.detail_code.cause, Cause::CompanionFailed);
         restart_agent(spec, {""});
         EXPECT_EQ(requests(), Requests{});
     }
