@@ -5,6 +5,23 @@
 #include "node/host/containerd/mounts/share_child.h"
 #include "node/host/copier/copier.h"
 
+#include <fcntl.h>
+#include <initializer_list>
+#include <unistd.h>
+
+namespace {
+
+// The next descriptor would get the number of a closed stream, and gRPC opens one before main().
+// With the opposite access mode, a use of the stream still fails.
+[[gnu::constructor(101)]] void reserve_closed_streams() {
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+        if (::fcntl(stream, F_GETFD) != -1) continue;
+        (void)::open("/dev/null", stream == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+    }
+}
+
+}  // namespace
+
 int main(int count, char** words) {
     if (count == 2 && words[1] == shoal::host::ctrd::kShareSubcommand) {
         return shoal::host::ctrd::share_child_main();

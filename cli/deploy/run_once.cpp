@@ -313,7 +313,7 @@ private:
         }
         if (gone) {
             warn_of(context_, std::vector<Json>(1, gone->body));
-        } else {
+        } else if (gone.error().cause != Cause::NoSuchJob) {
             warn(context_,
                  fmt::format("job '{0}' was not removed: {1}; to remove it later: shoal rm {0}",
                              printable(name_), gone.error().happened));

@@ -96,6 +96,9 @@ class Habits(TwoNodes):
             code, out, err = run(*words, source=source)
             self.assertEqual((code, out), expected, err)
             self.assertIn(message, err)
+        closed = self.first.agent.cli("-c", 'exec "$0" run --rm -i "$1" cat <&-', SHOAL, image, program="sh")
+        self.assertEqual(closed.code, 1, closed)
+        self.assertIn("cannot read standard input", closed.err)
 
     def test_a_command_never_takes_a_part_of_its_input_for_the_whole(self):
         self.write("cut", {"web": {**ON_SECOND, "volumes": ["data:/data"]}})
