@@ -240,7 +240,9 @@ std::set<NodeId> Gathering::nodes_with_unseen_users() const {
         const job::Spec* other = view_.spec(name);
         if (other == nullptr) continue;
         for (const Mount& mount : other->container.mounts) {
-            if (!has_unseen_user(view_, mount)) continue;
+            // An external volume, such as a host directory, does not tell how many services name
+            // it.
+            if (!mount.external && !has_unseen_user(view_, mount)) continue;
             if (const auto node = pins_.node_of(now_, *other, {mount.source, 0})) out.insert(*node);
         }
     }

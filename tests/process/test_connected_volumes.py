@@ -31,6 +31,14 @@ services:
   cache: {<<: *server, image: cache, volumes: ["cache:/x"], deploy: {replicas: 3}}
 volumes: {db: , files: , a: {name: first}, b: {name: second}, store: , keys: , cache: }
 """
+WITH_PROFILE = """
+name: shop
+services:
+  web: {image: web, restart: always, volumes: ["./site:/x"]}
+  db: {image: db, restart: always, volumes: ["db:/x"], depends_on: [web]}
+  backup: {image: "fake/exit:0", profiles: [tools], volumes: ["db:/db", "./site:/site"]}
+volumes: {db: }
+"""
 
 
 class ConnectedVolumes(ProcessTest):
@@ -43,6 +51,17 @@ class ConnectedVolumes(ProcessTest):
         for bound in ("store", "app", "keys", "vpn"):
             self.assertEqual(self.healthy_on(a, f"shop%2F{bound}"), ["a"], bound)
         self.assertEqual(self.healthy_on(a, "shop%2Fcache"), ["a", "b", "c"])
+
+    def test_a_service_of_an_inactive_profile_finds_its_volume_beside_its_host_directory(self):
+        a, _, _ = self.cluster("a", "b", "c")
+        file = Path(a.dir, "compose.yaml")
+        file.write_text(WITH_PROFILE)
+        for words in (("up", "-y", "-f", str(file)), ("run-service", "-f", str(file), "backup")):
+            ran = a.cli(*words)
+            self.assertEqual(ran.code, 0, ran)
+        for words in (("stop", "shop"), ("volume", "mv", "shop_db", "b")):
+            self.assertEqual(a.cli(*words).code, 0)
+        self.assertIn("shoal volume mv shop_db.0 a", a.cli("run-service", "-f", str(file), "backup").err)
 
 
 if __name__ == "__main__":
