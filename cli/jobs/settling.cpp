@@ -1,6 +1,7 @@
 #include "cli/jobs/settling.h"
 
 #include "cli/jobs/batches.h"
+#include "cli/jobs/release.h"
 #include "node/api/replicas.h"
 #include "node/api/responses/progress.h"
 
@@ -60,7 +61,6 @@ bool Settling::note(milliseconds now, const std::string& name, const api::Slot& 
     known.state = slot.state;
     known.epoch = slot.epoch;
     known.restarts = slot.restarts;
-    known.has_failed_companion = slot.detail.code.cause == Cause::CompanionFailed;
     return same;
 }
 
@@ -85,6 +85,9 @@ void Settling::observe(milliseconds now, const std::vector<Job>& jobs) {
         for (const auto& slot : job.slots) {
             const auto name = slot_name(awaited_[i].name, slot);
             same = note(now, name, slot) && same;
+            // After a failed release, the details of all slots repeat the cause of that failure.
+            slots_.at(name).has_failed_companion =
+                slot.detail.code.cause == Cause::CompanionFailed && !has_failed_release(job);
             gone.erase(name);
             lasting = lasting || slot.state == "healthy";
         }

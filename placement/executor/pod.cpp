@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 namespace shoal::placement {
@@ -54,12 +55,17 @@ Pod::Pod(const Promise& promise) : is_halted_(promise.draining) {
     add(true);
     for (const job::PodContainer& container : promise.spec.container.containers) {
         const std::size_t index = index_of(container.name);
+        std::set<std::size_t> after;
         for (const std::string& name : container.after) {
             const bool is_main = name == promise.spec.container.container_name;
             const std::size_t other = is_main ? main_ : index_of(name);
-            members_[index].after.push_back(other);
+            after.insert(other);
+            // A completed container does not run again after a boot, so its dependencies count too.
+            const Member& awaited = members_[other];
+            if (awaited.must_complete) after.insert(awaited.after.begin(), awaited.after.end());
         }
         Member& member = members_[index];
+        member.after.assign(after.begin(), after.end());
         member.must_complete = container.must_complete;
         const auto finished = promise.finished.find(container.name);
         if (finished == promise.finished.end() || SHOAL_MUTANT(RepeatCompanion)) continue;

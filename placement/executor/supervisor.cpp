@@ -163,6 +163,8 @@ bool Executor::Supervisor::is_held_back() {
     if (!why.empty()) why = own_words("its ") + why;
     if (why.empty() && run.pod && !SHOAL_MUTANT(IgnoreSidecarReadiness)) why = run.pod->obstacle();
     if (why.empty()) return false;
+    if (why.code.cause == Cause::CompanionFailed)
+        run.monitor.fail(executor_.view_, executor_.ledger_.find(id_)->spec, why, true);
     const bool is_new = run.readiness == Health::Starting;
     const ClaimState state = is_new ? ClaimState::Starting : ClaimState::Unhealthy;
     why = own_words(is_new ? "running; " : "not ready; ") + why;

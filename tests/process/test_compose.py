@@ -343,6 +343,13 @@ services:
         self.assertIn("a container of shop/db.0 has failed", ran.err)
         self.assertIn("container seed: exited with status 3", ran.err)
 
+        seed["image"] = "fake/exit:0"
+        self.up(a, json.dumps(file).encode())
+        seed["image"] = "fake/exit:4"
+        ran = a.cli("up", "-y", "--rollback", "-", stdin=json.dumps(file).encode())
+        self.assertEqual(ran.code, 4, ran)
+        self.assertRegex(ran.err, "(?s)container seed: exited with status 4.*was rolled back")
+
 
 if __name__ == "__main__":
     main()

@@ -185,6 +185,35 @@ TEST_F(PodsAndProbes, ACompanionThatMustCompleteRunsOnceAndHoldsBackTheOthers) {
     EXPECT_EQ(claim.state, ClaimState::Healthy);
 }
 
+TEST_F(PodsAndProbes, ACompanionInheritsTheDependenciesOfACompletedCompanion) {
+    auto spec = with_companions({{.name = "seed",
+                                  .image = "s",
+                                  .restart = job::CompanionRestart::Never,
+                                  .after = {"vpn"},
+                                  .must_complete = true},
+                                 {.name = "app", .image = "a", .after = {"seed"}}});
+    spec.container.health = {.kind = HealthCheck::Kind::Program,
+                             .test = {"tunnel"},
+                             .interval_ms = 1000,
+                             .retries = 100};
+    spec.restart = RestartPolicy::Always;
+    place(spec);
+    report("", ContainerState::Running);
+    pass(6);
+    report("seed", ContainerState::Running);
+    report("seed", ContainerState::Exited);
+    EXPECT_EQ(requests(), (Requests{"+main", "+seed", "+app"}));
+    failing = {"tunnel"};
+    restart_agent(spec, {});
+    pass(2);
+    report("", ContainerState::Running);
+    pass(20);
+    EXPECT_EQ(requests(), Requests{"+main"});
+    failing.clear();
+    pass(6);
+    EXPECT_EQ(requests(), Requests{"+app"});
+}
+
 TEST_F(PodsAndProbes, AFailedCompanionThatIsNeverRestartedKeepsTheReplicaUnready) {
     const auto spec =
         with_companions({{.name = "seed", .image = "s", .restart = job::CompanionRestart::Never}});
