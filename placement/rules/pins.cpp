@@ -42,23 +42,18 @@ bool is_implied(const View& view, const job::Spec& spec, const NodeId& holder, c
 }
 
 struct HeldVolume {
-    VolumeId id;
-    NodeId node;
+    VolumeId id{};
+    NodeId node{};
+    bool is_external = false;
 };
 
-bool is_host_directory(const View& view, const HeldVolume& volume) {
-    const auto known = view.volumes.find(volume.id);
-    if (known == view.volumes.end()) return false;
-    const auto record = known->second.find(volume.node);
-    return record != known->second.end() && !record->second.path.empty();
-}
-
-// The advice leaves a host directory in place, because a move would detach it from its path.
+// The advice prefers to leave an external volume in place. It may be a host directory, which a move
+// would detach from its path.
 std::string split_reason(const View& view, const HeldVolume& earlier, const HeldVolume& later) {
     const auto describe = [&](const HeldVolume& one) {
         return "volume " + to_string(one.id) + " is on " + view.name_of(one.node);
     };
-    const bool moves_earlier = is_host_directory(view, later);
+    const bool moves_earlier = later.is_external && !earlier.is_external;
     return "one node with all its volumes: " + describe(later) + ", but " + describe(earlier) +
            "; to bring them together: shoal volume mv " +
            to_string(moves_earlier ? earlier.id : later.id) + " " +
@@ -120,7 +115,7 @@ Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const Vol
 Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) const {
     Pin out;
     if (SHOAL_MUTANT(IgnoreVolumes)) return out;
-    VolumeId previous;
+    HeldVolume previous;
     for (const Mount& mount : spec.container.mounts) {
         if (mount.kind != MountKind::Volume) continue;
         const VolumeId id{mount.source, mount.shared ? 0 : index};
@@ -148,11 +143,10 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
             }
             return {.waits = std::move(waits)};
         }
-        if (out.only && *out.only != *holder) {
-            return {.waits = split_reason(view_, {previous, *out.only}, {id, *holder}),
-                    .is_split = true};
-        }
-        previous = id;
+        const HeldVolume held{id, *holder, mount.external};
+        if (out.only && *out.only != *holder)
+            return {.waits = split_reason(view_, previous, held), .is_split = true};
+        previous = held;
         out.only = holder;
         out.why = "volume " + to_string(id) + " is on " + name;
     }
