@@ -14,7 +14,7 @@ include(cmake/sanitized_agent.cmake)
 
 # In dependency order; each folder's CMakeLists.txt names the one library it builds and all that
 # library may link.
-foreach(folder node/base node/os node/job membership store placement trust node/agent node/catalog node/gateway node/access chaos chaos/crowd node/api node/compose node/manifests ui node/host/network node/host/registry node/host/copier node/host node/host/containerd cli)
+foreach(folder node/base node/os node/job membership store placement trust node/agent node/catalog node/gateway node/access chaos chaos/crowd node/api node/compose node/manifests ui node/network node/images/registry node/volumes/copier node node/containerd cli)
     add_subdirectory(${folder})
 endforeach()
 

@@ -1,12 +1,12 @@
 // `shoal agent`: reads file, environment and flags, in that order of precedence from weak to
-// strong, and becomes the daemon. The words are those of node/host/daemon/option_table.h, all three
+// strong, and becomes the daemon. The words are those of node/daemon/option_table.h, all three
 // times.
 #include "cli/agent_command.h"
 
 #include "cli/nodes/drain.h"
-#include "node/host/containerd/make_containerd_runtime.h"
-#include "node/host/daemon/daemon.h"
-#include "node/host/daemon/option_table.h"
+#include "node/containerd/make_containerd_runtime.h"
+#include "node/daemon/daemon.h"
+#include "node/daemon/option_table.h"
 
 #include <chrono>
 #include <filesystem>

@@ -2,8 +2,8 @@
 #include "cli/agent_command.h"
 #include "cli/frame/program.h"
 #include "cli/run.h"
-#include "node/host/containerd/mounts/share_child.h"
-#include "node/host/copier/copier.h"
+#include "node/containerd/mounts/share_child.h"
+#include "node/volumes/copier/copier.h"
 
 #include <fcntl.h>
 #include <initializer_list>

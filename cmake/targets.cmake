@@ -4,13 +4,19 @@ include(${CMAKE_CURRENT_LIST_DIR}/units.cmake)
 set(SHOAL_SIMULATED base job membership store placement trust agent catalog)
 
 # shoal_library(NAME [DEPENDS ...] [FOLDERS ...] [EXCLUDE ...] [UNITS ...] [PRECOMPILE ...] [EXTERN ...] [COLD]): all
-# .cpp files in this folder and below FOLDERS become shoal::NAME. For UNITS, PRECOMPILE and EXTERN, see units.cmake.
+# .cpp files in this folder and below FOLDERS become shoal::NAME, except those of a subfolder with a CMakeLists.txt.
+# For UNITS, PRECOMPILE and EXTERN, see units.cmake.
 # COLD: the library runs once for a command, so optimising it fully would cost minutes and save nothing noticeable.
 function(shoal_library name)
     cmake_parse_arguments(ARG "COLD" "" "DEPENDS;EXCLUDE;EXTERN;FOLDERS;PRECOMPILE;UNITS" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
     foreach(folder IN LISTS ARG_FOLDERS)
         file(GLOB_RECURSE more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
+        file(GLOB libraries RELATIVE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*/CMakeLists.txt)
+        foreach(library IN LISTS libraries)
+            get_filename_component(library ${library} DIRECTORY)
+            list(FILTER more EXCLUDE REGEX "/${library}/")
+        endforeach()
         list(APPEND sources ${more})
     endforeach()
     foreach(file IN LISTS ARG_EXCLUDE)

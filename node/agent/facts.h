@@ -12,7 +12,7 @@ inline constexpr std::string_view kVolumePrefix = "volume/";  // placement::Volu
 inline constexpr std::string_view kJobPrefix = "job/";
 inline constexpr std::string_view kKvPrefix = "kv/";
 // In the shared map: which image a name means. In a log: that the node holds the image.
-// node/host/images/records.h writes both.
+// node/images/records.h writes both.
 inline constexpr std::string_view kImagePrefix = "image/";
 
 // In a log: the node has a login for the registry with that host name. The login itself never

@@ -1,5 +1,5 @@
 // The size of an image, for placement: the first fields of an ImageRecord
-// (node/host/images/records.h).
+// (node/images/records.h).
 #pragma once
 
 #include "node/base/fields.h"

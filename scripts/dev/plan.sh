@@ -4,7 +4,8 @@
 # These stages build only the pure libraries and the simulator.
 pure_stages=(sanitized fuzz sim mutants)
 # The files that they do not read. Any other change, a file of a new kind included, runs them.
-outside_pure_stages='\.md$|^(docs|cli|ui|node/(api|compose|host|manifests|os)|cmake/package|scripts/(demo|lab|machine|play))/'
+outside_pure_stages='\.md$|^(docs|cli|ui|cmake/package|scripts/(demo|lab|machine|play))/'
+outside_pure_stages+='|^node/(api|compat|compose|containerd|daemon|host|images|manifests|network|os|platform|runtime|volumes)/'
 outside_pure_stages+='|^tests/(api|bench|cli|compose|containerd|copier|fixtures|host|house|images|manifests|network|process|registry)/'
 outside_pure_stages+='|^tests/(guarantees|os|rocks|soak)/|^tests/fuzz/(seeds/|faces/)?(api|compose|copier|host|manifests|registry)_|^\.ci/(landing|test-seconds)$'
 

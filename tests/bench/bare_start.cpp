@@ -5,13 +5,13 @@
 // Standard input tells what to do, a line each, and a word answers when it is done:
 //     start COUNT ROUND  ->  started
 //     stop               ->  stopped
-#include "node/host/containerd/client/client.h"
-#include "node/host/containerd/common/labels.h"
-#include "node/host/containerd/common/log_files.h"
-#include "node/host/containerd/images/image_store.h"
-#include "node/host/network/network.h"
-#include "node/host/oci/spec.h"
-#include "node/host/runtime/host_name.h"
+#include "node/containerd/client/client.h"
+#include "node/containerd/common/labels.h"
+#include "node/containerd/common/log_files.h"
+#include "node/containerd/images/image_store.h"
+#include "node/network/network.h"
+#include "node/runtime/host_name.h"
+#include "node/runtime/oci/spec.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -127,7 +127,7 @@ private:
         co_return checked(network_->attach(id, {{.container_port = 8000}}), "attach");
     }
 
-    // node/host/containerd/launch.cpp, without its questions.
+    // node/containerd/launch.cpp, without its questions.
     Awaitable<void> start_one(placement::ContainerId slot) {
         const host::ctrd::Identity identity{node_, slot};
         const auto id = host::ctrd::containerd_id(identity);

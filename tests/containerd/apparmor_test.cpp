@@ -1,5 +1,5 @@
 // Which AppArmor profile a container gets. scripts/machine/apparmor.py tests a real kernel.
-#include "node/host/containerd/common/apparmor.h"
+#include "node/containerd/common/apparmor.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,12 +1,12 @@
 // A node's runtime against a containerd of its own, and short words for what a test does to them.
 #pragma once
 
-#include "node/host/containerd/client/client.h"
-#include "node/host/containerd/common/labels.h"
-#include "node/host/containerd/common/log_files.h"
-#include "node/host/containerd/containerd_runtime.h"
-#include "node/host/containerd/helper_files.h"
-#include "node/host/containerd/images/import.h"
+#include "node/containerd/client/client.h"
+#include "node/containerd/common/labels.h"
+#include "node/containerd/common/log_files.h"
+#include "node/containerd/containerd_runtime.h"
+#include "node/containerd/helper_files.h"
+#include "node/containerd/images/import.h"
 #include "tests/containerd/private_containerd.h"
 
 #include <asio/co_spawn.hpp>

@@ -1,5 +1,5 @@
 // The names that jobs list in `services`, for the network and for one container.
-#include "node/host/containerd/names/declared_names.h"
+#include "node/containerd/names/declared_names.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What happens when containerd, its shims or its answers go away.
-#include "node/host/containerd/images/image_store.h"
+#include "node/containerd/images/image_store.h"
 #include "tests/containerd/containerd_fixture.h"
 
 #include <asio/detached.hpp>

@@ -1,6 +1,6 @@
 // Images in containerd, while others handle them too.
-#include "node/host/containerd/images/image_documents.h"
-#include "node/host/containerd/images/image_store.h"
+#include "node/containerd/images/image_documents.h"
+#include "node/containerd/images/image_store.h"
 #include "tests/containerd/containerd_fixture.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // What a program finds inside, and which images it can come from.
-#include "node/host/network/netlink/namespaces.h"
-#include "node/host/oci/cgroup_parent.h"
+#include "node/network/netlink/namespaces.h"
+#include "node/runtime/oci/cgroup_parent.h"
 #include "tests/containerd/containerd_fixture.h"
 
 #include <csignal>

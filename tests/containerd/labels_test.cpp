@@ -1,9 +1,9 @@
 // What needs no containerd: names, labels, archives. In this folder for what it links.
-#include "node/host/containerd/common/labels.h"
+#include "node/containerd/common/labels.h"
 
-#include "node/host/containerd/common/log_files.h"
-#include "node/host/containerd/images/image_archive.h"
-#include "node/host/runtime/host_name.h"
+#include "node/containerd/common/log_files.h"
+#include "node/containerd/images/image_archive.h"
+#include "node/runtime/host_name.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

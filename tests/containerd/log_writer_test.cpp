@@ -1,6 +1,6 @@
 // Who takes a container's output, and from where it is run.
-#include "node/host/containerd/common/log_files.h"
-#include "node/host/containerd/helper_files.h"
+#include "node/containerd/common/log_files.h"
+#include "node/containerd/helper_files.h"
 #include "tests/containerd/private_containerd.h"
 
 #include <gmock/gmock.h>

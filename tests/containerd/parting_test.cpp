@@ -1,7 +1,7 @@
 // What is ended before the host goes down; with a real containerd: test_shutdown.py.
-#include "node/host/containerd/parting.h"
+#include "node/containerd/parting.h"
 
-#include "node/host/containerd/common/labels.h"
+#include "node/containerd/common/labels.h"
 #include "tests/containerd/fake_containerd.h"
 #include "tests/containerd/private_containerd.h"
 

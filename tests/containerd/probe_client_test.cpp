@@ -1,5 +1,5 @@
 // Network probes against servers in this process.
-#include "node/host/containerd/common/probe_client.h"
+#include "node/containerd/common/probe_client.h"
 
 #include "node/os/descriptor.h"
 

@@ -1,8 +1,8 @@
 // What of an image is seen over its layers, and what a new volume takes from it.
-#include "node/host/containerd/mounts/root_paths.h"
+#include "node/containerd/mounts/root_paths.h"
 
-#include "node/host/containerd/mounts/root_files.h"
-#include "node/host/containerd/mounts/root_folder.h"
+#include "node/containerd/mounts/root_files.h"
+#include "node/containerd/mounts/root_folder.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // The cluster's services in the words of the network, and the names containers find them by.
-#include "node/host/containerd/names/service_names.h"
+#include "node/containerd/names/service_names.h"
 
-#include "node/host/containerd/names/peer_names.h"
+#include "node/containerd/names/peer_names.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // The parts of mounting a share that need no server. A plain directory stands in for the share.
-#include "node/host/containerd/mounts/share_content.h"
+#include "node/containerd/mounts/share_content.h"
 
-#include "node/host/containerd/mounts/share_child.h"
+#include "node/containerd/mounts/share_child.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // A change of the service table renews the names of the containers that can see it.
-#include "node/host/containerd/names/stale_names.h"
+#include "node/containerd/names/stale_names.h"
 
 #include <gtest/gtest.h>
 

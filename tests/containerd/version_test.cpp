@@ -1,6 +1,6 @@
 // Which containerd it is decides whether it is used, and a person is told.
-#include "node/host/containerd/common/labels.h"
-#include "node/host/containerd/containerd_runtime.h"
+#include "node/containerd/common/labels.h"
+#include "node/containerd/containerd_runtime.h"
 #include "tests/containerd/fake_containerd.h"
 #include "tests/containerd/private_containerd.h"
 

@@ -1,5 +1,5 @@
 // Crashes, broken streams and malformed steps.
-#include "node/host/copier/messages.h"
+#include "node/volumes/copier/messages.h"
 #include "tests/copier/rig.h"
 
 namespace shoal::host::copier {

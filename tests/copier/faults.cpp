@@ -6,7 +6,7 @@
 //     stuck N    reads never return once the file with N bytes is read
 //     slow N     each read takes N milliseconds
 //     user N     the child runs as that user and group
-#include "node/host/copier/copier.h"
+#include "node/volumes/copier/copier.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Two volumes, their copy, and an agent's part in a round. rsync judges the result.
 #pragma once
 
-#include "node/host/copier/copier.h"
+#include "node/volumes/copier/copier.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

@@ -1,14 +1,14 @@
 // `one_change PART SIZE FOLDER` gives a part of the agent a state of that size, and then has
 // callgrind count how it handles one change.
 #include "node/base/check.h"
-#include "node/host/faces/dns/registered_names.h"
+#include "node/compat/dns/registered_names.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/features/services/takeover_candidates.h"
-#include "node/host/images/job_images.h"
-#include "node/host/logs/keeper.h"
-#include "node/host/logs/layout.h"
-#include "node/host/network/rules/service_rules.h"
-#include "node/host/network/rules/table_patch.h"
+#include "node/images/job_images.h"
+#include "node/network/rules/service_rules.h"
+#include "node/network/rules/table_patch.h"
+#include "node/runtime/logs/keeper.h"
+#include "node/runtime/logs/layout.h"
 #include "tests/agent/lone.h"
 #include "tests/store/lone.h"
 

@@ -1,6 +1,6 @@
 // The copier's decoders, and its receiver with streams that have valid checksums.
-#include "node/host/copier/index.h"
-#include "node/host/copier/receiver.h"
+#include "node/volumes/copier/index.h"
+#include "node/volumes/copier/receiver.h"
 #include "tests/fuzz/feed.h"
 
 #include <array>

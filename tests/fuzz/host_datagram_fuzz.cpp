@@ -1,7 +1,7 @@
 // Bytes from the network into open_datagram: as they come, and sealed by a member with a broken or
 // hostile mind.
 #include "node/base/check.h"
-#include "node/host/net/datagram.h"
+#include "node/platform/net/datagram.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // What anybody may send to the name server.
 #include "node/base/check.h"
-#include "node/host/dns/answer.h"
+#include "node/network/dns/answer.h"
 
 #include <cstddef>
 #include <cstdint>

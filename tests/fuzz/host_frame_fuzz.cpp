@@ -1,9 +1,9 @@
 // What reads a connection: greeting, frame head, frame, introduction.
 #include "node/base/check.h"
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/frame.h"
-#include "node/host/net/hello.h"
-#include "node/host/net/intro.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/frame.h"
+#include "node/platform/net/hello.h"
+#include "node/platform/net/intro.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // Bytes from the network into each side of a handshake at each of its stages, and into the pair
 // cipher.
 #include "node/base/check.h"
-#include "node/host/net/octets.h"
-#include "node/host/net/pair_cipher.h"
+#include "node/platform/net/octets.h"
+#include "node/platform/net/pair_cipher.h"
 #include "tests/host/net/handshake_party.h"
 
 #include <algorithm>

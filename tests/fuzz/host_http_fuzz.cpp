@@ -1,10 +1,10 @@
 // What anybody may send to the API's sockets, and another node as an answer.
 #include "node/base/check.h"
 #include "node/base/utf8.h"
-#include "node/host/http/answer_parser.h"
-#include "node/host/http/encode.h"
-#include "node/host/http/parser.h"
-#include "node/host/http/text.h"
+#include "node/platform/http/answer_parser.h"
+#include "node/platform/http/encode.h"
+#include "node/platform/http/parser.h"
+#include "node/platform/http/text.h"
 
 #include <algorithm>
 #include <string>

@@ -1,7 +1,7 @@
 // What strangers may put where the registry speaks of images, and what people may call one.
 #include "node/api/image_name.h"
 #include "node/base/check.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // The cursor of a reader of logs: text that comes back from a stranger.
 #include "node/base/check.h"
-#include "node/host/logs/cursor.h"
+#include "node/runtime/logs/cursor.h"
 
 #include <string_view>
 

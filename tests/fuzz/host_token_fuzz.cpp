@@ -1,9 +1,9 @@
 // Text a person pasted: join tokens, cluster.yaml, endpoints. Also encrypted values on disk.
 #include "node/base/check.h"
-#include "node/host/identity/cluster_file.h"
-#include "node/host/identity/disk_key.h"
-#include "node/host/identity/token.h"
-#include "node/host/sys/address.h"
+#include "node/platform/identity/cluster_file.h"
+#include "node/platform/identity/disk_key.h"
+#include "node/platform/identity/token.h"
+#include "node/platform/sys/address.h"
 
 #include <string>
 

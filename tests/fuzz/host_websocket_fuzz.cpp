@@ -1,6 +1,6 @@
 // What a browser may send over a WebSocket. The result does not depend on how the bytes arrive.
 #include "node/base/check.h"
-#include "node/host/http/websocket.h"
+#include "node/platform/http/websocket.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const shoal::ByteView input{data, size};

@@ -1,11 +1,11 @@
 // What registries say in headers and documents, and what hosts.toml may hold.
 #include "node/base/check.h"
-#include "node/host/registry/challenge.h"
-#include "node/host/registry/documents.h"
-#include "node/host/registry/headers.h"
-#include "node/host/registry/hosts_file.h"
-#include "node/host/registry/refusal.h"
-#include "node/host/registry/token_request.h"
+#include "node/images/registry/challenge.h"
+#include "node/images/registry/documents.h"
+#include "node/images/registry/headers.h"
+#include "node/images/registry/hosts_file.h"
+#include "node/images/registry/refusal.h"
+#include "node/images/registry/token_request.h"
 
 #include <algorithm>
 #include <cstddef>

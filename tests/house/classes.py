@@ -15,11 +15,11 @@ LARGER = {
     "placement/coordinator/coordinator.h:Coordinator": (47, 15),
     "node/agent/agent.h:Agent": (41, 17),
     "chaos/oracles.h:Oracles": (38, 14),
-    "node/host/net/stream.h:Stream": (17, 23),
-    "node/host/net/transport_impl.h:Transport": (26, 17),
+    "node/platform/net/stream.h:Stream": (17, 23),
+    "node/platform/net/transport_impl.h:Transport": (26, 17),
     "chaos/crowd/crowd.h:Crowd": (21, 19),
-    "node/host/http/connection.h:Connection": (19, 18),
-    "node/host/http/message_parser.h:MessageParser": (7, 17),
+    "node/platform/http/connection.h:Connection": (19, 18),
+    "node/platform/http/message_parser.h:MessageParser": (7, 17),
     "store/own_log.h:OwnLog": (7, 18),
 }
 

@@ -5,6 +5,12 @@ import re
 
 from sources import SOURCES, files, within
 
+# The parts of the real agent, from the bottom up. Each may include those before it, and the libraries of BELOW_DAEMON.
+DAEMON_PARTS = tuple(f"node/{name}/" for name in
+                     "platform network volumes runtime images containerd host compat daemon".split())
+BELOW_DAEMON = ("membership/", "store/", "placement/", "trust/",
+                *(f"node/{name}/" for name in "base os job agent catalog gateway access api".split()))
+
 # Each folder and the folders of ours it may include; the longest match counts.
 LAYERS = {
     "node/base/": ("node/base/",),
@@ -21,16 +27,16 @@ LAYERS = {
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
     "node/manifests/": ("node/manifests/", "node/compose/", "node/api/", "node/job/", "node/base/"),
-    "node/host/": ("node/", "membership/", "store/", "placement/", "trust/"),
-    "node/host/features/ui/page": ("node/", "ui/assets.h"),
-    "node/host/copier/": ("node/host/copier/", "node/os/", "node/base/"),
+    **{part: BELOW_DAEMON + DAEMON_PARTS[:index + 1] for index, part in enumerate(DAEMON_PARTS)},
+    "node/host/features/ui/page": (*BELOW_DAEMON, "node/platform/", "node/host/", "ui/assets.h"),
+    "node/volumes/copier/": ("node/volumes/copier/", "node/os/", "node/base/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
     "cli/": ("cli/", "node/api/", "node/compose/", "node/manifests/", "node/job/", "node/os/", "node/base/"),
-    "cli/main": ("cli/", "node/host/copier/copier.h", "node/host/containerd/mounts/share_child.h"),
+    "cli/main": ("cli/", "node/volumes/copier/copier.h", "node/containerd/mounts/share_child.h"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.
-    "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),
+    "cli/agent_command": ("cli/", "node/base/", "node/daemon/", "node/containerd/make_"),
 }
 
 # The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
@@ -43,38 +49,41 @@ PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttype
 # A library, and the only places that may include it.
 THIRD_PARTY = {
     "msgpack": ("node/base/wire.", "tests/"),
-    "tl/": ("node/base/result.h", "node/host/"),
+    "tl/": ("node/base/result.h", *DAEMON_PARTS),
     "rocksdb/": ("store/rocks_", "tests/rocks/"),
-    "asio": ("node/host/", "tests/"),
-    "sodium": ("node/host/", "tests/"),
-    "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd.", "tests/containerd/probe_client_test."),
+    "asio": (*DAEMON_PARTS, "tests/"),
+    "sodium": (*DAEMON_PARTS, "tests/"),
+    "grpc": ("node/containerd/", "tests/containerd/fake_containerd.", "tests/containerd/probe_client_test."),
     # Generated at build time, and slow to compile.
-    "github.com/containerd/": tuple(f"node/host/containerd/client/{name}" for name in ("client", "stream", "stubs")),
-    "google/protobuf": ("node/host/containerd/",),
-    "absl/": ("node/host/features/jobs/time_zones.cpp", "node/host/containerd/client/connection.cpp"),
-    "archive": ("node/host/containerd/images/archive.",),
-    "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
-    "ldns/": ("node/host/dns/records.",),
-    "xxhash": ("node/host/copier/frames.cpp",),
-    "http_parser": ("node/host/http/",),
-    "nghttp2/": ("node/host/http/grpc_connection.cpp",),
-    "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
+    "github.com/containerd/": tuple(f"node/containerd/client/{name}" for name in ("client", "stream", "stubs")),
+    "google/protobuf": ("node/containerd/",),
+    "absl/": ("node/host/features/jobs/time_zones.cpp", "node/containerd/client/connection.cpp"),
+    "archive": ("node/containerd/images/archive.",),
+    "spdlog/": (*DAEMON_PARTS, "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
+    "ldns/": ("node/network/dns/records.",),
+    "xxhash": ("node/volumes/copier/frames.cpp",),
+    "http_parser": ("node/platform/http/",),
+    "nghttp2/": ("node/platform/http/grpc_connection.cpp",),
+    "yaml-cpp/": (*DAEMON_PARTS, "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/loader/schema.",),
-    "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json."),
-    "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
-    "curl/": ("cli/", "node/host/registry/", "node/host/containerd/common/probe_"),
-    "toml++/": ("node/host/registry/toml.h",),
+    "nlohmann/": (*DAEMON_PARTS, "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json."),
+    "CLI/": ("cli/", "chaos/", "node/daemon/"),
+    "curl/": ("cli/", "node/images/registry/", "node/containerd/common/probe_"),
+    "toml++/": ("node/images/registry/toml.h",),
 }
 
 # The folders inside each key of FLOORS, from the lowest floor up. A folder includes only itself and lower floors, so
-# no cycle is possible. "features/*" stands for each folder in features/, and "" for the top folder.
-HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view",
-                 "containerd copies images")
+# no cycle is possible. "*" stands for each folder at that place, and "" for the top folder.
 FLOORS = {
-    "node/host/": HOST_ADAPTERS + ("core", "providers router", "features/*", "faces", "faces/*", "daemon"),
+    "node/platform/": ("sys", "http identity net view"),
+    "node/volumes/": ("copier", ""),
+    "node/runtime/": ("logs oci", ""),
+    "node/images/": ("registry", ""),
+    "node/host/": ("copies", "core", "providers router", "features/*"),
+    "node/compat/": ("", "*"),
     "placement/": ("model", "rules", "coordinator executor", "addresses controllers copies", "failover", ""),
-    "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
-    "node/host/network/": ("rules", "netlink", ""),
+    "node/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
+    "node/network/": ("rules", "netlink", "", "dns"),
     "node/compose/": ("yaml", "loader", "fields labels", ""),
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images input manifests", "nodes", "gateway install",
              "deploy", "one_off", ""),
@@ -87,12 +96,12 @@ FEATURE_ORDER = ("features/gateway", "features/addresses", "features/services", 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator/coordinator.h",
                  "store/store.h", "store/acks.h", "membership/membership.h")
-AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
+AGENT_USERS = ("node/host/core/machine.cpp", "node/platform/view/cluster_view.cpp")
 
 # The functions of Member and of Leases that change the cluster state.
 _WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|restart_replica"
                     r"|hear|drop|revoke|set_maintenance|take)\(")
-_NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
+_NO_WRITERS = ("node/host/core/", "node/host/router/", "node/compat/", "node/daemon/")
 # These call functions of other classes that have the same names.
 _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),
                ("node/host/core/call_backs.cpp", "write"), ("node/host/core/token_call.cpp", "write"),  # to pipes
@@ -116,6 +125,8 @@ def layers(root):
     """Siblings are strangers; the machines know nothing of the world."""
     for path, lines in files(root, SOURCES):
         layer = max((f for f in LAYERS if path.startswith(f)), key=len, default=None)
+        if layer is None and path.startswith("node/"):
+            yield f"{path}: its folder has no layer: add it to tests/house/layers.py"
         for number, ours, header in _includes(lines):
             where = f"{path}:{number}: "
             if ours:
@@ -135,6 +146,7 @@ def _floor_of(top, path):
     parts = path[len(top):].split("/")[:-1]
     candidates = [("/".join(parts[:2]), parts[0] + "/*")] if len(parts) > 1 else []
     candidates.append(("".join(parts[:1]),) * 2)
+    candidates += [(folder, "*") for folder in parts[:1]]
     for folder, row in candidates:
         for number, floor in enumerate(FLOORS[top]):
             if row in floor.split(" "):
@@ -176,7 +188,7 @@ def agent_users(root):
                 reached[path] = header
                 todo.append(path)
     for path, header in sorted(reached.items()):
-        if path.startswith("node/host/") and path not in AGENT_USERS:
+        if within(path, DAEMON_PARTS) and path not in AGENT_USERS:
             yield f"{path}: includes the agent or one of its machines through {header}: use ClusterView"
 
 

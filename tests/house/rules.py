@@ -7,7 +7,7 @@ import os
 import re
 
 import classes
-from layers import PURE, agent_users, floors, folder_sizes, impure_by_design, layers, writers
+from layers import DAEMON_PARTS, PURE, agent_users, floors, folder_sizes, impure_by_design, layers, writers
 from sources import SOURCES, files, within
 
 LINES_MAX = 500
@@ -28,47 +28,50 @@ DETERMINISM = {
 
 # The loop of the agent proves it alive, so nothing there may wait for a disk. Only these sources of the host
 # touch files at all. A new one is listed only if all its work on files goes through Disks
-# (node/host/sys/disks.h). Each with where it runs.
+# (node/platform/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
-    containerd/common/gateway_connections.cpp
-    features/imports/docker_check.cpp features/imports/docker_daemon.cpp features/imports/host_paths.cpp
-    features/imports/host_paths.h features/imports/records.cpp features/imports/steps.cpp features/imports/survey.cpp
-    features/imports/transfer.cpp features/backups/install.cpp
-    copies/file_edits.cpp copies/originals.cpp features/gateway/master.cpp network/port_probe.cpp
-    containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
-    containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
-    containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp
-    oci/blob_file.cpp images/downloads.cpp images/look_up.cpp images/puller.cpp images/spool.cpp images/spool.h
-    images/tag_checker.cpp
-    images/uploads.cpp logs/keeper.cpp logs/layout.cpp logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp
-    logs/time_index.cpp network/netlink/files.cpp network/netlink/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp
-    registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
-    features/backups/restore.cpp features/backups/source.cpp features/backups/worker.cpp
-    features/backups/link_targets.cpp
-    copies/copy_files.cpp core/audit_files.cpp dns/propagation.cpp providers/provider.cpp
-    volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp
-    volumes/identity.cpp volumes/trash.cpp""".split()
+    containerd/common/gateway_connections.cpp containerd/common/log_files.cpp
+    containerd/images/blob_files.cpp containerd/images/image_archive.cpp containerd/images/image_fetch.cpp
+    containerd/mounts/root_files.cpp containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp
+    containerd/names/name_files.cpp host/copies/copy_files.cpp host/copies/file_edits.cpp
+    host/copies/originals.cpp host/core/audit_files.cpp host/core/member_images.cpp host/core/space_watch.cpp
+    host/features/backups/backup.cpp host/features/backups/image_export.cpp host/features/backups/install.cpp
+    host/features/backups/link_targets.cpp host/features/backups/restic.cpp host/features/backups/restore.cpp
+    host/features/backups/source.cpp host/features/backups/worker.cpp host/features/gateway/master.cpp
+    host/features/imports/docker_check.cpp host/features/imports/docker_daemon.cpp
+    host/features/imports/host_paths.cpp host/features/imports/host_paths.h host/features/imports/records.cpp
+    host/features/imports/steps.cpp host/features/imports/survey.cpp host/features/imports/transfer.cpp
+    host/providers/provider.cpp images/downloads.cpp images/look_up.cpp images/puller.cpp
+    images/registry/endpoints.cpp images/registry/hosts_file.cpp images/spool.cpp images/spool.h
+    images/tag_checker.cpp images/uploads.cpp network/dns/propagation.cpp network/netlink/files.cpp
+    network/netlink/namespaces.cpp network/port_probe.cpp runtime/logs/keeper.cpp runtime/logs/layout.cpp
+    runtime/logs/log_stream.cpp runtime/logs/rotation.cpp runtime/logs/sweep.cpp runtime/logs/time_index.cpp
+    runtime/oci/blob_file.cpp runtime/oci/vendor.cpp volumes/directories.cpp volumes/group_access.cpp
+    volumes/host_paths.cpp volumes/identity.cpp volumes/scratch.cpp volumes/trash.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
-    containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
-    core/journal.cpp core/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
-    sys/files.cpp sys/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
-    identity/disk_encryption.cpp identity/disk_key.cpp identity/disk_key.h
-    net/advertise.cpp network/netlink/program.cpp network/netlink/wire.cpp oci/cgroup_parent.cpp""".split()
+    containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp
+    daemon/agent_main.cpp daemon/options_file.cpp host/core/journal.cpp host/core/node.cpp
+    network/netlink/program.cpp network/netlink/wire.cpp platform/http/unix_socket.cpp
+    platform/identity/data_directory.cpp platform/identity/disk_encryption.cpp platform/identity/disk_key.cpp
+    platform/identity/disk_key.h platform/identity/migration.cpp platform/identity/token.cpp
+    platform/identity/unfinished.cpp platform/net/advertise.cpp platform/sys/files.cpp platform/sys/files.h
+    runtime/oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.
 IN_MEMORY = """
-    containerd/containerd_runtime.cpp containerd/exec/fifo.cpp containerd/mounts/mounting.cpp
-    containerd/mounts/own_files.cpp containerd/exec/process_group.cpp containerd/client/tasks.cpp core/node_setup.cpp
-    images/unkept.cpp oci/devices.cpp features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp
-    containerd/mounts/socket_mounts.cpp daemon/docker_sockets.cpp core/host_usage.cpp""".split()
+    containerd/client/tasks.cpp containerd/containerd_runtime.cpp containerd/exec/fifo.cpp
+    containerd/exec/process_group.cpp containerd/mounts/mounting.cpp containerd/mounts/own_files.cpp
+    containerd/mounts/socket_mounts.cpp daemon/docker_sockets.cpp host/core/host_usage.cpp
+    host/core/node_setup.cpp host/features/gateway/directory.cpp images/unkept.cpp runtime/oci/devices.cpp
+    runtime/oci/spec.cpp runtime/oci/usage.cpp""".split()
 # On the loop all the same: to be mended, or for tests alone.
 ON_THE_LOOP = """
-    containerd/images/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
+    containerd/images/unpack.cpp host/core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
     runtime/fake_runtime.h""".split()
 # In a child process of the agent.
 IN_A_CHILD = """
     containerd/mounts/share_child.cpp containerd/mounts/share_content.cpp""".split()
-TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP + IN_A_CHILD}
+TOUCHES_FILES = {f"node/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP + IN_A_CHILD}
 _FILE_WORK = re.compile(
     r"std::(filesystem|[io]?fstream)\b|\bfs::\w+\(|(?<!\w)::(access|chmod|chown|fdatasync|fstatat|fsync|ftruncate|link"
     r"|lstat|mkdir|mkfifo|mount|open|openat|opendir|pread|pwrite|readlink|rename|rmdir|stat|statfs|statvfs|symlink"
@@ -104,7 +107,7 @@ def determinism(root):
 def disks(root):
     """The loop waits for no disk."""
     for path, lines in files(root, SOURCES):
-        if not path.startswith("node/host/") or "/helpers/" in path or "/copier/" in path:
+        if not within(path, DAEMON_PARTS) or "/helpers/" in path or "/copier/" in path:
             continue
         touches = [number for number, line in enumerate(lines, 1) if _FILE_WORK.search(line.split("//")[0])]
         if touches and path not in TOUCHES_FILES:
@@ -116,7 +119,7 @@ def disks(root):
 _SEARCHED_SENTENCE = re.compile(r"""\b(happened|detail|sentence|summary|remark)(\.text|"\))?\s*
                                     (\.(find|rfind|starts_with|ends_with)\(\s*("|k[A-Z])|[!=]=\s*"[^"])""", re.X)
 # These files read the messages of tar and of gRPC, which have no codes.
-READS_OTHER_PROGRAMS = ("cli/copy/copy.cpp", "node/host/containerd/containerd_runtime.cpp")
+READS_OTHER_PROGRAMS = ("cli/copy/copy.cpp", "node/containerd/containerd_runtime.cpp")
 
 
 def sentences(root):

@@ -55,10 +55,10 @@ class Planted(unittest.TestCase):
                 ("store/a.cpp", '#include "placement/job.h"\n'),
                 ("placement/a.h", '#include "node/agent/agent.h"\n'),
                 ("node/base/a.h", '#include "membership/claim.h"\n'),
-                ("node/agent/a.cpp", '#include "node/host/net/transport.h"\n'),
-                ("chaos/a.cpp", '#include "node/host/net/transport.h"\n'),
+                ("node/agent/a.cpp", '#include "node/platform/net/transport.h"\n'),
+                ("chaos/a.cpp", '#include "node/platform/net/transport.h"\n'),
                 ("cli/a.cpp", '#include "node/agent/agent.h"\n'),
-                ("cli/a.cpp", '#include "node/host/daemon/agent_main.h"\n'),
+                ("cli/a.cpp", '#include "node/daemon/agent_main.h"\n'),
                 ("node/host/a.cpp", '#include "chaos/cluster.h"\n'),
                 ("membership/a.cpp", "#include <asio.hpp>\n"),
                 ("store/store.cpp", "#include <rocksdb/db.h>\n"),
@@ -70,35 +70,38 @@ class Planted(unittest.TestCase):
                 ("membership/a.cpp", "  #  include <fstream>\n")):
             self.expect(rules.layers, path, bad, base)
         self.expect(rules.layers, "store/store.cpp", "#include <filesystem>\n", "#include <vector>\n")
-        daemon = '#include "node/host/daemon/agent_main.h"\n'
+        daemon = '#include "node/daemon/agent_main.h"\n'
         self.assertEqual([], self.complaints(rules.layers, "cli/agent_command.cpp", daemon))
         self.assertEqual([], self.complaints(rules.layers, "store/rocks_journal.cpp", "#include <rocksdb/db.h>\n"))
 
+    def test_a_part_of_the_daemon_includes_only_lower_parts(self):
+        for part, bad, good in (("platform", "network", "agent"), ("network", "containerd", "platform"),
+                                ("volumes", "runtime", "platform"), ("runtime", "images", "volumes"),
+                                ("images", "host", "runtime"), ("containerd", "host", "images"),
+                                ("host", "compat", "images"), ("compat", "daemon", "host"),
+                                ("daemon", "new", "compat")):
+            self.expect(rules.layers, f"node/{part}/a.cpp", *(f'#include "node/{one}/b.h"\n' for one in (bad, good)))
+        self.assertEqual(1, len(self.complaints(rules.layers, "node/new/a.cpp", "")))
+
     def test_a_folder_includes_only_lower_floors(self):
         for top, folder, bad, good in (
-                ("node/host", "sys", "net", "sys"), ("node/host", "net", "http", "sys"),
-                ("node/host", "runtime", "images", "oci"), ("node/host", "images", "core", "registry"),
-                ("node/host", "containerd/exec", "images", "containerd/client"),
-                ("node/host", "network/netlink", "containerd/names", "network/rules"),
-                ("node/host/containerd", "client", "images", "client"), ("node/host/containerd", "exec", "", "mounts"),
-                ("node/host/network", "rules", "netlink", "rules"), ("node/compose", "loader", "fields", "yaml"),
-                ("node/host", "core", "router", "images"), ("node/host", "router", "features/jobs", "core"),
+                ("node/platform", "sys", "net", "sys"), ("node/platform", "net", "http", "sys"),
+                ("node/runtime", "oci", "", "oci"), ("node/images", "registry", "", "registry"),
+                ("node/containerd", "client", "images", "client"), ("node/containerd", "exec", "", "mounts"),
+                ("node/network", "rules", "netlink", "rules"), ("node/compose", "loader", "fields", "yaml"),
+                ("node/host", "core", "router", "copies"), ("node/host", "router", "features/jobs", "core"),
                 ("node/host", "features/images", "features/jobs", "router"),
                 ("node/host", "features/jobs", "features/nodes", "features/images"),
                 ("node/host", "features/nodes", "features/values", "features/jobs"),
                 ("node/host", "features/new", "features/jobs", "features/new"),
-                ("node/host", "features/services", "faces", "core"),
-                ("node/host", "faces", "faces/consul", "features/new"),
-                ("node/host", "faces/new", "faces/consul", "faces"),
-                ("node/host", "faces/consul", "daemon", "features/values"),
-                ("node/host", "daemon", "new", "faces/new"),
+                ("node/compat", "", "consul", ""), ("node/compat", "new", "consul", ""),
                 ("placement", "model", "rules", "model"), ("placement", "rules", "executor", "model"),
                 ("placement", "coordinator", "executor", "rules"), ("placement", "controllers", "", "rules"),
                 ("cli", "text", "client", "text"), ("cli", "frame", "data", "client"),
                 ("cli", "jobs", "deploy", "data"), ("cli", "deploy", "", "nodes")):
             bad, good = (f'#include "{os.path.join(top, one, "b.h")}"\n' for one in (bad, good))
             self.expect(rules.floors, f"{top}/{folder}/a.cpp", bad, good)
-        for path in ("node/host/new/a.cpp", "node/host/a.cpp", "node/host/network/new/a.cpp", "cli/new/a.h"):
+        for path in ("node/host/new/a.cpp", "node/host/a.cpp", "node/network/new/a.cpp", "cli/new/a.h"):
             self.assertEqual(1, len(self.complaints(rules.floors, path, "")), path)
 
     def test_the_host_does_not_include_the_agent(self):
@@ -115,12 +118,12 @@ class Planted(unittest.TestCase):
     def test_only_features_write(self):
         for bad in ("call.node.member()->write({});\n", "member.submit(job, done);\n", "member.publish({});\n",
                     "call.leases().take(service);\n"):
-            self.expect(rules.writers, "node/host/faces/new/a.cpp", bad, "jobs::submit(member, caller);\n")
+            self.expect(rules.writers, "node/compat/new/a.cpp", bad, "jobs::submit(member, caller);\n")
             self.assertEqual([], self.complaints(rules.writers, "node/host/features/new/a.cpp", bad))
 
     def test_folder_sizes(self):
         for folder, count, wrong in (("cli/jobs", 40, 0), ("cli/jobs", 41, 1), ("node/host/core", 41, 1),
-                                     ("placement", 41, 1), ("node/host/containerd", 41, 1)):
+                                     ("placement", 41, 1), ("node/containerd", 41, 1)):
             texts = {f"{folder}/a{i}.cpp": "" for i in range(count)}
             self.assertEqual(wrong, len(self.complaints_of_tree(rules.folder_sizes, texts)), (folder, count))
 
@@ -134,7 +137,7 @@ class Planted(unittest.TestCase):
         for bad in ("std::ifstream in{path};", "if (::stat(path, &facts) != 0) return;", "fs::exists(path);",
                     "const auto text = read_private_file(path, 10);"):
             self.expect(rules.disks, "node/host/a.cpp", bad + "\n", "// " + bad + "\nfile.stat(path);\n")
-            self.expect(rules.disks, "node/host/volumes/directories.cpp", "int a;\n", bad + "\n")
+            self.expect(rules.disks, "node/volumes/directories.cpp", "int a;\n", bad + "\n")
             self.assertEqual([], self.complaints(rules.disks, "cli/a.cpp", bad + "\n"))
 
     def test_sizes(self):
@@ -168,7 +171,7 @@ class Planted(unittest.TestCase):
 
     def test_the_default_registry_is_named_in_one_file(self):
         name = "docker" ".io"
-        self.assertEqual(1, len(self.complaints(rules.words, "node/host/registry/a.h", name)))
+        self.assertEqual(1, len(self.complaints(rules.words, "node/images/registry/a.h", name)))
         self.assertEqual([], self.complaints(rules.words, rules.REGISTRY_NAMED, name))
         self.assertEqual(1, len(self.complaints(rules.words, rules.REGISTRY_NAMED, "FIX" "ME")))
 

@@ -28,14 +28,14 @@ class Uniqueness(unittest.TestCase):
             for line in lines:
                 with self.subTest(line):
                     self.assertEqual(1, len(complaints("cli/text/a.cpp", line)))
-                    self.assertEqual(1, len(complaints("node/host/sys/a.h", line)))
+                    self.assertEqual(1, len(complaints("node/platform/sys/a.h", line)))
                     self.assertEqual([], complaints(home, line))
 
     def test_other_uses_of_the_words_are_allowed(self):
         for line in ("// ::fork() is not called", 'say("fork() failed");', "random.fork();", "Random fork() {",
                      "struct Descriptor {", "void join(Pipe& a, Pipe& b) {", "    return lower(text);"):
             self.assertEqual([], complaints("node/host/a.cpp", line), line)
-        self.assertEqual([], complaints("node/host/containerd/helpers/init.cpp", "::fork();"))
+        self.assertEqual([], complaints("node/containerd/helpers/init.cpp", "::fork();"))
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ import re
 
 PRODUCT = ("cli", "membership", "node", "placement", "store", "trust")
 # Static programs that link nothing of shoal.
-EXEMPT = "node/host/containerd/helpers/"
+EXEMPT = "node/containerd/helpers/"
 
 # A pattern, the files that may match it, and what all others use instead. `.fork()` is a method of Random.
 ONCE = (

@@ -1,4 +1,4 @@
-#include "node/host/network/rules/flows.h"
+#include "node/network/rules/flows.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

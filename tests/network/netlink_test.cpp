@@ -1,4 +1,4 @@
-#include "node/host/network/netlink/netlink_message.h"
+#include "node/network/netlink/netlink_message.h"
 
 #include <gtest/gtest.h>
 

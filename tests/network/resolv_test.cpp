@@ -1,6 +1,6 @@
-#include "node/host/network/resolv.h"
+#include "node/network/resolv.h"
 
-#include "node/host/network/hosts_file.h"
+#include "node/network/hosts_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-#include "node/host/network/rules/rules.h"
+#include "node/network/rules/rules.h"
 
-#include "node/host/network/rules/listing.h"
+#include "node/network/rules/listing.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

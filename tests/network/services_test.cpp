@@ -1,8 +1,8 @@
-#include "node/host/network/rules/services.h"
+#include "node/network/rules/services.h"
 
-#include "node/host/network/hosts_file.h"
-#include "node/host/network/rules/service_addresses.h"
-#include "node/host/network/rules/service_rules.h"
+#include "node/network/hosts_file.h"
+#include "node/network/rules/service_addresses.h"
+#include "node/network/rules/service_rules.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "node/host/network/rules/subnet_choice.h"
+#include "node/network/rules/subnet_choice.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

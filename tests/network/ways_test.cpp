@@ -1,7 +1,7 @@
 // Which way a replica on another node is reached, and what a change of the way ends.
-#include "node/host/network/netlink/wireguard.h"
-#include "node/host/network/rules/flows.h"
-#include "node/host/network/rules/soundings.h"
+#include "node/network/netlink/wireguard.h"
+#include "node/network/rules/flows.h"
+#include "node/network/rules/soundings.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -5,7 +5,7 @@ import functools
 import hashlib
 import os
 
-# An encrypted value: node/host/identity/disk_key.h.
+# An encrypted value: node/platform/identity/disk_key.h.
 HEADER, NONCE, TAG = 8, 24, 16
 # The search with the key reads this many bytes of each value.
 SEARCHED = 8192

@@ -2,7 +2,7 @@
 // stays, and with it what a node would remember from one call to the next.
 //
 //   registry_client HOSTS_FOLDER STALLED_AFTER_SECONDS CONNECT_IN_MILLISECONDS
-#include "node/host/registry/registry.h"
+#include "node/images/registry/registry.h"
 
 #include <sodium.h>
 

@@ -1,7 +1,7 @@
 // Who is asked for an image: hosts.toml, certificates in Docker's way, and the folders they lie in.
 #include "node/api/default_registry.h"
-#include "node/host/registry/endpoints.h"
-#include "node/host/registry/hosts_file.h"
+#include "node/images/registry/endpoints.h"
+#include "node/images/registry/hosts_file.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

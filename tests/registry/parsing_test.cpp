@@ -1,11 +1,11 @@
 // Words of registries and of those who set them up: headers, challenges, tokens, addresses.
 #include "node/base/ascii.h"
-#include "node/host/registry/challenge.h"
-#include "node/host/registry/documents.h"
-#include "node/host/registry/headers.h"
-#include "node/host/registry/refusal.h"
-#include "node/host/registry/server_url.h"
-#include "node/host/registry/token_request.h"
+#include "node/images/registry/challenge.h"
+#include "node/images/registry/documents.h"
+#include "node/images/registry/headers.h"
+#include "node/images/registry/refusal.h"
+#include "node/images/registry/server_url.h"
+#include "node/images/registry/token_request.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 #include "node/host/copies/copies.h"
 
 #include "node/host/copies/tasks.h"
-#include "node/host/http/upgrade.h"
-#include "node/host/sys/secret.h"
+#include "node/platform/http/upgrade.h"
+#include "node/platform/sys/secret.h"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/sys/pipe.h"
+#include "node/platform/sys/pipe.h"
 #include "placement/model/copy_types.h"
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 #include "node/host/copies/copy_files.h"
 
 #include "node/base/ascii.h"
-#include "node/host/copier/copier.h"
 #include "node/host/copies/originals.h"
-#include "node/host/sys/files.h"
-#include "node/host/volumes/directories.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/copier/copier.h"
+#include "node/volumes/directories.h"
 #include "placement/model/copy_records.h"
 
 #include <algorithm>

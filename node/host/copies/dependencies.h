@@ -1,10 +1,10 @@
 // What the parts of this folder use of their member.
 #pragma once
 
-#include "node/host/http/client.h"
-#include "node/host/runtime/runtime.h"
-#include "node/host/sys/disks.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/http/client.h"
+#include "node/platform/sys/disks.h"
+#include "node/platform/view/cluster_view.h"
+#include "node/runtime/runtime.h"
 
 #include <asio/io_context.hpp>
 

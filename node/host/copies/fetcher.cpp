@@ -1,8 +1,8 @@
 #include "node/host/copies/fetcher.h"
 
-#include "node/host/http/upgrade.h"
-#include "node/host/runtime/images.h"
 #include "node/job/pod.h"
+#include "node/platform/http/upgrade.h"
+#include "node/runtime/images.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
 

@@ -1,6 +1,6 @@
 #include "node/host/copies/file_edits.h"
 
-#include "node/host/copier/system.h"
+#include "node/volumes/copier/system.h"
 
 #include <algorithm>
 #include <array>

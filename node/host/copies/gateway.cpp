@@ -1,9 +1,9 @@
 #include "node/host/copies/gateway.h"
 
-#include "node/host/net/advertise.h"
-#include "node/host/sys/files.h"
-#include "node/host/sys/secret.h"
 #include "node/os/descriptor.h"
+#include "node/platform/net/advertise.h"
+#include "node/platform/sys/files.h"
+#include "node/platform/sys/secret.h"
 
 #include <array>
 #include <chrono>

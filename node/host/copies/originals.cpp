@@ -1,8 +1,8 @@
 #include "node/host/copies/originals.h"
 
 #include "node/base/wire.h"
-#include "node/host/sys/files.h"
-#include "node/host/volumes/directories.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/directories.h"
 
 #include <spdlog/spdlog.h>
 

@@ -1,7 +1,7 @@
 #include "node/host/copies/senders.h"
 
-#include "node/host/oci/image.h"
-#include "node/host/volumes/directories.h"
+#include "node/runtime/oci/image.h"
+#include "node/volumes/directories.h"
 #include "placement/rules/copy_queries.h"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "node/host/copies/copies.h"
 #include "node/host/copies/gateway.h"
-#include "node/host/volumes/directories.h"
+#include "node/volumes/directories.h"
 
 namespace shoal::host::copies {
 namespace {

@@ -1,7 +1,7 @@
 #include "node/host/copies/worker.h"
 
-#include "node/host/http/socket_pipe.h"
-#include "node/host/sys/files.h"
+#include "node/platform/http/socket_pipe.h"
+#include "node/platform/sys/files.h"
 
 #include <spdlog/spdlog.h>
 

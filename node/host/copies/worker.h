@@ -1,9 +1,9 @@
 // Supervises one child process of the copier from the loop, including the pause that it asks for.
 #pragma once
 
-#include "node/host/copier/copier.h"
 #include "node/host/copies/dependencies.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
+#include "node/volumes/copier/copier.h"
 
 #include <asio/posix/stream_descriptor.hpp>
 

@@ -6,7 +6,7 @@
 #include "node/access/grant.h"
 #include "node/access/ownership.h"
 #include "node/host/core/operation.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <cstdint>
 #include <memory>

@@ -7,8 +7,8 @@
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/required_level.h"
-#include "node/host/http/admission.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/platform/http/admission.h"
+#include "node/platform/sys/lowered_limit.h"
 #include "trust/signed_entry.h"
 
 #include <sodium.h>

@@ -5,7 +5,7 @@
 #include "node/access/grant.h"
 #include "node/host/core/access.h"
 #include "node/host/core/node.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <optional>
 #include <string>

@@ -1,8 +1,8 @@
 #include "node/host/core/audit_files.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/files.h"
 #include "node/os/descriptor.h"
+#include "node/platform/sys/files.h"
 
 #include <algorithm>
 #include <cerrno>

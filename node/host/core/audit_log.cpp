@@ -1,6 +1,6 @@
 #include "node/host/core/audit_log.h"
 
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/contain.h"
 
 #include <spdlog/spdlog.h>
 

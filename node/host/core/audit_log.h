@@ -2,10 +2,10 @@
 #pragma once
 
 #include "node/host/core/audit_files.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/sys/clock.h"
-#include "node/host/sys/disks.h"
-#include "node/host/sys/limited_log.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/sys/clock.h"
+#include "node/platform/sys/disks.h"
+#include "node/platform/sys/limited_log.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,8 +1,8 @@
 #include "node/host/core/call_backs.h"
 
 #include "node/host/core/token_call.h"
-#include "node/host/net/transport.h"
-#include "node/host/sys/address.h"
+#include "node/platform/net/transport.h"
+#include "node/platform/sys/address.h"
 #include "trust/codec.h"
 
 namespace shoal::host {

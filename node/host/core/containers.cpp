@@ -2,9 +2,9 @@
 
 #include "node/agent/file_content.h"
 #include "node/catalog/variables.h"
-#include "node/host/runtime/host_name.h"
 #include "node/job/docker_socket.h"
 #include "node/job/templates.h"
+#include "node/runtime/host_name.h"
 
 #include <asio/post.hpp>
 

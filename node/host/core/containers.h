@@ -9,9 +9,9 @@
 #include "node/host/core/scratch_sweeper.h"
 #include "node/host/core/service_watch.h"
 #include "node/host/core/volume_guard.h"
-#include "node/host/runtime/runtime.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/view/cluster_view.h"
+#include "node/runtime/runtime.h"
 
 #include <asio/io_context.hpp>
 

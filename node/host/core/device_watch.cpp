@@ -1,8 +1,8 @@
 #include "node/host/core/device_watch.h"
 
-#include "node/host/oci/devices.h"
-#include "node/host/oci/vendor.h"
-#include "node/host/sys/period.h"
+#include "node/platform/sys/period.h"
+#include "node/runtime/oci/devices.h"
+#include "node/runtime/oci/vendor.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,8 +1,8 @@
 // Tells the agent which devices this host has, at the start and whenever one comes or goes.
 #pragma once
 
-#include "node/host/sys/alarm.h"
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/sys/disks.h"
 #include "placement/model/devices.h"
 
 #include <asio/io_context.hpp>

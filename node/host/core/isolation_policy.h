@@ -1,8 +1,8 @@
 // Reads which jobs are exempt from the isolation of projects. See docs/decisions/isolation.md.
 #pragma once
 
-#include "node/host/runtime/service_table.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
+#include "node/runtime/service_table.h"
 
 #include <cstdint>
 #include <optional>

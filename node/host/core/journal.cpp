@@ -1,7 +1,7 @@
 #include "node/host/core/journal.h"
 
-#include "node/host/sys/clock.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/clock.h"
+#include "node/platform/sys/files.h"
 
 #include <spdlog/spdlog.h>
 

@@ -5,7 +5,7 @@
 #include "node/base/journal.h"
 #include "node/base/result.h"
 #include "node/base/time.h"
-#include "node/host/identity/disk_key.h"
+#include "node/platform/identity/disk_key.h"
 #include "store/rocks_journal.h"
 
 #include <map>

@@ -2,8 +2,8 @@
 
 #include "node/agent/agent.h"
 #include "node/base/version.h"
-#include "node/host/sys/contain.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/platform/sys/contain.h"
+#include "node/platform/sys/lowered_limit.h"
 
 #include <algorithm>
 #include <utility>

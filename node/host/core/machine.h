@@ -8,9 +8,9 @@
 
 #include "node/agent/recording.h"
 #include "node/host/core/recorder.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/sys/clock.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/sys/clock.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 

@@ -13,10 +13,10 @@
 #include "node/host/core/space_watch.h"
 #include "node/host/core/volume_monitor.h"
 #include "node/host/core/volume_trash.h"
-#include "node/host/identity/limited_secret.h"
-#include "node/host/sys/secret.h"
-#include "node/host/volumes/identity.h"
-#include "node/host/volumes/scratch.h"
+#include "node/platform/identity/limited_secret.h"
+#include "node/platform/sys/secret.h"
+#include "node/volumes/identity.h"
+#include "node/volumes/scratch.h"
 
 #include <asio/post.hpp>
 

@@ -1,8 +1,8 @@
 #include "node/host/core/member_images.h"
 
 #include "node/host/core/node_names.h"
-#include "node/host/images/spool.h"
-#include "node/host/sys/heap.h"
+#include "node/images/spool.h"
+#include "node/platform/sys/heap.h"
 
 #include <spdlog/spdlog.h>
 

@@ -3,11 +3,11 @@
 
 #include "node/host/core/peers.h"
 #include "node/host/core/space_watch.h"
-#include "node/host/images/keeper.h"
-#include "node/host/images/logins.h"
-#include "node/host/images/supply.h"
-#include "node/host/runtime/runtime.h"
-#include "node/host/sys/alarm.h"
+#include "node/images/keeper.h"
+#include "node/images/logins.h"
+#include "node/images/supply.h"
+#include "node/platform/sys/alarm.h"
+#include "node/runtime/runtime.h"
 
 #include <asio/io_context.hpp>
 

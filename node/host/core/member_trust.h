@@ -2,11 +2,11 @@
 // answers the holders of join tokens, and passes requests to the trust machine.
 #pragma once
 
-#include "node/host/net/keyring.h"
-#include "node/host/net/transport_types.h"
-#include "node/host/sys/pipe.h"
-#include "node/host/sys/secret.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/net/keyring.h"
+#include "node/platform/net/transport_types.h"
+#include "node/platform/sys/pipe.h"
+#include "node/platform/sys/secret.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <functional>

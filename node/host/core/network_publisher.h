@@ -1,9 +1,9 @@
 // Publishes the subnet of this node and the addresses of its containers in the node's log.
 #pragma once
 
-#include "node/host/runtime/network_news.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/view/cluster_view.h"
+#include "node/runtime/network_news.h"
 
 #include <asio/io_context.hpp>
 

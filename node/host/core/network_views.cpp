@@ -1,7 +1,7 @@
 #include "node/host/core/network_views.h"
 
 #include "node/agent/address_records.h"
-#include "node/host/runtime/network_news.h"
+#include "node/runtime/network_news.h"
 
 #include <asio/ip/address_v4.hpp>
 #include <fmt/format.h>

@@ -5,9 +5,9 @@
 #include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/seeds.h"
-#include "node/host/identity/token.h"
-#include "node/host/net/advertise.h"
-#include "node/host/sys/files.h"
+#include "node/platform/identity/token.h"
+#include "node/platform/net/advertise.h"
+#include "node/platform/sys/files.h"
 
 #include <spdlog/spdlog.h>
 

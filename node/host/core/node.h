@@ -5,10 +5,10 @@
 #include "node/host/core/event_log.h"
 #include "node/host/core/member.h"
 #include "node/host/core/options.h"
-#include "node/host/identity/data_directory.h"
-#include "node/host/logs/keeper.h"
-#include "node/host/runtime/make_runtime.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/identity/data_directory.h"
+#include "node/platform/sys/clock.h"
+#include "node/runtime/logs/keeper.h"
+#include "node/runtime/make_runtime.h"
 
 #include <asio/io_context.hpp>
 

@@ -3,7 +3,7 @@
 #include "node/host/core/leave_deadline.h"
 #include "node/host/core/node.h"
 #include "node/host/core/peers.h"
-#include "node/host/identity/unfinished.h"
+#include "node/platform/identity/unfinished.h"
 
 #include <spdlog/spdlog.h>
 

@@ -3,7 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/base/standing.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <string>
 #include <vector>

@@ -2,10 +2,10 @@
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/node.h"
-#include "node/host/oci/cgroup_parent.h"
-#include "node/host/runtime/fake_runtime.h"
 #include "node/job/platform.h"
 #include "node/os/architecture.h"
+#include "node/runtime/fake_runtime.h"
+#include "node/runtime/oci/cgroup_parent.h"
 
 #include <algorithm>
 #include <array>

@@ -5,8 +5,8 @@
 #include "node/base/cause.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
-#include "node/host/sys/secret.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/secret.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <functional>

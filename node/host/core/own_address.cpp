@@ -1,8 +1,8 @@
 #include "node/host/core/own_address.h"
 
 #include "node/host/core/seeds.h"
-#include "node/host/net/advertise.h"
-#include "node/host/sys/address.h"
+#include "node/platform/net/advertise.h"
+#include "node/platform/sys/address.h"
 
 #include <chrono>
 #include <optional>

@@ -4,11 +4,11 @@
 #include "node/host/core/member_trust.h"
 #include "node/host/core/reporter.h"
 #include "node/host/core/seeds.h"
-#include "node/host/http/client.h"
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/transport.h"
-#include "node/host/sys/secret.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/http/client.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/transport.h"
+#include "node/platform/sys/secret.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 

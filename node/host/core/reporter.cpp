@@ -5,7 +5,7 @@
 #include "node/api/released_texts.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 #include "placement/rules/cordon.h"
 
 #include <spdlog/spdlog.h>

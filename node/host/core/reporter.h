@@ -7,8 +7,8 @@
 #include "node/host/core/member_news.h"
 #include "node/host/core/sight.h"
 #include "node/host/core/warnings.h"
-#include "node/host/sys/clock.h"
-#include "node/host/sys/limited_log.h"
+#include "node/platform/sys/clock.h"
+#include "node/platform/sys/limited_log.h"
 
 #include <map>
 #include <string>

@@ -1,6 +1,6 @@
 #include "node/host/core/request_audit.h"
 
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/contain.h"
 
 #include <nlohmann/json.hpp>
 #include <variant>

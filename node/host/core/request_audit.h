@@ -4,7 +4,7 @@
 
 #include "node/host/core/access.h"
 #include "node/host/core/audit_log.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <functional>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "node/host/core/scratch_sweeper.h"
 
-#include "node/host/volumes/scratch.h"
+#include "node/volumes/scratch.h"
 
 #include <spdlog/spdlog.h>
 

@@ -1,7 +1,7 @@
 // Deletes the scratch volumes of replicas that this node no longer has.
 #pragma once
 
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/disks.h"
 #include "placement/model/container.h"
 #include "placement/model/ledger.h"
 

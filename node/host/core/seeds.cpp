@@ -1,8 +1,8 @@
 #include "node/host/core/seeds.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/address.h"
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/address.h"
+#include "node/platform/sys/contain.h"
 
 #include <asio/ip/udp.hpp>
 #include <asio/post.hpp>

@@ -2,9 +2,9 @@
 // callers go elsewhere before a replica ends.
 #pragma once
 
-#include "node/host/runtime/service_index.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/view/cluster_view.h"
+#include "node/runtime/service_index.h"
 
 #include <asio/io_context.hpp>
 

@@ -4,7 +4,7 @@
 #include "node/base/id.h"
 #include "node/base/signer.h"
 #include "node/base/time.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #include "node/host/core/space_watch.h"
 
-#include "node/host/sys/period.h"
+#include "node/platform/sys/period.h"
 
 #include <fmt/format.h>
 

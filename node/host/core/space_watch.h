@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/api/responses/hosts.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/sys/disks.h"
 
 #include <asio/io_context.hpp>
 

@@ -2,8 +2,8 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/call_backs.h"
-#include "node/host/identity/token.h"
-#include "node/host/net/transport.h"
+#include "node/platform/identity/token.h"
+#include "node/platform/net/transport.h"
 #include "trust/codec.h"
 
 #include <chrono>

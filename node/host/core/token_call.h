@@ -3,9 +3,9 @@
 #pragma once
 
 #include "node/host/core/seeds.h"
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/keyring.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/keyring.h"
+#include "node/platform/sys/alarm.h"
 #include "trust/join_token.h"
 #include "trust/messages.h"
 

@@ -1,8 +1,8 @@
 // Delays the start of a container while one of its volumes is lost, or may have been taken over.
 #pragma once
 
-#include "node/host/sys/alarm.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/view/cluster_view.h"
 #include "placement/model/container.h"
 
 #include <asio/io_context.hpp>

@@ -1,7 +1,7 @@
 #include "node/host/core/volume_monitor.h"
 
-#include "node/host/volumes/directories.h"
-#include "node/host/volumes/identity.h"
+#include "node/volumes/directories.h"
+#include "node/volumes/identity.h"
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/host/copies/dependencies.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <chrono>
 #include <functional>

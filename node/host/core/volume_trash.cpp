@@ -3,7 +3,7 @@
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
 #include "node/host/copies/copy_files.h"
-#include "node/host/volumes/directories.h"
+#include "node/volumes/directories.h"
 
 #include <vector>
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "node/host/copies/dependencies.h"
-#include "node/host/sys/alarm.h"
-#include "node/host/sys/clock.h"
-#include "node/host/volumes/trash.h"
+#include "node/platform/sys/alarm.h"
+#include "node/platform/sys/clock.h"
+#include "node/volumes/trash.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include "node/agent/secret_content.h"
 #include "node/host/core/member.h"
-#include "node/host/identity/limited_secret.h"
+#include "node/platform/identity/limited_secret.h"
 
 #include <utility>
 

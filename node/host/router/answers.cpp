@@ -1,7 +1,7 @@
 #include "node/host/router/answers.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/contain.h"
 
 namespace shoal::host {
 

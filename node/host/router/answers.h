@@ -4,7 +4,7 @@
 #include "node/api/responses/codec.h"
 #include "node/base/result.h"
 #include "node/host/core/operation.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,7 +1,7 @@
 #include "node/host/router/as_of.h"
 
 #include "node/host/core/node_names.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 
 #include <algorithm>
 #include <string>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/core/node.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <nlohmann/json.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "node/host/core/access.h"
 #include "node/host/core/node.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,7 +1,7 @@
 // Unknown parameters are ignored, but a client that asks for a dry run relies on nothing changing.
 #pragma once
 
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <optional>
 

@@ -2,7 +2,7 @@
 
 #include "node/api/values.h"
 #include "node/base/ascii.h"
-#include "node/host/http/text.h"
+#include "node/platform/http/text.h"
 
 #include <algorithm>
 #include <utility>

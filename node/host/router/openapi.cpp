@@ -4,9 +4,9 @@
 #include "node/api/ui_protocol.h"
 #include "node/base/ascii.h"
 #include "node/base/version.h"
-#include "node/host/http/upgrade.h"
 #include "node/host/router/job_schema.h"
 #include "node/host/router/schema.h"
+#include "node/platform/http/upgrade.h"
 
 #include <string>
 #include <string_view>

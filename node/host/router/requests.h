@@ -1,8 +1,8 @@
 // Functions that the routes of the API share: reading a request, and answering a write.
 #pragma once
 
-#include "node/host/http/message.h"
 #include "node/host/router/call.h"
+#include "node/platform/http/message.h"
 
 #include <cstdint>
 #include <nlohmann/json.hpp>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "node/access/grant.h"
-#include "node/host/http/message.h"
 #include "node/host/router/route_table.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/http/message.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <map>
 #include <string>

@@ -7,7 +7,6 @@
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/request_audit.h"
-#include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
 #include "node/host/router/dry_run.h"
@@ -15,6 +14,7 @@
 #include "node/host/router/requests.h"
 #include "node/host/router/response_filter.h"
 #include "node/host/router/schema.h"
+#include "node/platform/http/client.h"
 
 #include <algorithm>
 #include <memory>

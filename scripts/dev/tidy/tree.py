@@ -17,7 +17,7 @@ REMEMBERED_DAYS = 60
 INCLUDE = re.compile(rb'^\s*#\s*include\s+["<]([^">]+)[">]', re.MULTILINE)
 # Followed by a word of their own.
 WITH_WORD = ("-include", "-isystem")
-# clang 14 has coroutines and does not say so, as node/host/containerd/CMakeLists.txt knows.
+# clang 14 has coroutines and does not say so, as node/containerd/CMakeLists.txt knows.
 COROUTINES = ("-D__cpp_impl_coroutine=201902L", "-DASIO_HAS_CO_AWAIT=1", "-DASIO_HAS_STD_COROUTINE=1")
 PLANTED_BUGS = "-DSHOAL_MUTANTS"
 

@@ -1,5 +1,5 @@
 // A writer in a cgroup of the test's own, for each version of the freezer that the machine has.
-#include "node/host/copier/freezer.h"
+#include "node/volumes/copier/freezer.h"
 
 #include "tests/copier/rig.h"
 

@@ -5,12 +5,12 @@
 #pragma once
 
 #include "node/base/check.h"
-#include "node/host/daemon/features.h"
-#include "node/host/faces/consul/consul.h"
-#include "node/host/faces/eureka/eureka.h"
-#include "node/host/faces/prometheus/prometheus.h"
+#include "node/compat/consul/consul.h"
+#include "node/compat/eureka/eureka.h"
+#include "node/compat/prometheus/prometheus.h"
+#include "node/daemon/features.h"
 #include "node/host/features/services/feature.h"
-#include "node/host/http/target.h"
+#include "node/platform/http/target.h"
 
 #include <spdlog/spdlog.h>
 

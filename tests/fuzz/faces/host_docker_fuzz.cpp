@@ -1,8 +1,8 @@
 // Requests that a container may send to its Docker socket, which shows the project "shop".
-#include "node/host/faces/docker/docker.h"
+#include "node/compat/docker/docker.h"
 #include "node/host/features/audit/feature.h"
-#include "node/host/http/socket_pipe.h"
 #include "node/host/router/routes.h"
+#include "node/platform/http/socket_pipe.h"
 #include "tests/fuzz/faces/face_node.h"
 
 #include <array>

@@ -1,6 +1,6 @@
 // Requests to the Marathon API, which also reach the reader of app definitions. The writes have an
 // administrator's token.
-#include "node/host/faces/marathon/marathon.h"
+#include "node/compat/marathon/marathon.h"
 #include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>

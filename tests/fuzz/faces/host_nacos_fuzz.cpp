@@ -1,5 +1,5 @@
 // Requests that anybody may send to the Nacos API.
-#include "node/host/faces/nacos/nacos.h"
+#include "node/compat/nacos/nacos.h"
 #include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>

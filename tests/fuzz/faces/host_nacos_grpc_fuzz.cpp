@@ -1,7 +1,7 @@
 // What anybody may send to the gRPC port of the Nacos API. Each line of an input is a call
 // "TYPE JSON", a message "~TYPE JSON" on the stream, "=PROTOBUF", or "!HTTP2".
 #include "node/base/ascii.h"
-#include "node/host/faces/nacos/nacos_server.h"
+#include "node/compat/nacos/nacos_server.h"
 #include "tests/fuzz/faces/face_node.h"
 
 #include <asio/post.hpp>

@@ -1,6 +1,6 @@
 // Requests that anybody may send to the Spring Cloud Config API. Those for "/v1/kv/" go to the
 // Consul API instead, so that an input can store the values that it reads.
-#include "node/host/faces/spring/spring.h"
+#include "node/compat/spring/spring.h"
 #include "tests/fuzz/faces/face_node.h"
 
 #include <cstddef>

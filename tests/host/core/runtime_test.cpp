@@ -1,7 +1,7 @@
 // A member whose containers cannot be run: it goes on, says why, and begins once they can.
 #include "node/host/core/member_images.h"
 #include "node/host/core/node.h"
-#include "node/host/runtime/fake_runtime.h"
+#include "node/runtime/fake_runtime.h"
 #include "tests/host/net/net_pair.h"
 #include "tests/support/folder.h"
 

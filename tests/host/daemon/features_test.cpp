@@ -1,5 +1,5 @@
 // The operations and the state of the features, on a real node and without HTTP.
-#include "node/host/daemon/features.h"
+#include "node/daemon/features.h"
 
 #include "node/host/features/jobs/operations.h"
 #include "node/host/features/services/operations.h"

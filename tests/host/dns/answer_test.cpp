@@ -1,8 +1,8 @@
 // Questions as resolvers ask them, and what they get.
-#include "node/host/dns/answer.h"
+#include "node/network/dns/answer.h"
 
-#include "node/host/dns/answer_cache.h"
-#include "node/host/dns/server.h"
+#include "node/network/dns/answer_cache.h"
+#include "node/network/dns/server.h"
 
 #include <asio/io_context.hpp>
 #include <asio/ip/udp.hpp>

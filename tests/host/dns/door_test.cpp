@@ -1,5 +1,5 @@
 // For which clients the name server forwards queries. The upstream server is a socket of the test.
-#include "node/host/dns/door.h"
+#include "node/network/dns/door.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Who gets in: the token, the Host and the Origin at the TCP port; the file of the UNIX socket.
-#include "node/host/http/unix_socket.h"
+#include "node/platform/http/unix_socket.h"
 #include "tests/host/http/http_caller.h"
 
 #include <array>

@@ -1,7 +1,7 @@
 // Two ends of a pipe in memory.
 #pragma once
 
-#include "node/host/sys/pipe.h"
+#include "node/platform/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>

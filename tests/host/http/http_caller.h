@@ -1,7 +1,7 @@
 // A caller of the HTTP server that writes its requests by hand, and a server that answers.
 #pragma once
 
-#include "node/host/http/server.h"
+#include "node/platform/http/server.h"
 #include "tests/host/net/net_pair.h"
 
 #include <asio/connect.hpp>

@@ -1,11 +1,11 @@
 // The pure core: bytes in, requests or a refusal out.
-#include "node/host/http/parser.h"
+#include "node/platform/http/parser.h"
 
 #include "node/base/random.h"
-#include "node/host/http/answer_parser.h"
-#include "node/host/http/encode.h"
-#include "node/host/http/target.h"
-#include "node/host/http/text.h"
+#include "node/platform/http/answer_parser.h"
+#include "node/platform/http/encode.h"
+#include "node/platform/http/target.h"
+#include "node/platform/http/text.h"
 #include "tests/support/seeds.h"
 
 #include <gmock/gmock.h>

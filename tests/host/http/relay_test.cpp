@@ -1,5 +1,5 @@
 // One node's request answered by another: forward() on this end of a pipe, the server on the other.
-#include "node/host/http/client.h"
+#include "node/platform/http/client.h"
 #include "tests/host/http/fake_pipe.h"
 #include "tests/host/http/http_caller.h"
 

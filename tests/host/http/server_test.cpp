@@ -1,5 +1,5 @@
 // Conversations over real sockets.
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/contain.h"
 #include "tests/host/http/http_caller.h"
 
 #include <asio/post.hpp>

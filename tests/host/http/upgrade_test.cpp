@@ -1,5 +1,5 @@
 // Connections that leave HTTP: to this node, and through it to another one.
-#include "node/host/http/client.h"
+#include "node/platform/http/client.h"
 #include "tests/host/http/fake_pipe.h"
 #include "tests/host/http/http_caller.h"
 

@@ -1,4 +1,4 @@
-#include "node/host/http/websocket.h"
+#include "node/platform/http/websocket.h"
 
 #include <gtest/gtest.h>
 

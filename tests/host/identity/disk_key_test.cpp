@@ -1,8 +1,8 @@
 // The disk key, and the database that is encrypted with it.
-#include "node/host/identity/disk_key.h"
+#include "node/platform/identity/disk_key.h"
 
 #include "node/host/core/journal.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
 #include "tests/support/folder.h"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-#include "node/host/identity/cluster_file.h"
-#include "node/host/identity/data_directory.h"
-#include "node/host/identity/token.h"
-#include "node/host/sys/files.h"
+#include "node/platform/identity/cluster_file.h"
+#include "node/platform/identity/data_directory.h"
+#include "node/platform/identity/token.h"
+#include "node/platform/sys/files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The encryption of a secret for some nodes.
-#include "node/host/identity/limited_secret.h"
+#include "node/platform/identity/limited_secret.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // Data directories of older formats, and what is left of them when something goes wrong.
-#include "node/host/identity/migration.h"
+#include "node/platform/identity/migration.h"
 
-#include "node/host/identity/cluster_file.h"
-#include "node/host/identity/data_directory.h"
-#include "node/host/sys/files.h"
+#include "node/platform/identity/cluster_file.h"
+#include "node/platform/identity/data_directory.h"
+#include "node/platform/sys/files.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // A second copy of what one node alone has: only where there is room for more than is used.
-#include "node/host/images/copier.h"
+#include "node/images/copier.h"
 
 #include "tests/host/images/fake_images.h"
 

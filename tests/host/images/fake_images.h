@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/agent/facts.h"
-#include "node/host/images/records.h"
-#include "node/host/runtime/images.h"
+#include "node/images/records.h"
+#include "node/runtime/images.h"
 #include "tests/agent/lone.h"
 #include "tests/store/lone.h"
 

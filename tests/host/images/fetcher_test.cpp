@@ -1,5 +1,5 @@
 // Blobs from nodes that die, lie, have half of it, or never had it.
-#include "node/host/images/fetcher.h"
+#include "node/images/fetcher.h"
 
 #include "tests/support/folder.h"
 

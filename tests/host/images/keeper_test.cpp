@@ -1,5 +1,5 @@
 // What images take on a disk, and what goes with those that nobody needs.
-#include "node/host/images/keeper.h"
+#include "node/images/keeper.h"
 
 #include "tests/host/images/fake_images.h"
 

@@ -1,9 +1,9 @@
 // What the registry says of images.
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 
 #include "node/agent/image_weight.h"
 #include "node/base/wire.h"
-#include "node/host/images/unkept.h"
+#include "node/images/unkept.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
 // Archives on their way in, and files that know their digest.
-#include "node/host/images/uploads.h"
+#include "node/images/uploads.h"
 
-#include "node/host/images/spool.h"
-#include "node/host/oci/blob_file.h"
-#include "node/host/oci/image.h"
+#include "node/images/spool.h"
+#include "node/runtime/oci/blob_file.h"
+#include "node/runtime/oci/image.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // Output that a client reads whole: raw pages, rotation that waits for the client, and the marks
 // that order the two streams.
-#include "node/host/logs/attachment.h"
-#include "node/host/logs/page.h"
+#include "node/runtime/logs/attachment.h"
+#include "node/runtime/logs/page.h"
 #include "tests/host/logs/logs_folder.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The keeper on a loop: what is written is noted, kept small and swept without anybody asking.
-#include "node/host/logs/keeper.h"
+#include "node/runtime/logs/keeper.h"
 
 #include "tests/host/logs/logs_folder.h"
 

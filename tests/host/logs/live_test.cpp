@@ -1,5 +1,5 @@
 // The containers that the keeper of logs hears of are those of the ledger.
-#include "node/host/logs/live.h"
+#include "node/runtime/logs/live.h"
 
 #include "node/base/random.h"
 #include "tests/support/seeds.h"

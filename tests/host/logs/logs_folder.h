@@ -1,8 +1,8 @@
 // A folder of log files that a test writes as a shim does.
 #pragma once
 
-#include "node/host/logs/layout.h"
-#include "node/host/logs/log_stream.h"
+#include "node/runtime/logs/layout.h"
+#include "node/runtime/logs/log_stream.h"
 #include "placement/model/types.h"
 
 #include <algorithm>

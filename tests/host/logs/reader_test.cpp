@@ -1,8 +1,8 @@
 // Lines and pages: whatever way the output of a job is cut, put together it is what was written.
 #include "node/base/random.h"
-#include "node/host/logs/cursor.h"
-#include "node/host/logs/lines.h"
-#include "node/host/logs/page.h"
+#include "node/runtime/logs/cursor.h"
+#include "node/runtime/logs/lines.h"
+#include "node/runtime/logs/page.h"
 #include "tests/host/logs/logs_folder.h"
 #include "tests/support/seeds.h"
 

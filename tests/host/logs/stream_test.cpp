@@ -1,6 +1,6 @@
 // One stream: its generations, its times, and what crashes and strangers do to it.
 #include "node/base/random.h"
-#include "node/host/logs/sweep.h"
+#include "node/runtime/logs/sweep.h"
 #include "tests/host/logs/logs_folder.h"
 #include "tests/support/seeds.h"
 

@@ -1,4 +1,4 @@
-#include "node/host/net/advertise.h"
+#include "node/platform/net/advertise.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-#include "node/host/net/datagram.h"
+#include "node/platform/net/datagram.h"
 
 #include "node/base/random.h"
-#include "node/host/net/replay.h"
+#include "node/platform/net/replay.h"
 #include "tests/support/seeds.h"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
-#include "node/host/net/frame.h"
+#include "node/platform/net/frame.h"
 
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/hello.h"
-#include "node/host/net/intro.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/hello.h"
+#include "node/platform/net/intro.h"
 
 #include <gtest/gtest.h>
 

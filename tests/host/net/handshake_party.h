@@ -1,8 +1,8 @@
 // One side of a handshake, without a socket, for tests and fuzz targets.
 #pragma once
 
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/handshake.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/handshake.h"
 
 #include <cstdint>
 #include <span>

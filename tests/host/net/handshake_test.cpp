@@ -1,6 +1,6 @@
-#include "node/host/net/handshake.h"
+#include "node/platform/net/handshake.h"
 
-#include "node/host/net/octets.h"
+#include "node/platform/net/octets.h"
 #include "tests/host/net/handshake_party.h"
 
 #include <gtest/gtest.h>

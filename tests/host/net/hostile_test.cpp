@@ -1,11 +1,11 @@
 // What strangers and members of ill will do to the two ports.
 #include "node/base/random.h"
-#include "node/host/net/datagram.h"
-#include "node/host/net/frame.h"
-#include "node/host/net/hello.h"
-#include "node/host/net/intro.h"
-#include "node/host/net/noise.h"
-#include "node/host/net/octets.h"
+#include "node/platform/net/datagram.h"
+#include "node/platform/net/frame.h"
+#include "node/platform/net/hello.h"
+#include "node/platform/net/intro.h"
+#include "node/platform/net/noise.h"
+#include "node/platform/net/octets.h"
 #include "tests/host/net/net_pair.h"
 #include "tests/support/seeds.h"
 

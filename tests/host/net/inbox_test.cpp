@@ -1,5 +1,5 @@
 // Bytes leave an inbox as they came, however reads and frames cut them.
-#include "node/host/net/inbox.h"
+#include "node/platform/net/inbox.h"
 
 #include "node/base/random.h"
 

@@ -1,9 +1,9 @@
 // Transports on the loopback interface, and the loop that runs them until something is so.
 #pragma once
 
-#include "node/host/identity/sodium_signer.h"
-#include "node/host/net/keyring.h"
-#include "node/host/net/transport.h"
+#include "node/platform/identity/sodium_signer.h"
+#include "node/platform/net/keyring.h"
+#include "node/platform/net/transport.h"
 
 #include <asio/io_context.hpp>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "node/host/net/noise.h"
+#include "node/platform/net/noise.h"
 
 #include "node/base/ascii.h"
 #include "tests/host/net/noise_vector.h"

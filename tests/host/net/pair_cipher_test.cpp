@@ -1,4 +1,4 @@
-#include "node/host/net/pair_cipher.h"
+#include "node/platform/net/pair_cipher.h"
 
 #include "tests/host/net/handshake_party.h"
 

@@ -1,4 +1,4 @@
-#include "node/host/oci/cgroup_parent.h"
+#include "node/runtime/oci/cgroup_parent.h"
 
 #include "tests/support/folder.h"
 

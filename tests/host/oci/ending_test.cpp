@@ -1,7 +1,7 @@
 // What is said of a program's end where memory was short.
-#include "node/host/oci/ending.h"
+#include "node/runtime/oci/ending.h"
 
-#include "node/host/oci/spec.h"
+#include "node/runtime/oci/spec.h"
 
 #include <gtest/gtest.h>
 

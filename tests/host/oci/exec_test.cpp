@@ -1,5 +1,5 @@
 // What a command in a container shares with the container's program, and why it did not start.
-#include "node/host/oci/exec.h"
+#include "node/runtime/oci/exec.h"
 
 #include <gtest/gtest.h>
 

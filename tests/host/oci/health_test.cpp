@@ -1,8 +1,8 @@
 // The check an image brings: read, kept in the container's spec, run beside its program.
-#include "node/host/oci/health.h"
+#include "node/runtime/oci/health.h"
 
-#include "node/host/oci/image.h"
-#include "node/host/oci/spec.h"
+#include "node/runtime/oci/image.h"
+#include "node/runtime/oci/spec.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

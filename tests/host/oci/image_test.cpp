@@ -1,7 +1,7 @@
-#include "node/host/oci/image.h"
+#include "node/runtime/oci/image.h"
 
-#include "node/host/oci/user.h"
 #include "node/job/words.h"
+#include "node/runtime/oci/user.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

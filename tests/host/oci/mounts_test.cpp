@@ -1,5 +1,5 @@
 // What a job mounts, in the runtime spec.
-#include "node/host/oci/spec.h"
+#include "node/runtime/oci/spec.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

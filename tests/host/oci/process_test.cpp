@@ -1,6 +1,6 @@
 // What a job says of its process, as the runtime is told of it.
-#include "node/host/oci/seccomp.h"
-#include "node/host/oci/spec.h"
+#include "node/runtime/oci/seccomp.h"
+#include "node/runtime/oci/spec.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

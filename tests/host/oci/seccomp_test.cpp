@@ -1,5 +1,5 @@
 // The filters of both architectures, whichever this test runs on.
-#include "node/host/oci/seccomp.h"
+#include "node/runtime/oci/seccomp.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-#include "node/host/oci/spec.h"
+#include "node/runtime/oci/spec.h"
 
 #include "node/base/no_words.h"
-#include "node/host/oci/seccomp.h"
+#include "node/runtime/oci/seccomp.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What a container uses, from trees as the two versions of control groups lay them out.
-#include "node/host/oci/usage.h"
+#include "node/runtime/oci/usage.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What the fake runtime runs outlives it, in a file to which changes are appended.
-#include "node/host/runtime/fake_runtime.h"
+#include "node/runtime/fake_runtime.h"
 
 #include "node/base/random.h"
 #include "tests/support/folder.h"

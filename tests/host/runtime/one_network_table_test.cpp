@@ -1,5 +1,5 @@
 // What the table of services says of subnets, slots, networks and shared ports.
-#include "node/host/runtime/service_index.h"
+#include "node/runtime/service_index.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

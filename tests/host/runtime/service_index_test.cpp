@@ -1,8 +1,8 @@
 // A service table that is kept up to date equals one that is derived whole.
-#include "node/host/runtime/service_index.h"
+#include "node/runtime/service_index.h"
 
 #include "node/base/random.h"
-#include "node/host/runtime/shared_ports.h"
+#include "node/runtime/shared_ports.h"
 #include "tests/support/seeds.h"
 
 #include <gtest/gtest.h>

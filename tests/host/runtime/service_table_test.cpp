@@ -1,5 +1,5 @@
 // Who answers to which name: a pure function of what a node knows.
-#include "node/host/runtime/service_index.h"
+#include "node/runtime/service_index.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

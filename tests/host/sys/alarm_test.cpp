@@ -1,6 +1,6 @@
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
-#include "node/host/sys/period.h"
+#include "node/platform/sys/period.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Work that may wait for a disk: in order where it has to be, and never in the way of anything
 // else.
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/disks.h"
 
 #include <asio/io_context.hpp>
 #include <gmock/gmock.h>

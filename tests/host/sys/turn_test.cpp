@@ -1,7 +1,7 @@
 // Work that keeps the loop too long is told by its name.
-#include "node/host/sys/turn.h"
+#include "node/platform/sys/turn.h"
 
-#include "node/host/sys/contain.h"
+#include "node/platform/sys/contain.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

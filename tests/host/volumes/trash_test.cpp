@@ -1,6 +1,6 @@
-#include "node/host/volumes/trash.h"
+#include "node/volumes/trash.h"
 
-#include "node/host/volumes/directories.h"
+#include "node/volumes/directories.h"
 #include "tests/support/folder.h"
 
 #include <gtest/gtest.h>

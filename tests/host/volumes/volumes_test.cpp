@@ -1,7 +1,7 @@
 // The directories of volumes: whole or not at all.
-#include "node/host/volumes/directories.h"
-#include "node/host/volumes/identity.h"
-#include "node/host/volumes/keeper.h"
+#include "node/volumes/directories.h"
+#include "node/volumes/identity.h"
+#include "node/volumes/keeper.h"
 #include "tests/support/folder.h"
 
 #include <gmock/gmock.h>

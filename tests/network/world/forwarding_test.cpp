@@ -1,9 +1,9 @@
 // A host with two networks, and who may pass between them.
 //
 //     neighbour 192.0.2.2 ---- 192.0.2.1 "host" 198.51.100.1 ---- far 198.51.100.2
-#include "node/host/network/netlink/links.h"
-#include "node/host/network/netlink/namespaces.h"
-#include "node/host/network/rules/names.h"
+#include "node/network/netlink/links.h"
+#include "node/network/netlink/namespaces.h"
+#include "node/network/rules/names.h"
 #include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 

@@ -1,5 +1,5 @@
 // Runs that were killed: what lives is adopted, what is half made is removed.
-#include "node/host/network/netlink/namespaces.h"
+#include "node/network/netlink/namespaces.h"
 #include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 #include "tests/support/seeds.h"

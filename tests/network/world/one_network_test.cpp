@@ -1,6 +1,6 @@
 // Two nodes with a tunnel between them: the host and its neighbour.
-#include "node/host/network/netlink/namespaces.h"
-#include "node/host/network/port_probe.h"
+#include "node/network/netlink/namespaces.h"
+#include "node/network/port_probe.h"
 #include "tests/network/world/world.h"
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // Containers that shoal 0.1.0 has put on the bridge go on, on routes.
-#include "node/host/network/netlink/namespaces.h"
+#include "node/network/netlink/namespaces.h"
 #include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 

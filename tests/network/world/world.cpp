@@ -1,8 +1,8 @@
 #include "tests/network/world/world.h"
 
-#include "node/host/network/netlink/files.h"
-#include "node/host/network/netlink/namespaces.h"
-#include "node/host/network/netlink/program.h"
+#include "node/network/netlink/files.h"
+#include "node/network/netlink/namespaces.h"
+#include "node/network/netlink/program.h"
 #include "node/os/descriptor.h"
 
 #include <arpa/inet.h>

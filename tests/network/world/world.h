@@ -7,7 +7,7 @@
 // needs a process of its own (as CTest gives it) and the right to do that: without root it fails.
 #pragma once
 
-#include "node/host/network/network.h"
+#include "node/network/network.h"
 #include "node/os/descriptor.h"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // ARP packets for IPv4 over Ethernet, without their Ethernet header (RFC 826, RFC 5227).
 #pragma once
 
-#include "node/host/network/rules/ipv4.h"
+#include "node/network/rules/ipv4.h"
 #include "placement/addresses/address_step.h"
 
 #include <optional>

@@ -5,7 +5,7 @@
 #include "node/host/features/addresses/arp_packet.h"
 #include "node/host/features/addresses/host_links.h"
 #include "node/host/providers/runner.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 #include "placement/addresses/address_machine.h"
 
 #include <asio/posix/stream_descriptor.hpp>

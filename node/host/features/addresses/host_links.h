@@ -2,7 +2,7 @@
 // kernel, so the loop does not make them.
 #pragma once
 
-#include "node/host/network/netlink/links.h"
+#include "node/network/netlink/links.h"
 #include "placement/addresses/address_step.h"
 
 #include <vector>

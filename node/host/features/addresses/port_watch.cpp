@@ -1,6 +1,6 @@
 #include "node/host/features/addresses/port_watch.h"
 
-#include "node/host/runtime/network_news.h"
+#include "node/runtime/network_news.h"
 
 #include <spdlog/spdlog.h>
 

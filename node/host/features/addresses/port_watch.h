@@ -4,7 +4,7 @@
 #include "node/host/core/member.h"
 #include "node/host/features/addresses/host_links.h"
 #include "node/host/features/gateway/supervisor.h"
-#include "node/host/network/port_probe.h"
+#include "node/network/port_probe.h"
 
 #include <memory>
 #include <set>

@@ -1,7 +1,7 @@
 #include "node/host/features/alerts/alert_request.h"
 
-#include "node/host/sys/clock.h"
 #include "node/job/names.h"
+#include "node/platform/sys/clock.h"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/core/node.h"
-#include "node/host/registry/prober.h"
+#include "node/images/registry/prober.h"
 #include "placement/model/webhook.h"
 
 #include <asio/io_context.hpp>

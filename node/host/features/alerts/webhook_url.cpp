@@ -1,7 +1,7 @@
 #include "node/host/features/alerts/webhook_url.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/address.h"
+#include "node/platform/sys/address.h"
 
 #include <sodium.h>
 

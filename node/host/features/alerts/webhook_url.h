@@ -4,7 +4,7 @@
 
 #include "node/base/bytes.h"
 #include "node/base/result.h"
-#include "node/host/sys/secret.h"
+#include "node/platform/sys/secret.h"
 
 #include <string>
 #include <string_view>

@@ -1,5 +1,4 @@
 // Backs up a group on its holder, tests the result, and publishes the records.
-#include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/core/volume_monitor.h"
 #include "node/host/features/backups/cluster_export.h"
@@ -7,8 +6,9 @@
 #include "node/host/features/backups/link_targets.h"
 #include "node/host/features/backups/source.h"
 #include "node/host/features/backups/state_schedule.h"
-#include "node/host/sys/files.h"
-#include "node/host/volumes/directories.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/copier/copier.h"
+#include "node/volumes/directories.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/volume_identity.h"
 

@@ -2,9 +2,9 @@
 #include "node/api/image_name.h"
 #include "node/host/core/member_images.h"
 #include "node/host/features/backups/cluster_export.h"
-#include "node/host/images/records.h"
-#include "node/host/sys/files.h"
+#include "node/images/records.h"
 #include "node/os/architecture.h"
+#include "node/platform/sys/files.h"
 
 #include <fmt/format.h>
 

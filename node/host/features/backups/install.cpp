@@ -1,8 +1,8 @@
 #include "node/host/features/backups/install.h"
 
-#include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/copier/copier.h"
 #include "placement/rules/copy_queries.h"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "node/host/features/backups/restic.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/files.h"
 #include "node/os/process.h"
+#include "node/platform/sys/files.h"
 
 #include <fmt/format.h>
 

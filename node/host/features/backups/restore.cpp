@@ -1,13 +1,13 @@
 // Restores one group into a new copy, and makes that copy current.
-#include "node/host/copier/system.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/originals.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/install.h"
 #include "node/host/features/backups/link_targets.h"
 #include "node/host/features/backups/team_restore.h"
-#include "node/host/sys/files.h"
-#include "node/host/volumes/directories.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/copier/system.h"
+#include "node/volumes/directories.h"
 #include "placement/rules/copy_queries.h"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 
 #include "node/host/core/changes.h"
 #include "node/host/features/backups/actions.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <map>
 #include <memory>

@@ -3,7 +3,7 @@
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
 #include "node/host/features/gateway/backup_entries.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "node/job/pod.h"
 #include "node/job/route_rules.h"
 #include "node/job/stored_files.h"

@@ -1,7 +1,7 @@
 #include "node/host/features/backups/source.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 #include "placement/model/copy_records.h"
 
 #include <map>

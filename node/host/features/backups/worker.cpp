@@ -1,11 +1,11 @@
 #include "node/host/features/backups/worker.h"
 
-#include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/core/operation.h"
 #include "node/host/core/peers.h"
-#include "node/host/sys/contain.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/contain.h"
+#include "node/platform/sys/files.h"
+#include "node/volumes/copier/copier.h"
 
 #include <asio/post.hpp>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 
 #include "node/host/core/member.h"
 #include "node/host/features/backups/target.h"
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 #include <chrono>
 #include <condition_variable>

@@ -2,10 +2,10 @@
 
 #include "node/api/json.h"
 #include "node/base/ascii.h"
-#include "node/host/dns/propagation.h"
 #include "node/host/features/gateway/credentials.h"
 #include "node/host/features/gateway/x509.h"
-#include "node/host/registry/transfer.h"
+#include "node/images/registry/transfer.h"
+#include "node/network/dns/propagation.h"
 
 #include <chrono>
 #include <thread>

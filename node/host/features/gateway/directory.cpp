@@ -1,8 +1,8 @@
 #include "node/host/features/gateway/directory.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/files.h"
 #include "node/os/descriptor.h"
+#include "node/platform/sys/files.h"
 
 #include <cerrno>
 #include <csignal>

@@ -3,7 +3,7 @@
 #include "node/host/features/gateway/handlers.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/gateway/views.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/platform/sys/lowered_limit.h"
 
 #include <array>
 

@@ -1,8 +1,8 @@
 // The gateway: routes, certificates and guards, served by HAProxy (docs/decisions/gateway.md).
 #pragma once
 
-#include "node/host/http/server.h"
 #include "node/host/router/feature.h"
+#include "node/platform/http/server.h"
 
 #include <functional>
 #include <memory>

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "node/host/features/gateway/directory.h"
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/disks.h"
 
 #include <chrono>
 #include <memory>

@@ -1,7 +1,7 @@
 #include "node/host/features/gateway/listeners.h"
 
 #include "node/host/features/gateway/credentials.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
 
 #include <array>
 

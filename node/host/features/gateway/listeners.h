@@ -6,7 +6,7 @@
 #include "node/host/features/gateway/directory.h"
 #include "node/host/features/gateway/log_pipe.h"
 #include "node/host/features/gateway/snapshot.h"
-#include "node/host/http/server.h"
+#include "node/platform/http/server.h"
 
 #include <asio/io_context.hpp>
 #include <asio/local/datagram_protocol.hpp>

@@ -2,8 +2,8 @@
 // request does not wake the agent.
 #pragma once
 
-#include "node/host/sys/alarm.h"
 #include "node/os/descriptor.h"
+#include "node/platform/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 #include <asio/posix/stream_descriptor.hpp>

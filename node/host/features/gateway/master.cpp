@@ -1,8 +1,8 @@
 #include "node/host/features/gateway/master.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/files.h"
 #include "node/os/process.h"
+#include "node/platform/sys/files.h"
 
 #include <asio/ip/tcp.hpp>
 

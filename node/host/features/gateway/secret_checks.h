@@ -1,7 +1,7 @@
 // Checks new values of secrets against the routes that would use them.
 #pragma once
 
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 #include "placement/model/view.h"
 
 namespace shoal::host::gateway {

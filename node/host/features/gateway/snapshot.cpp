@@ -2,9 +2,9 @@
 
 #include "node/host/core/service_watch.h"
 #include "node/host/features/gateway/stored.h"
-#include "node/host/runtime/served_replicas.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
+#include "node/runtime/served_replicas.h"
 
 #include <asio/ip/address_v4.hpp>
 

@@ -7,7 +7,7 @@
 #include "node/host/features/gateway/issuer.h"
 #include "node/host/features/gateway/listeners.h"
 #include "node/host/features/gateway/proxy.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <map>
 #include <memory>

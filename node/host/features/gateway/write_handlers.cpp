@@ -8,9 +8,9 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/lowered_limit.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
+#include "node/platform/sys/lowered_limit.h"
 
 namespace shoal::host::gateway {
 namespace {

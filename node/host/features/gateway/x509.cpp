@@ -1,7 +1,7 @@
 #include "node/host/features/gateway/x509.h"
 
 #include "node/base/ascii.h"
-#include "node/host/sys/secret.h"
+#include "node/platform/sys/secret.h"
 
 #include <array>
 #include <ctime>

@@ -3,8 +3,8 @@
 #include "node/host/features/images/image_routes.h"
 #include "node/host/features/images/login_routes.h"
 #include "node/host/features/images/upload_routes.h"
-#include "node/host/images/retention.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/images/retention.h"
+#include "node/platform/sys/lowered_limit.h"
 
 #include <array>
 #include <chrono>

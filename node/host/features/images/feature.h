@@ -4,9 +4,9 @@
 #include "node/host/features/images/outdated.h"
 #include "node/host/features/images/passed_pulls.h"
 #include "node/host/features/images/pulls.h"
-#include "node/host/images/uploads.h"
 #include "node/host/router/feature.h"
-#include "node/host/sys/alarm.h"
+#include "node/images/uploads.h"
+#include "node/platform/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 

@@ -6,12 +6,12 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/images/naming.h"
-#include "node/host/images/fetcher.h"
-#include "node/host/images/records.h"
-#include "node/host/images/retention.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/clock.h"
+#include "node/images/fetcher.h"
+#include "node/images/records.h"
+#include "node/images/retention.h"
+#include "node/platform/sys/clock.h"
 
 #include <algorithm>
 #include <chrono>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/registry/registry.h"
+#include "node/images/registry/registry.h"
 
 #include <nlohmann/json.hpp>
 

@@ -7,9 +7,9 @@
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
 #include "node/host/features/images/login_json.h"
-#include "node/host/images/records.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/images/records.h"
 
 #include <algorithm>
 #include <memory>

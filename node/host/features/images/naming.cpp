@@ -2,8 +2,8 @@
 
 #include "node/access/shared_names.h"
 #include "node/api/image_name.h"
-#include "node/host/images/retention.h"
-#include "node/host/sys/secret.h"
+#include "node/images/retention.h"
+#include "node/platform/sys/secret.h"
 
 #include <memory>
 #include <utility>

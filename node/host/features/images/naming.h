@@ -3,7 +3,7 @@
 
 #include "node/host/core/access.h"
 #include "node/host/core/member.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 
 #include <functional>
 #include <string>

@@ -3,8 +3,8 @@
 // the progress.
 #pragma once
 
-#include "node/host/images/records.h"
 #include "node/host/router/call.h"
+#include "node/images/records.h"
 
 #include <chrono>
 #include <functional>

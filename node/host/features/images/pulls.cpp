@@ -6,9 +6,9 @@
 #include "node/host/features/images/naming.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/secret.h"
 #include "node/job/pod.h"
 #include "node/os/architecture.h"
+#include "node/platform/sys/secret.h"
 #include "placement/rules/platforms.h"
 
 #include <spdlog/spdlog.h>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/api/image_name.h"
-#include "node/host/images/puller.h"
 #include "node/host/router/call.h"
+#include "node/images/puller.h"
 
 #include <chrono>
 #include <functional>

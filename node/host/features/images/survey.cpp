@@ -3,7 +3,7 @@
 #include "node/api/shell_word.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
-#include "node/host/images/tag_checker.h"
+#include "node/images/tag_checker.h"
 #include "placement/rules/platforms.h"
 
 #include <algorithm>

@@ -5,10 +5,10 @@
 #include "node/host/core/request_audit.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/images/naming.h"
-#include "node/host/images/records.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/secret.h"
+#include "node/images/records.h"
+#include "node/platform/sys/secret.h"
 
 #include <spdlog/spdlog.h>
 

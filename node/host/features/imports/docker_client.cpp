@@ -2,10 +2,10 @@
 
 #include "node/api/json.h"
 #include "node/base/ascii.h"
-#include "node/host/http/answer_parser.h"
 #include "node/host/router/field_reader.h"
-#include "node/host/sys/files.h"
 #include "node/os/descriptor.h"
+#include "node/platform/http/answer_parser.h"
+#include "node/platform/sys/files.h"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/host/router/field_reader.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
 
 #include <string_view>
 #include <vector>

@@ -4,7 +4,7 @@
 
 #include "node/host/features/imports/steps.h"
 #include "node/host/router/feature.h"
-#include "node/host/sys/disks.h"
+#include "node/platform/sys/disks.h"
 
 #include <string>
 

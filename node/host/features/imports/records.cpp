@@ -2,7 +2,7 @@
 
 #include "node/base/wire.h"
 #include "node/host/core/operation.h"
-#include "node/host/sys/files.h"
+#include "node/platform/sys/files.h"
 #include "placement/model/project_release.h"
 
 #include <spdlog/spdlog.h>

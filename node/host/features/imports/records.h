@@ -1,7 +1,7 @@
 // What a node remembers of each import, so that it can continue or undo it after a crash.
 #pragma once
 
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <map>
 #include <mutex>

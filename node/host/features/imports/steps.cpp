@@ -1,7 +1,6 @@
 #include "node/host/features/imports/steps.h"
 
 #include "node/api/responses/imports.h"
-#include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/copy_files.h"
 #include "node/host/features/backups/install.h"
@@ -9,6 +8,7 @@
 #include "node/host/features/imports/host_paths.h"
 #include "node/host/features/imports/transfer.h"
 #include "node/host/features/jobs/release_operation.h"
+#include "node/volumes/copier/copier.h"
 #include "placement/rules/copy_queries.h"
 
 namespace shoal::host::imports {

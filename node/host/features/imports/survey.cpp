@@ -5,7 +5,7 @@
 #include "node/host/features/imports/docker_check.h"
 #include "node/host/features/imports/docker_daemon.h"
 #include "node/host/features/imports/host_paths.h"
-#include "node/host/images/unkept.h"
+#include "node/images/unkept.h"
 #include "node/job/port_range.h"
 #include "placement/model/copy_records.h"
 #include "placement/rules/implied.h"

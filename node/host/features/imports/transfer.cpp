@@ -1,11 +1,11 @@
 #include "node/host/features/imports/transfer.h"
 
 #include "node/api/image_name.h"
-#include "node/host/copier/copier.h"
 #include "node/host/copies/worker.h"
 #include "node/host/core/member_images.h"
 #include "node/host/features/images/naming.h"
 #include "node/job/image_repository.h"
+#include "node/volumes/copier/copier.h"
 
 #include <fstream>
 #include <future>

@@ -5,7 +5,7 @@
 #include "node/host/core/changes.h"
 #include "node/host/core/isolation_policy.h"
 #include "node/host/core/member.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <chrono>
 #include <map>

@@ -1,8 +1,8 @@
 #include "node/host/features/jobs/ending_view.h"
 
 #include "node/host/core/node_names.h"
-#include "node/host/runtime/network_news.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
+#include "node/runtime/network_news.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "node/api/responses/replicas.h"
 #include "node/api/warning.h"
 #include "node/host/core/sight.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <string>
 #include <vector>

@@ -7,8 +7,8 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/release_routes.h"
-#include "node/host/sys/clock.h"
 #include "node/job/one_off.h"
+#include "node/platform/sys/clock.h"
 #include "placement/rules/release_report.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 
 #include "node/api/responses/releases.h"
 #include "node/host/core/operation.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 #include "placement/rules/release_record.h"
 #include "placement/rules/rollback.h"
 

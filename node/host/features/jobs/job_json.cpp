@@ -5,9 +5,9 @@
 #include "node/api/job_json.h"
 #include "node/api/limits.h"
 #include "node/api/replicas.h"
-#include "node/host/sys/secret.h"
 #include "node/job/port_range.h"
 #include "node/job/shares.h"
+#include "node/platform/sys/secret.h"
 
 #include <algorithm>
 #include <string_view>

@@ -4,7 +4,7 @@
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
 #include "node/host/core/volume_trash.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "node/job/docker_socket.h"
 #include "node/job/pod.h"
 

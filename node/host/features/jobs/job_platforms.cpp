@@ -3,7 +3,7 @@
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
 #include "node/host/features/jobs/newer_job.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "node/job/pod.h"
 #include "placement/rules/platforms.h"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/core/operation.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <string>

@@ -7,7 +7,7 @@
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/preparation.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "placement/model/level.h"
 #include "placement/rules/released_secret.h"
 

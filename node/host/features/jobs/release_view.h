@@ -3,7 +3,7 @@
 
 #include "node/api/responses/jobs.h"
 #include "node/api/warning.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 namespace shoal::host {
 

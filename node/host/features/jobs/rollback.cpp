@@ -9,7 +9,7 @@
 #include "node/host/features/jobs/preparation.h"
 #include "node/host/features/jobs/release_operation.h"
 #include "node/host/features/jobs/time_zones.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "node/job/pod.h"
 #include "placement/rules/released_secret.h"
 #include "placement/rules/waiting.h"

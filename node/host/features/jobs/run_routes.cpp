@@ -5,7 +5,7 @@
 #include "node/host/features/jobs/operations.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/run_rules.h"
 

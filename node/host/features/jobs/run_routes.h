@@ -3,8 +3,8 @@
 
 #include "node/api/responses/jobs.h"
 #include "node/host/router/call.h"
-#include "node/host/view/cluster_view.h"
 #include "node/job/spec.h"
+#include "node/platform/view/cluster_view.h"
 
 namespace shoal::host {
 

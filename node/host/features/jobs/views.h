@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/api/responses/progress.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <optional>
 #include <string>

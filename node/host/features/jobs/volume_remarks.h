@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/api/warning.h"
-#include "node/host/view/cluster_view.h"
 #include "node/job/spec.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <string>

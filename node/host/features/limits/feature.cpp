@@ -1,7 +1,7 @@
 #include "node/host/features/limits/feature.h"
 
 #include "node/host/core/node_names.h"
-#include "node/host/sys/period.h"
+#include "node/platform/sys/period.h"
 #include "store/capacity.h"
 
 #include <fmt/format.h>

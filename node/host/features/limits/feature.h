@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/router/feature.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <memory>
 #include <vector>

@@ -4,7 +4,7 @@
 #include "node/host/core/call_backs.h"
 #include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
-#include "node/host/identity/token.h"
+#include "node/platform/identity/token.h"
 
 #include <algorithm>
 #include <utility>

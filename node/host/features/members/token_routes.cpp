@@ -8,7 +8,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/platform/sys/lowered_limit.h"
 #include "trust/join_token.h"
 
 #include <algorithm>

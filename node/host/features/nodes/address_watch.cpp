@@ -1,6 +1,6 @@
 #include "node/host/features/nodes/address_watch.h"
 
-#include "node/host/sys/address.h"
+#include "node/platform/sys/address.h"
 
 #include <asio/post.hpp>
 #include <fmt/format.h>

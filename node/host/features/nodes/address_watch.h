@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/host/core/node.h"
-#include "node/host/net/advertise.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/net/advertise.h"
+#include "node/platform/sys/alarm.h"
 
 #include <asio/posix/stream_descriptor.hpp>
 

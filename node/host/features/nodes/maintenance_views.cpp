@@ -4,7 +4,7 @@
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 #include "placement/rules/address_status.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/drain_status.h"

@@ -4,8 +4,8 @@
 #include "node/api/responses/progress.h"
 #include "node/api/warning.h"
 #include "node/host/core/node.h"
-#include "node/host/http/message.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/http/message.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <string>
 #include <vector>

@@ -8,7 +8,7 @@
 #include "node/host/features/jobs/views.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 
 #include <utility>
 

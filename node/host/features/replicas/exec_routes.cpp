@@ -4,8 +4,8 @@
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
-#include "node/host/runtime/exec.h"
 #include "node/job/pod.h"
+#include "node/runtime/exec.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -9,11 +9,11 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/replicas/container_choice.h"
 #include "node/host/features/replicas/merged_logs.h"
-#include "node/host/logs/layout.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/clock.h"
 #include "node/job/spec.h"
+#include "node/platform/sys/clock.h"
+#include "node/runtime/logs/layout.h"
 
 #include <asio/steady_timer.hpp>
 

@@ -7,7 +7,7 @@
 #include "node/host/features/replicas/log_routes.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/secret.h"
+#include "node/platform/sys/secret.h"
 
 #include <asio/steady_timer.hpp>
 

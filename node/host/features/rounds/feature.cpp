@@ -2,8 +2,8 @@
 
 #include "node/base/ascii.h"
 #include "node/host/copies/copies.h"
-#include "node/host/http/upgrade.h"
 #include "node/host/router/answers.h"
+#include "node/platform/http/upgrade.h"
 #include "placement/model/copy_records.h"
 
 #include <array>

@@ -6,9 +6,9 @@
 #include "node/base/ascii.h"
 #include "node/host/core/member.h"
 #include "node/host/core/required_level.h"
-#include "node/host/identity/limited_secret.h"
 #include "node/host/router/field_reader.h"
 #include "node/job/text.h"
+#include "node/platform/identity/limited_secret.h"
 #include "placement/rules/slots.h"
 
 namespace shoal::host {

@@ -3,8 +3,8 @@
 #include "node/base/ascii.h"
 #include "node/host/features/services/registrations.h"
 #include "node/host/router/field_reader.h"
-#include "node/host/runtime/host_name.h"
 #include "node/job/templates.h"
+#include "node/runtime/host_name.h"
 
 #include <set>
 #include <string>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/api/warning.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 namespace shoal::host {
 

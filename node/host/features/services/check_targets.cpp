@@ -2,8 +2,8 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
-#include "node/host/http/text.h"
-#include "node/host/sys/address.h"
+#include "node/platform/http/text.h"
+#include "node/platform/sys/address.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -4,7 +4,7 @@
 #include "node/catalog/registration.h"
 #include "node/host/features/services/own_replicas.h"
 #include "node/host/features/services/probes.h"
-#include "node/host/registry/prober.h"
+#include "node/images/registry/prober.h"
 
 #include <asio/io_context.hpp>
 

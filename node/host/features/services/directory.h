@@ -5,8 +5,8 @@
 #include "node/host/features/services/known_services.h"
 #include "node/host/features/services/reached_projects.h"
 #include "node/host/features/services/registrations.h"
-#include "node/host/http/message.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/http/message.h"
+#include "node/platform/sys/alarm.h"
 
 #include <algorithm>
 #include <cstddef>

@@ -4,7 +4,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/services/canary_names.h"
 #include "node/host/features/services/service_routes.h"
-#include "node/host/sys/lowered_limit.h"
+#include "node/platform/sys/lowered_limit.h"
 
 #include <array>
 

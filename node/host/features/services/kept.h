@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/host/core/node.h"
-#include "node/host/http/connection.h"
+#include "node/platform/http/connection.h"
 
 #include <string>
 

@@ -3,9 +3,9 @@
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
-#include "node/host/http/text.h"
 #include "node/host/router/field_reader.h"
 #include "node/job/plain_name.h"
+#include "node/platform/http/text.h"
 
 #include <algorithm>
 #include <map>

@@ -5,8 +5,8 @@
 #include "node/catalog/revocations.h"
 #include "node/host/features/services/check_targets.h"
 #include "node/host/features/services/known_services.h"
-#include "node/host/sys/lowered_limit.h"
-#include "node/host/sys/secret.h"
+#include "node/platform/sys/lowered_limit.h"
+#include "node/platform/sys/secret.h"
 
 #include <algorithm>
 #include <optional>

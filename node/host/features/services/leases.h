@@ -9,7 +9,7 @@
 #include "node/host/features/services/checker.h"
 #include "node/host/features/services/registrations.h"
 #include "node/host/features/services/takeover_candidates.h"
-#include "node/host/sys/alarm.h"
+#include "node/platform/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,7 +1,7 @@
 // The part of Leases that runs the checks and takes their results.
 #include "node/base/ascii.h"
 #include "node/host/features/services/leases.h"
-#include "node/host/sys/period.h"
+#include "node/platform/sys/period.h"
 
 #include <algorithm>
 #include <map>

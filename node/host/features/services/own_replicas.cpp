@@ -2,9 +2,9 @@
 
 #include "node/base/ascii.h"
 #include "node/host/router/field_reader.h"
-#include "node/host/runtime/host_name.h"
-#include "node/host/runtime/network_news.h"
 #include "node/job/templates.h"
+#include "node/runtime/host_name.h"
+#include "node/runtime/network_news.h"
 
 #include <asio/ip/address_v4.hpp>
 

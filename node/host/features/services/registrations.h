@@ -4,8 +4,8 @@
 
 #include "node/catalog/revocations.h"
 #include "node/host/core/changes.h"
-#include "node/host/sys/disks.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/sys/disks.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 

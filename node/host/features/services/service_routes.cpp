@@ -13,7 +13,7 @@
 #include "node/host/router/as_of.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 
 #include <algorithm>
 #include <chrono>

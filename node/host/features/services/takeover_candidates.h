@@ -3,7 +3,7 @@
 
 #include "node/catalog/revocations.h"
 #include "node/host/core/changes.h"
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <cstdint>
 #include <set>

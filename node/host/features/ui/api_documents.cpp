@@ -3,11 +3,11 @@
 #include "node/base/ascii.h"
 #include "node/host/features/services/check_targets.h"
 #include "node/host/features/services/feature.h"
-#include "node/host/http/client.h"
-#include "node/host/http/socket_pipe.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/job/route_rules.h"
+#include "node/platform/http/client.h"
+#include "node/platform/http/socket_pipe.h"
 
 #include <asio/ip/tcp.hpp>
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/host/features/ui/sessions.h"
-#include "node/host/http/server.h"
 #include "node/host/router/feature.h"
+#include "node/platform/http/server.h"
 
 namespace shoal::host {
 

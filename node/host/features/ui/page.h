@@ -1,7 +1,7 @@
 // Serves the files of the web page, which are part of the program.
 #pragma once
 
-#include "node/host/http/message.h"
+#include "node/platform/http/message.h"
 
 namespace shoal::host::ui {
 

@@ -3,7 +3,7 @@
 #include "node/agent/facts.h"
 #include "node/api/content.h"
 #include "node/host/core/node_names.h"
-#include "node/host/sys/clock.h"
+#include "node/platform/sys/clock.h"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 // The values of `shoal kv`, as the JSON of docs/reference/api.md.
 #pragma once
 
-#include "node/host/view/cluster_view.h"
+#include "node/platform/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
 #include <optional>

@@ -1,7 +1,7 @@
 // What a node that has left still means to those who are there: nothing.
 #include "node/agent/facts.h"
 #include "node/host/core/node_names.h"
-#include "node/host/images/records.h"
+#include "node/images/records.h"
 #include "tests/agent/lone.h"
 #include "tests/store/lone.h"
 

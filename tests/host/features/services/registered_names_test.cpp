@@ -1,6 +1,6 @@
 // The parts of the zone that are computed after each change add up to the zone of all
 // registrations.
-#include "node/host/faces/dns/registered_names.h"
+#include "node/compat/dns/registered_names.h"
 
 #include "node/host/features/services/known_services.h"
 #include "node/host/features/services/registrations.h"
