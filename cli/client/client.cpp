@@ -3,6 +3,7 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
 #include "node/api/access_token.h"
+#include "node/api/endpoints/status.h"
 #include "node/api/released_texts.h"
 
 #include <fmt/format.h>
@@ -43,8 +44,8 @@ struct Refusals {
 std::optional<Silence> pin_mismatch(const Client::Settings& settings, const HttpResponse& status) {
     constexpr auto kKind = Silence::Kind::NotConnected;
     const auto body = parse_json(status.body).value_or(Json{});
-    if (const auto& error = member(body, "error"); error.is_object()) {
-        return Silence{kKind, text_at(error, "message"), text_at(error, "hint")};
+    if (const auto error = api::read_response<api::ErrorResponse>(body).error) {
+        return Silence{kKind, error->message, error->hint};
     }
     if (status.status != 200 || !body.is_object()) {
         return Silence{
@@ -52,7 +53,7 @@ std::optional<Silence> pin_mismatch(const Client::Settings& settings, const Http
             fmt::format("it answered with status {}, but not as a shoal agent", status.status),
             {}};
     }
-    const auto cluster = text_at(body, "cluster");
+    const auto cluster = api::read_response<api::Status>(body).cluster;
     if (cluster == settings.cluster) return std::nullopt;
     return Silence{kKind,
                    fmt::format("it is in {}, but context '{}' is for cluster {}",
@@ -91,7 +92,8 @@ tl::expected<HttpResponse, Client::Rejection> Client::exchange(std::size_t index
                                                                const HttpRequest& request) {
     auto& connection = connections_[index];
     if (!is_verified_[index]) {
-        auto status = connection.exchange({.target = "/v1/status", .timeout = request.timeout});
+        auto status =
+            connection.exchange({.target = api::kShowStatus.path, .timeout = request.timeout});
         if (!status) {
             status.error().kind = Silence::Kind::NotConnected;  // The request itself was not sent.
             return tl::unexpected{Rejection{status.error(), false}};
@@ -161,24 +163,20 @@ Outcome<Answer> Client::understand(const Request& request, const HttpResponse& r
     if (response.status >= 200 && response.status < 300 && body) {
         return Answer{response.status, std::move(*body)};
     }
-    const Json error = body ? member(*body, "error") : Json{};
-    if (!error.is_object()) {
+    const auto error = api::read_response<api::ErrorResponse>(body.value_or(Json{})).error;
+    if (!error) {
         return failed({Exit::Failed, request.wanted,
                        fmt::format("{} answered with status {}, but not with a shoal API response",
                                    to_string(connections_[first_].address()), response.status),
                        "check that SHOAL_ADDR points to a shoal agent"});
     }
-    return failed(failure_of(request.wanted, error));
+    return failed(failure_of(request.wanted, *error));
 }
 
-Failure failure_of(const std::string& wanted, const Json& error) {
-    const auto code = text_at(error, "code");
-    const auto message = text_at(error, "message");
-    Cause cause = parse_cause(text_at(error, "cause"));
-    if (cause == Cause::Unknown && !error.contains("field")) {
-        cause = api::released_error_cause(message);
-    }
-    return {exit_of(code), wanted, message, text_at(error, "hint"), cause, code};
+Failure failure_of(const std::string& wanted, const api::ErrorDetails& error) {
+    Cause cause = parse_cause(error.cause);
+    if (cause == Cause::Unknown && !error.field) cause = api::released_error_cause(error.message);
+    return {exit_of(error.code), wanted, error.message, error.hint, cause, error.code};
 }
 
 }  // namespace shoal::cli

@@ -6,8 +6,7 @@
 #pragma once
 
 #include "cli/client/connection.h"
-#include "cli/text/failure.h"
-#include "cli/text/json.h"
+#include "cli/client/request.h"
 
 #include <chrono>
 #include <functional>
@@ -17,23 +16,6 @@
 #include <vector>
 
 namespace shoal::cli {
-
-struct Request {
-    std::string wanted{};  // what the person wanted, for a failure: "list the jobs"
-    std::string method = "GET";
-    std::string path{};  // escaped
-    std::vector<std::pair<std::string, std::string>> query{};
-    std::optional<Json> body{};
-    std::optional<std::string> bytes{};                  // instead of a body in JSON
-    bool repeatable = false;                             // GETs are anyway
-    std::optional<std::chrono::milliseconds> timeout{};  // instead of the client's
-    std::string upgrade{};                               // the protocol, for open_exec_line()
-};
-
-struct Answer {
-    long status = 0;
-    Json body{};
-};
 
 class Client {
 public:
@@ -61,6 +43,17 @@ public:
     // The same, asked of another node.
     Outcome<Answer> call_at(const std::string& node, const Request& request);
 
+    template <class Endpoint>
+    auto call(const Endpoint& endpoint, CallArguments<Endpoint> arguments) {
+        return response_of(endpoint, call(request_for(endpoint, std::move(arguments))));
+    }
+
+    template <class Endpoint>
+    auto call_at(const std::string& node, const Endpoint& endpoint,
+                 CallArguments<Endpoint> arguments) {
+        return response_of(endpoint, call_at(node, request_for(endpoint, std::move(arguments))));
+    }
+
     [[nodiscard]] const Settings& settings() const { return settings_; }
 
     // The settings without the addresses that are not known to be in the pinned cluster, for
@@ -84,6 +77,6 @@ private:
 };
 
 // Converts the member "error" of a response.
-[[nodiscard]] Failure failure_of(const std::string& wanted, const Json& error);
+[[nodiscard]] Failure failure_of(const std::string& wanted, const api::ErrorDetails& error);
 
 }  // namespace shoal::cli

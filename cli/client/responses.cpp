@@ -1,37 +1,34 @@
 #include "cli/client/responses.h"
 
-#include "cli/text/text.h"
-
 namespace shoal::cli {
 
 Outcome<Job> fetch_job(Client& client, const std::string& name, const std::string& wanted) {
-    return received<Job>(client.call({.wanted = wanted, .path = "/v1/jobs/" + url_escaped(name)}));
+    return client.call(api::kShowJob, {wanted, name});
 }
 
 Outcome<std::vector<JobLine>> fetch_jobs(Client& client, const std::string& wanted) {
-    return received_list<JobLine>(client.call({.wanted = wanted, .path = "/v1/jobs"}));
+    return client.call(api::kListJobs, {wanted});
 }
 
 Outcome<std::vector<Replica>> fetch_slots(Client& client, const std::string& wanted) {
-    return received_list<Replica>(client.call({.wanted = wanted, .path = "/v1/slots"}));
+    return received_list<Replica>(client.call(request_for(api::kListSlots, {wanted})));
 }
 
 Outcome<std::vector<ClusterNode>> fetch_nodes(Client& client, const std::string& wanted) {
-    return received_list<ClusterNode>(client.call({.wanted = wanted, .path = "/v1/nodes"}));
+    return client.call(api::kListNodes, {wanted});
 }
 
 Outcome<std::vector<Volume>> fetch_volumes(Client& client, const std::string& wanted) {
-    return received_list<Volume>(client.call({.wanted = wanted, .path = "/v1/volumes"}));
+    return client.call(api::kListVolumes, {wanted});
 }
 
 Outcome<Received<api::NodeDetails>> fetch_node(Client& client, const std::string& name,
                                                const std::string& wanted) {
-    return received<Received<api::NodeDetails>>(
-        client.call({.wanted = wanted, .path = "/v1/nodes/" + url_escaped(name)}));
+    return client.call(api::kShowNode, {wanted, name});
 }
 
 Outcome<Status> fetch_status(Client& client, const std::string& wanted) {
-    return received<Status>(client.call({.wanted = wanted, .path = "/v1/status"}));
+    return client.call(api::kShowStatus, {wanted});
 }
 
 }  // namespace shoal::cli

@@ -1,22 +1,15 @@
-// Responses as the structs of node/api/responses, and the requests for the common ones.
+// Responses as the structs of node/api/endpoints, and the requests for the common ones.
 #pragma once
 
 #include "cli/client/client.h"
-#include "node/api/responses/progress.h"
-#include "node/api/responses/volumes.h"
+#include "node/api/endpoints/jobs.h"
+#include "node/api/endpoints/nodes.h"
+#include "node/api/endpoints/replicas.h"
+#include "node/api/endpoints/status.h"
+#include "node/api/endpoints/volumes.h"
+#include "node/api/progress.h"
 
 namespace shoal::cli {
-
-// A response together with the JSON that it was read from. `-o json` prints that JSON, so it also
-// shows the fields of a newer agent. A change of one does not change the other.
-template <class T>
-struct Received : T {
-    Received() = default;
-
-    explicit Received(Json sent) : T(api::read_response<T>(sent)), json(std::move(sent)) {}
-
-    Json json{};  // null if nothing was received
-};
 
 using Job = Received<api::JobDetails>;
 using JobLine = Received<api::JobLine>;
@@ -26,42 +19,6 @@ using Status = Received<api::Status>;
 using Drain = Received<api::Drain>;
 using Volume = Received<api::Volume>;
 using api::or_empty;
-
-template <class T>
-[[nodiscard]] std::vector<T> read_list(Json list) {
-    std::vector<T> out;
-    for (auto& item : list) {
-        if (item.is_object()) out.emplace_back(std::move(item));
-    }
-    return out;
-}
-
-template <class T>
-[[nodiscard]] Outcome<T> received(Outcome<Answer> answer) {
-    if (!answer) return failed(answer.error());
-    return T(std::move(answer->body));
-}
-
-template <class T>
-[[nodiscard]] Outcome<std::vector<T>> received_list(Outcome<Answer> answer) {
-    if (!answer) return failed(answer.error());
-    return read_list<T>(std::move(answer->body));
-}
-
-// One field of each item, as in `column(nodes, &api::Node::name)`.
-template <class Field, class Owner>
-[[nodiscard]] std::vector<Field> column(const auto& items, Field Owner::*field) {
-    std::vector<Field> out;
-    for (const auto& item : items) {
-        out.push_back(item.*field);
-    }
-    return out;
-}
-
-template <class T>
-[[nodiscard]] Json json_of(const std::vector<T>& items) {
-    return column(items, &T::json);
-}
 
 // The value of a key, or an empty one.
 template <class T>

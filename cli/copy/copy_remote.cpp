@@ -130,10 +130,11 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
         return failed(std::move(failure));
     };
     const HeldSignals signals;
-    Json body{{"command", command}, {"environment", Json::array({"LC_ALL=C"})}};
-    if (!container.empty()) body["container"] = container;
-    if (!user.empty()) body["user"] = user;
-    if (in >= 0) body["input"] = true;
+    api::ExecCommand body{.command = command,
+                          .container = container,
+                          .user = user,
+                          .environment = {"LC_ALL=C"},
+                          .input = in >= 0};
     const auto line = call_in(context, replica, wanted, std::move(body));
     if (!line) return about_files(line.error());
     const ScratchFile errors;

@@ -16,7 +16,8 @@ namespace {
 Outcome<Exit> run_backup_init(Context& context, const BackupArguments& arguments) {
     auto target = read_backup_target(context, arguments);
     if (!target) return failed(target.error());
-    BackupTask task{"init", "set up the backup target", "saved", "the backup target is ready\n"};
+    BackupTask task{backup_request<api::kInitBackups>, "set up the backup target", "saved",
+                    "the backup target is ready\n"};
     if (arguments.replace) {
         task.summary += "earlier backups are not copied to a new target; run 'shoal backup now'\n";
     }
@@ -26,10 +27,10 @@ Outcome<Exit> run_backup_init(Context& context, const BackupArguments& arguments
                            "pass the password that you have stored; a new target accepts any"});
         }
         task.password = context.world.draw_id();
-        (*target)["password"] = task.password;
+        target->password = task.password;
     }
     return run_backup_task(context, task, arguments,
-                           {{"target", *target}, {"replace", arguments.replace}});
+                           {.target = *target, .replace = arguments.replace});
 }
 
 // Explains a failure for the name of a job or a project. It is tried as a volume first, because a
@@ -120,18 +121,19 @@ void add_backup_commands(Program& program) {
     add_credential_options(init, *arguments);
     init.add_flag("--replace", arguments->replace, "replace the present target or its credentials");
 
-    auto now = program.command(group, "now", "make a backup and wait for it",
-                               running({"now", "complete the backup", "saved"}));
+    auto now = program.command(
+        group, "now", "make a backup and wait for it",
+        running({backup_request<api::kStartBackup>, "complete the backup", "saved"}));
     auto list = program.command(group, "ls", "list the backups in the target",
-                                running({"list", "list the backups"}));
+                                running({backup_request<api::kListBackups>, "list the backups"}));
     const char* volume_help = "NAME or NAME.INDEX (default: all)";
     now.add_option("VOLUME", arguments->volume, volume_help);
     const auto volume = list.add_option("VOLUME", arguments->volume, volume_help);
     list.add_flag("--state", arguments->state, "list the backups of jobs, values and secrets")
         .not_with(volume);
-    auto test =
-        program.command(group, "try", "restore a backup into a temporary directory, and verify it",
-                        running({"try", "verify the backup", "verified"}));
+    auto test = program.command(
+        group, "try", "restore a backup into a temporary directory, and verify it",
+        running({backup_request<api::kTryBackup>, "verify the backup", "verified"}));
     test.add_option("VOLUME", arguments->volume, "NAME or NAME.INDEX").required();
     add_backup_choice(test, *arguments, "verify");
 

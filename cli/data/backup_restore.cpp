@@ -26,15 +26,15 @@ bool has_target_flags(const BackupArguments& arguments) {
 
 // Some of what a running cluster lacks was deleted on purpose.
 Outcome<void> confirm_cluster_restore(Context& context, const BackupTask& task,
-                                      const BackupArguments& arguments, Json body) {
-    body["dry_run"] = true;
+                                      const BackupArguments& arguments, api::BackupRequest body) {
+    body.dry_run = true;
     const auto started = start_backup_task(context, task, arguments, std::move(body));
     if (!started) return failed(started.error());
     const auto planned = await_backup_task(context, task.wanted, *started);
     if (!planned) return failed(planned.error());
-    auto names = texts_at(*planned, "restored");
-    for (const auto& volume : texts_of(items_at(*planned, "backups"), "volume")) {
-        names.push_back("volume " + volume);
+    auto names = planned->restored;
+    for (const auto& backup : planned->backups) {
+        names.push_back("volume " + backup.volume);
     }
     if (names.empty()) return {};
     return confirm(context, task.wanted, printable("this brings back " + join(names, ", ")));
@@ -42,13 +42,13 @@ Outcome<void> confirm_cluster_restore(Context& context, const BackupTask& task,
 
 BackupTask cluster_restore_task(const BackupArguments& arguments) {
     if (arguments.all && has_target_flags(arguments)) {
-        return {.action = "restore-all",
+        return {.request = backup_request<api::kRestoreCluster>,
                 .wanted = "restore the whole cluster",
                 .verb = "restored",
                 .summary = "the restore has finished; shoal ls shows which jobs are running\n",
                 .if_nothing = "nothing was restored\n"};
     }
-    return {.action = "restore-all",
+    return {.request = backup_request<api::kRestoreCluster>,
             .wanted = "restore from the backup",
             .verb = "restored",
             .if_nothing = "nothing was restored\n"};
@@ -60,10 +60,10 @@ Outcome<Exit> run_cluster_restore(Context& context, BackupArguments arguments) {
     const auto at = backup_moment(context, arguments.at);
     if (!at) return failed(at.error());
     arguments.at = *at;
-    Json body{{"allow_empty", arguments.allow_empty},
-              {"jobs", arguments.jobs},
-              {"values", arguments.values},
-              {"secrets", arguments.secrets}};
+    api::BackupRequest body{.jobs = arguments.jobs,
+                            .values = arguments.values,
+                            .secrets = arguments.secrets,
+                            .allow_empty = arguments.allow_empty};
     if (has_target_flags(arguments) || (arguments.all && at->empty() && arguments.id.empty())) {
         if (arguments.target.empty() || arguments.password_file.empty()) {
             return failed(
@@ -76,7 +76,7 @@ Outcome<Exit> run_cluster_restore(Context& context, BackupArguments arguments) {
         }
         const auto target = read_backup_target(context, arguments);
         if (!target) return failed(target.error());
-        body["target"] = *target;
+        body.target = *target;
     } else if (arguments.all && !context.flags.yes) {
         const auto agreed = confirm_cluster_restore(context, task, arguments, body);
         if (!agreed) return failed(agreed.error());
@@ -115,15 +115,14 @@ Outcome<void> await_restored(Context& context, const std::vector<Volume>& before
 }
 
 std::string restore_consequence(const Context& context, const std::vector<Volume>& volumes,
-                                const Json& backups) {
-    const auto names = texts_of(backups, "volume");
-    const auto time = text_at(backups.front(), "time");
+                                const BackupSnapshots& backups) {
+    const auto names = column(backups, &api::BackupSnapshot::volume);
+    const auto& time = backups.front().time;
     auto out = fmt::format(
         "the replicas restart with backup {} of {}, from {} ({} old), and their present data is "
         "kept "
         "as a copy",
-        text_at(backups.front(), "id"), join(names, ", "), time,
-        age_of(time, context.world.wall()));
+        backups.front().id, join(names, ", "), time, age_of(time, context.world.wall()));
     for (const auto& volume : volumes) {
         if (std::ranges::count(names, volume.name) == 0) continue;
         if (!volume.path.empty()) {
@@ -142,25 +141,26 @@ std::string restore_consequence(const Context& context, const std::vector<Volume
 Outcome<std::string> confirm_restore(Context& context, const BackupTask& task,
                                      const BackupArguments& arguments,
                                      const std::vector<Volume>& volumes) {
-    const auto started = start_backup_task(
-        context, task, arguments, {{"here", !context.flags.node.empty()}, {"dry_run", true}});
+    const auto started = start_backup_task(context, task, arguments,
+                                           {.here = !context.flags.node.empty(), .dry_run = true});
     if (!started) return failed(started.error());
     const auto planned = await_backup_task(context, task.wanted, *started);
     if (!planned) return failed(planned.error());
-    const Json& backups = items_at(*planned, "backups");
+    const BackupSnapshots& backups = planned->backups;
     if (backups.empty()) return failed({Exit::Failed, task.wanted, "it has no backup", {}});
     print_backup_notes(context, *planned);
     const auto agreed =
         confirm(context, task.wanted, restore_consequence(context, volumes, backups));
     if (!agreed) return failed(agreed.error());
-    return text_at(backups.front(), "id");
+    return backups.front().id;
 }
 
 }  // namespace
 
 Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
     if (arguments.all || has_selection(arguments)) return run_cluster_restore(context, arguments);
-    BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
+    BackupTask task{backup_request<api::kRestoreBackup>,
+                    "restore volume '" + arguments.volume + "'", "restored"};
     if (arguments.volume.empty() || has_target_flags(arguments) || arguments.allow_empty) {
         return failed({Exit::Usage, "restore a backup",
                        "expected VOLUME or --all; --from, its credentials and --allow-empty do not "
@@ -180,7 +180,7 @@ Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
             return await_restored(context, *before, restored);
         };
     }
-    return run_backup_task(context, task, arguments, {{"here", !context.flags.node.empty()}});
+    return run_backup_task(context, task, arguments, {.here = !context.flags.node.empty()});
 }
 
 }  // namespace shoal::cli

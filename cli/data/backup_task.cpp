@@ -21,8 +21,8 @@ Failure unfinished_backup_task(const std::string& wanted, bool is_late) {
             "it has not finished yet, and continues on the node", "shoal volume ls"};
 }
 
-Json parse_backup_environment(const std::string& text) {
-    Json out = Json::object();
+std::map<std::string, std::string> parse_backup_environment(const std::string& text) {
+    std::map<std::string, std::string> out;
     for (const auto raw : split(text, '\n')) {
         auto line = trimmed(std::string{raw});
         if (line.empty() || line.starts_with('#')) continue;
@@ -41,44 +41,45 @@ std::string backup_age(const Context& context, const std::string& time) {
                                                                      : age_of(time, now);
 }
 
-View saved_states_view(const Context& context, const Json& states) {
+View saved_states_view(const Context& context, const BackupReport& result) {
     Table table{{"ID", "TIME", "AGE", "JOBS"}};
-    for (const auto& state : states) {
-        const auto time = text_at(state, "time");
-        table.row({{text_at(state, "id")},
-                   {time},
-                   {backup_age(context, time)},
-                   {std::to_string(count_at(state, "jobs"))}});
+    for (const auto& state : result.states) {
+        const auto& time = state.time;
+        table.row({{state.id}, {time}, {backup_age(context, time)}, {std::to_string(state.jobs)}});
     }
-    return {states, texts_of(states, "id"), context.printed(table), {}};
+    return {items_at(result.json, "states"),
+            column(result.states, &api::BackupState::id),
+            context.printed(table),
+            {}};
 }
 
-std::string backup_text(const Context& context, const BackupTask& task, const Json& backups) {
+std::string backup_text(const Context& context, const BackupTask& task,
+                        const BackupSnapshots& backups) {
     Table table{{"VOLUME", "ID", "TIME", "AGE", "VOLUME SINCE"}};
     std::string lines;
     for (const auto& backup : backups) {
-        const auto time = text_at(backup, "time");
-        table.row({{text_at(backup, "volume")},
-                   {text_at(backup, "id")},
-                   {time},
-                   {backup_age(context, time)},
-                   {text_at(backup, "since")}});
-        lines += printable(fmt::format("{} {}: backup {} of {}", task.verb,
-                                       text_at(backup, "volume"), text_at(backup, "id"), time));
+        const auto& time = backup.time;
+        table.row(
+            {{backup.volume}, {backup.id}, {time}, {backup_age(context, time)}, {backup.since}});
+        lines += printable(
+            fmt::format("{} {}: backup {} of {}", task.verb, backup.volume, backup.id, time));
         lines += '\n';
     }
     return task.verb.empty() ? context.printed(table) : lines;
 }
 
-View backup_view(const Context& context, const BackupTask& task, const Json& result) {
-    const Json& backups = items_at(result, "backups");
+View backup_view(const Context& context, const BackupTask& task, const BackupReport& result) {
+    const BackupSnapshots& backups = result.backups;
     auto text = backup_text(context, task, backups);
-    for (const auto& name : texts_at(result, "restored")) {
+    for (const auto& name : result.restored) {
         text += printable("restored " + name) + '\n';
     }
-    if (items_at(result, "problems").empty())
+    if (result.problems.empty())
         text += text.empty() ? task.if_nothing + task.summary : task.summary;
-    return {task.verb.empty() ? backups : result, texts_of(backups, "id"), text, {}};
+    return {task.verb.empty() ? items_at(result.json, "backups") : result.json,
+            column(backups, &api::BackupSnapshot::id),
+            text,
+            {}};
 }
 
 }  // namespace
@@ -95,35 +96,36 @@ Outcome<std::string> backup_moment(const Context& context, const std::string& at
                        *ms % 1000);
 }
 
-Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments) {
-    Json out = {{"url", arguments.target}};
-    for (const auto& [field, file] : {std::pair{"password", arguments.password_file},
-                                      {"environment", arguments.env_file},
-                                      {"ssh_key", arguments.ssh_key},
-                                      {"known_hosts", arguments.known_hosts}}) {
+Outcome<api::BackupTarget> read_backup_target(Context& context, const BackupArguments& arguments) {
+    api::BackupTarget out{.url = arguments.target};
+    std::string environment;
+    for (const auto& [field, file] : {std::pair{&out.password, arguments.password_file},
+                                      {&environment, arguments.env_file},
+                                      {&out.ssh_key, arguments.ssh_key},
+                                      {&out.known_hosts, arguments.known_hosts}}) {
         if (file.empty()) continue;
         const auto text = file == "-" ? read_all(context.world.in) : read_file(file);
         if (!text) return failed({Exit::Usage, "read " + file, text.error().detail, {}});
-        out[field] = trimmed(*text);
+        *field = trimmed(*text);
     }
-    out["environment"] = parse_backup_environment(text_at(out, "environment"));
+    out.environment = parse_backup_environment(environment);
     return out;
 }
 
-Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id,
-                                const std::function<void(const Json&)>& progress) {
+Outcome<BackupReport> await_backup_task(
+    Context& context, const std::string& wanted, const std::string& id,
+    const std::function<void(const BackupSnapshots&)>& progress) {
     const auto began = context.world.now();
     context.world.heed_interrupt();
     for (;;) {
-        const auto state =
-            context.client.call({.wanted = wanted, .path = "/v1/backup/tasks/" + url_escaped(id)});
+        const auto state = context.client.call(api::kShowBackupTask, {wanted, id});
         if (!state) return failed(state.error());
         auto& limit = context.flags.timeout;
-        if (state->body.contains("result")) {
+        if (state->result) {
             if (limit) *limit -= context.world.now() - began;
-            return member(state->body, "result");
+            return BackupReport(member(state->json, "result"));
         }
-        if (progress) progress(items_at(state->body, "saved"));
+        if (progress) progress(state->saved);
         const bool is_late = limit && context.world.now() - began >= *limit;
         if (is_late || !context.world.pause(std::chrono::milliseconds{200})) {
             return failed(unfinished_backup_task(wanted, is_late));
@@ -132,32 +134,28 @@ Outcome<Json> await_backup_task(Context& context, const std::string& wanted, con
 }
 
 Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
-                                       const BackupArguments& arguments, Json body) {
+                                       const BackupArguments& arguments, api::BackupRequest body) {
     const auto at = backup_moment(context, arguments.at);
     if (!at) return failed(at.error());
-    if (arguments.state) body["state"] = true;
-    for (const auto& [field, value] : {std::pair{"volume", arguments.volume},
-                                       {"id", arguments.id},
-                                       {"at", *at},
-                                       {"as", arguments.as},
-                                       {"cluster", arguments.cluster}}) {
-        if (!value.empty()) body[field] = value;
-    }
-    Request request{.wanted = task.wanted, .method = "POST", .path = "/v1/backup/" + task.action};
-    request.body.emplace(std::move(body));
-    const auto started = context.client.call(request);
+    body.volume = arguments.volume;
+    body.id = arguments.id;
+    body.at = *at;
+    body.as = arguments.as;
+    body.cluster = arguments.cluster;
+    body.state = arguments.state;
+    const auto started = context.client.call(task.request(task.wanted, body));
     if (!started) return failed(naming_older_agent(started.error()));
-    return text_at(started->body, "id");
+    return api::read_response<api::Identifier>(started->body).id;
 }
 
-void print_backup_notes(Context& context, const Json& result) {
-    for (const auto& note : texts_at(result, "notes")) {
+void print_backup_notes(Context& context, const BackupReport& result) {
+    for (const auto& note : result.notes) {
         context.world.err << "note: " << printable(note) << '\n';
     }
 }
 
 Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
-                              const BackupArguments& arguments, Json body) {
+                              const BackupArguments& arguments, api::BackupRequest body) {
     const auto started = start_backup_task(context, task, arguments, std::move(body));
     if (!started) return failed(started.error());
     // The target may get this password even if the command is interrupted.
@@ -169,7 +167,7 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
             << std::flush;
     }
     std::size_t printed = 0;  // The text of the result begins with that of the progress.
-    auto result = await_backup_task(context, task.wanted, *started, [&](const Json& saved) {
+    auto result = await_backup_task(context, task.wanted, *started, [&](const auto& saved) {
         if (saved.empty() || !context.talkative()) return;
         auto text = backup_text(context, task, saved);
         const auto known = std::exchange(printed, text.size());
@@ -180,17 +178,18 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
                              "pass its own with --password-file\n";
     }
     if (!result) return failed(result.error());
-    if (!task.password.empty()) (*result)["password"] = task.password;
-    const auto problems = texts_at(*result, "problems");
-    const Json& backups = items_at(*result, "backups");
-    auto view = arguments.state ? saved_states_view(context, items_at(*result, "states"))
-                                : backup_view(context, task, *result);
+    if (!task.password.empty()) result->json["password"] = task.password;
+    const auto& problems = result->problems;
+    auto view =
+        arguments.state ? saved_states_view(context, *result) : backup_view(context, task, *result);
     view.text.erase(0, printed);
     print(view, context.flags.shape, context.world.out);
     print_backup_notes(context, *result);
     if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
     if (!task.await) return Exit::Ok;
-    return task.await(texts_of(backups, "volume")).map([] { return Exit::Ok; });
+    return task.await(column(result->backups, &api::BackupSnapshot::volume)).map([] {
+        return Exit::Ok;
+    });
 }
 
 }  // namespace shoal::cli

@@ -2,12 +2,16 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/api/endpoints/backups.h"
 
 #include <functional>
 #include <string>
 #include <vector>
 
 namespace shoal::cli {
+
+using BackupReport = Received<api::BackupReport>;
+using BackupSnapshots = std::vector<api::BackupSnapshot>;
 
 struct BackupArguments {
     std::string volume{};
@@ -29,8 +33,13 @@ struct BackupArguments {
     bool allow_empty = false;
 };
 
+template <const auto& kEndpoint>
+[[nodiscard]] Request backup_request(const std::string& wanted, const api::BackupRequest& body) {
+    return request_for(kEndpoint, {.wanted = wanted, .body = {body}});
+}
+
 struct BackupTask {
-    std::string action{};
+    Request (*request)(const std::string& wanted, const api::BackupRequest& body) = nullptr;
     std::string wanted{};
     std::string verb{};        // what has happened to each backup of the result; empty: list them
     std::string summary{};     // printed after a success
@@ -40,21 +49,22 @@ struct BackupTask {
 };
 
 // Reads the files that the arguments name.
-Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments);
+Outcome<api::BackupTarget> read_backup_target(Context& context, const BackupArguments& arguments);
 
 // Turns the value of --at into a time of the API. An empty one stays empty.
 Outcome<std::string> backup_moment(const Context& context, const std::string& at);
 
 // Returns the ID of the task.
 Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
-                                       const BackupArguments& arguments, Json body);
+                                       const BackupArguments& arguments, api::BackupRequest body);
 // While the task runs, `progress` gets all backups that it has made so far.
-Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id,
-                                const std::function<void(const Json&)>& progress = {});
-void print_backup_notes(Context& context, const Json& result);
+Outcome<BackupReport> await_backup_task(
+    Context& context, const std::string& wanted, const std::string& id,
+    const std::function<void(const BackupSnapshots&)>& progress = {});
+void print_backup_notes(Context& context, const BackupReport& result);
 
 // Starts the task, waits for it and prints its result.
 Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
-                              const BackupArguments& arguments, Json body = Json::object());
+                              const BackupArguments& arguments, api::BackupRequest body = {});
 
 }  // namespace shoal::cli

@@ -4,6 +4,7 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/originals.h"
 
 #include <fmt/format.h>
 
@@ -18,12 +19,9 @@ constexpr std::size_t kEditsInFailure = 5;
 constexpr std::chrono::milliseconds kOriginalPatience{30'000};
 constexpr std::chrono::milliseconds kOriginalPollEvery{100};
 
-struct Original {
+struct Original : Received<api::OriginalEdits> {
     std::string node{};
     std::string node_id{};
-    std::string path{};
-    std::uint64_t count = 0;  // of all edits, of which the answer lists only the first ones
-    Json answer{};
 };
 
 struct Originals {
@@ -35,19 +33,16 @@ struct Originals {
 Originals find_originals(Context& context, const std::string& wanted, const std::string& name) {
     const auto nodes = fetch_nodes(context.client, wanted);
     if (!nodes) return {.failure = nodes.error()};
-    const Request request{.wanted = wanted, .path = "/v1/originals/" + url_escaped(name)};
     Originals out;
     for (const auto& node : *nodes) {
         if (!api::is_present(node.standing)) continue;
-        auto answer = context.client.call_at(node.id, request);
+        auto answer = context.client.call_at(node.id, api::kListOriginalEdits, {wanted, name});
         if (!answer && naming_older_agent(answer.error()) == answer.error())
             out.failure = answer.error();
-        const auto path = answer ? text_at(answer->body, "path") : std::string{};
-        if (path.empty()) continue;
-        answer->body["node"] = node.name;
-        answer->body["node_id"] = node.id;
-        out.found.push_back(
-            {node.name, node.id, path, count_at(answer->body, "count"), answer->body});
+        if (!answer || answer->path.empty()) continue;
+        answer->json["node"] = node.name;
+        answer->json["node_id"] = node.id;
+        out.found.push_back({std::move(*answer), node.name, node.id});
     }
     return out;
 }
@@ -58,12 +53,11 @@ std::string original_label(const Original& original) {
 
 // Each line begins with a line break.
 std::string edit_lines(const Original& original, std::size_t limit) {
-    const auto& edits = items_at(original.answer, "edits");
+    const auto& edits = original.edits;
     const auto shown = std::min(limit, edits.size());
     std::string out;
     for (std::size_t i = 0; i < shown; ++i) {
-        out += fmt::format("\n  {} {}", text_at(edits[i], "change"),
-                           printable(text_at(edits[i], "path")));
+        out += fmt::format("\n  {} {}", edits[i].change, printable(edits[i].path));
     }
     const auto count = original.count;
     return count > shown ? fmt::format("{}\n  and {} more", out, count - shown) : out;
@@ -77,29 +71,19 @@ struct VolumeEditsArguments {
     bool forget = false;
 };
 
-Request original_request(const std::string& wanted, const Volume& volume, const char* verb,
-                         Json body) {
-    Request out{.wanted = wanted,
-                .method = "POST",
-                .path = "/v1/originals/" + url_escaped(volume.name) + verb};
-    out.body.emplace(std::move(body));
-    return out;
-}
-
 // Finds a conflict before the first patch changes the volume. Any other failure is left to the
 // transfer, because nodes of 0.4.0 refuse these requests.
 Outcome<void> refuse_conflicting_edits(Context& context, const std::string& wanted,
                                        const Volume& volume, const std::string& source) {
     for (std::uint64_t piece = 0;;) {
         const auto outline = context.client.call_at(
-            source,
-            original_request(wanted, volume, "/export", {{"piece", piece}, {"check", true}}));
+            source, api::kExportOriginalEdits,
+            {.wanted = wanted, .name = volume.name, .body = {.piece = piece, .check = true}});
         if (!outline) return {};
-        const auto checked =
-            ask_volume_holder(context, wanted, volume, "patch",
-                              {{"patch", text_at(outline->body, "patch")}, {"check", true}});
+        const auto checked = ask_volume_holder(context, wanted, volume, api::kPatchVolume,
+                                               {.patch = outline->patch, .check = true});
         if (!checked && checked.error().exit == Exit::Conflict) return failed(checked.error());
-        piece = count_at(outline->body, "next_piece");
+        piece = outline->next_piece;
         if (!checked || piece == 0) return {};
     }
 }
@@ -110,18 +94,20 @@ Outcome<void> transfer_edits(Context& context, const std::string& wanted, const 
                              const std::string& source, bool force) {
     for (std::uint64_t piece = 0;;) {
         const auto exported = context.client.call_at(
-            source, original_request(wanted, volume, "/export", {{"piece", piece}}));
+            source, api::kExportOriginalEdits,
+            {.wanted = wanted, .name = volume.name, .body = {.piece = piece}});
         if (!exported) return failed(exported.error());
-        const auto patch = text_at(exported->body, "patch");
-        const auto applied = ask_volume_holder(context, wanted, volume, "patch",
-                                               {{"patch", patch}, {"force", force}});
+        const auto& patch = exported->patch;
+        const auto applied = ask_volume_holder(context, wanted, volume, api::kPatchVolume,
+                                               {.patch = patch, .force = force});
         if (!applied) return failed(applied.error());
-        piece = count_at(exported->body, "next_piece");
+        piece = exported->next_piece;
         if (piece != 0) continue;
         const auto dismissed = context.client.call_at(
-            source, original_request(wanted, volume, "/dismiss", {{"patch", patch}}));
+            source, api::kDismissOriginalEdits,
+            {.wanted = wanted, .name = volume.name, .body = {.patch = patch}});
         if (!dismissed) return failed(dismissed.error());
-        if (!is_set(exported->body, "more")) return {};
+        if (!exported->more) return {};
     }
 }
 
@@ -129,17 +115,16 @@ Outcome<void> transfer_edits(Context& context, const std::string& wanted, const 
 Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
                                    const VolumeEditsArguments& arguments, const Volume& volume,
                                    const Original& original) {
-    const auto dismiss = [&](Json body, const std::string& text) {
+    const auto dismiss = [&](const api::EditDismissal& body, const std::string& text) {
         return context.client
-            .call_at(original.node_id,
-                     original_request(wanted, volume, "/dismiss", std::move(body)))
-            .map([&](const Answer&) { return text; });
+            .call_at(original.node_id, api::kDismissOriginalEdits,
+                     {.wanted = wanted, .name = volume.name, .body = body})
+            .map([&](const auto&) { return text; });
     };
-    if (arguments.forget) return dismiss({{"forget", true}}, "is no longer checked for edits");
+    if (arguments.forget) return dismiss({.forget = true}, "is no longer checked for edits");
     if (original.count == 0) return "has no edits, or no longer exists";
-    const auto lines = edit_lines(original, items_at(original.answer, "edits").size());
-    if (arguments.dismiss)
-        return dismiss(Json::object(), "has edits that are now dismissed:" + lines);
+    const auto lines = edit_lines(original, original.edits.size());
+    if (arguments.dismiss) return dismiss({}, "has edits that are now dismissed:" + lines);
     if (!arguments.apply)
         return fmt::format("has edits that volume {} lacks:{}", volume.name, lines);
     Outcome<void> applied;
@@ -175,9 +160,9 @@ Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arg
         const auto done = resolve_edits(context, wanted, arguments, *volume, original);
         if (!done) return failed(done.error());
         text += fmt::format("{} {}\n", original_label(original), *done);
-        const auto edited = texts_of(items_at(original.answer, "edits"), "path");
+        const auto edited = column(original.edits, &api::FileEdit::path);
         paths.insert(paths.end(), edited.begin(), edited.end());
-        answers.push_back(original.answer);
+        answers.push_back(original.json);
     }
     return View{answers, paths, text, {}};
 }
@@ -235,11 +220,9 @@ std::string await_original(Context& context, const Volume& old) {
         return row.name == old.name && !row.path.empty() && is_on_present_node(row) &&
                row.node_id == old.node_id;
     };
-    Request request{.path = "/v1/volumes"};
-    request.query.emplace_back("sizes", "0");
     const auto end = context.world.now() + kOriginalPatience;
     do {
-        const auto rows = received_list<Volume>(context.client.call(request));
+        const auto rows = context.client.call(api::kListVolumes, {.query = {.sizes = false}});
         if (!rows || std::ranges::none_of(*rows, is_in_use)) break;
     } while (context.world.now() < end && context.world.pause(kOriginalPollEvery));
     return printable(fmt::format("the host directory {} stays untouched on {}, and is no longer "

@@ -20,8 +20,9 @@ namespace {
 
 constexpr std::size_t kReadableMax = 80;
 
-bool is_bind(const Json& mount) {
-    return text_at(mount, "type") == "bind";
+bool has_bind_mount(const Json& job) {
+    const auto mounts = api::read_response<api::JobDefinition>(job).mounts;
+    return std::ranges::any_of(mounts, [](const auto& mount) { return mount.type == "bind"; });
 }
 
 // "data" for "/srv/ann/shop/data" below "/srv/ann/shop", "." for that itself.
@@ -107,15 +108,15 @@ bool is_idle_folder(const Volume& row) {
 
 // If the node refuses, the replica waits with the reason.
 void accept_idle_folder(Context& context, const HostFolder& folder) {
-    Request request{.method = "POST", .path = "/v1/volumes/" + folder.volume + ".0/accept"};
+    auto request = request_for(api::kAcceptVolume, {.name = folder.volume + ".0"});
     request.body.emplace(Json::object());
-    const auto answer = context.client.call_at(folder.node, request);
-    if (!answer || !is_set(answer->body, "replaced")) return;
+    const auto answer =
+        response_of(api::kAcceptVolume, context.client.call_at(folder.node, request));
+    if (!answer || !answer->replaced) return;
     warn(context,
          fmt::format(
              "{} on {} {} since its last use; any standbys and backups keep the earlier data",
-             folder.path, folder.node,
-             is_set(answer->body, "empty") ? "has become empty" : "was replaced"));
+             folder.path, folder.node, answer->empty ? "has become empty" : "was replaced"));
 }
 
 class Settler {
@@ -128,10 +129,9 @@ public:
         // One on each node ties nothing: it has the folder of whatever node it is on.
         if (!job.contains("mounts") || text_at(job, "mode") == "global") return;
         for (auto& mount : job["mounts"]) {
-            if (!is_bind(mount)) continue;
-            const auto path = text_at(mount, "source");
-            settle_mount(mount);
-            rename_excluded_folder(job, path, text_at(mount, "source"));
+            const auto given = api::read_response<api::JobMount>(mount);
+            if (given.type != "bind") continue;
+            rename_excluded_folder(job, given.source, settle_mount(given, mount));
         }
     }
 
@@ -157,13 +157,14 @@ private:
         return rows.front();
     }
 
-    void settle_mount(Json& mount) {
-        const auto path = text_at(mount, "source");
+    // Returns the source that the mount has afterwards.
+    std::string settle_mount(const api::JobMount& given, Json& mount) {
+        const auto& path = given.source;
         const Volume* holder = folder_row(volumes_, folder_volume(owner_, path));
-        if (holder == nullptr && is_allowed(nodes_, path, is_set(mount, "read_only"))) return;
+        if (holder == nullptr && is_allowed(nodes_, path, given.read_only)) return path;
         if (holder == nullptr) holder = moved_from_another_node(path);
         const bool is_held = holder != nullptr;
-        const auto volume = is_held ? holder->volume : folder_volume(owner_, path);
+        auto volume = is_held ? holder->volume : folder_volume(owner_, path);
         mount["type"] = "volume";
         mount["source"] = volume;
         mount["shared"] = true;
@@ -171,11 +172,12 @@ private:
         mount["copy"] = true;  // as a node shows it: else each 'up' would find a change
         const bool is_known =
             std::ranges::any_of(out_, [&](const HostFolder& one) { return one.volume == volume; });
-        if (is_known) return;
+        if (is_known) return volume;
         const auto there = is_held ? holder->path : std::string{};
         out_.push_back({volume, there.empty() ? path : there,
                         is_held ? holder->node : std::string{}, is_held && holder->path.empty(),
                         is_held && is_idle_folder(*holder)});
+        return volume;
     }
 
     FolderOwner owner_;
@@ -246,11 +248,7 @@ Outcome<std::vector<std::string>> keep_written_files(Context& context,
 
 Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Json>& jobs,
                                                 FolderOwner owner) {
-    const bool has_any = std::ranges::any_of(jobs, [](const Json& job) {
-        const auto& mounts = items_at(job, "mounts");
-        return std::ranges::any_of(mounts, is_bind);
-    });
-    if (!has_any) return std::vector<HostFolder>{};
+    if (std::ranges::none_of(jobs, has_bind_mount)) return std::vector<HostFolder>{};
     const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
     // An older agent says nothing of that, and knows no volumes that are folders.
@@ -277,11 +275,10 @@ Outcome<void> give_folders(Context& context, const std::vector<HostFolder>& fold
     for (const auto& folder : folders) {
         if (folder.idle) accept_idle_folder(context, folder);
         if (!folder.is_new()) continue;
-        const auto given = context.client.call({.wanted = "mount " + folder.path,
-                                                .method = "PUT",
-                                                .path = "/v1/volumes/" + folder.volume + ".0",
-                                                .body = Json{{"path", folder.path}},
-                                                .repeatable = true});
+        const auto given = context.client.call(api::kLinkVolume, {.wanted = "mount " + folder.path,
+                                                                  .name = folder.volume + ".0",
+                                                                  .body = {folder.path},
+                                                                  .repeatable = true});
         if (!given) return failed(given.error());
     }
     return {};

@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 
 namespace shoal::cli {
@@ -25,20 +24,33 @@ struct KvArguments {
 };
 
 // Exactly the bytes of a value as the API gives it.
-Outcome<std::string> bytes_of(const Json& value, const std::string& wanted) {
-    const auto base64 = text_at(value, "value_base64");
-    if (base64.empty()) return text_at(value, "value");
-    auto bytes = api::from_base64(base64);
+Outcome<std::string> bytes_of(const api::ValueContent& content, const std::string& wanted) {
+    if (!content.value_base64) return or_empty(content.value);
+    auto bytes = api::from_base64(*content.value_base64);
     if (!bytes) return failed({Exit::Failed, wanted, "the node returned invalid base64", {}});
     return std::move(*bytes);
 }
 
-bool has_value(const Json& value) {
-    return value.contains("value") || value.contains("value_base64");
+bool has_value(const api::ValueContent& content) {
+    return content.value || content.value_base64;
 }
 
-std::string history_path(const std::string& key) {
-    return "/v1/history" + key_path(key).substr(std::string_view{"/v1/kv"}.size());
+auto fetch_history(Client& client, const std::string& key, const std::string& wanted) {
+    const auto request = key_request(api::kShowValueHistory, {wanted, key});
+    return response_of(api::kShowValueHistory, client.call(request));
+}
+
+Outcome<Received<api::StoredValue>> fetch_past_value(Client& client, const KvArguments& arguments,
+                                                     const std::string& wanted) {
+    const auto versions = fetch_history(client, arguments.key, wanted);
+    if (!versions) return failed(versions.error());
+    for (const auto& version : *versions) {
+        if (std::to_string(version.generation) == arguments.past && has_value(version.content))
+            return Received<api::StoredValue>(version.json);
+    }
+    return failed({Exit::Failed, wanted,
+                   fmt::format("generation {} is not in its history", arguments.past),
+                   "shoal kv history KEY (lists the available generations)"});
 }
 
 Outcome<Exit> put(Context& context, const KvArguments& arguments) {
@@ -50,12 +62,11 @@ Outcome<Exit> put(Context& context, const KvArguments& arguments) {
             return failed({Exit::Failed, wanted, "standard input " + text.error().detail, {}});
         value = std::move(*text);
     }
-    Json body =
-        is_utf8(value) ? Json{{"value", value}} : Json{{"value_base64", api::to_base64(value)}};
-    Request request{.wanted = wanted,
-                    .method = "PUT",
-                    .path = key_path(arguments.key),
-                    .body = std::move(body)};
+    const auto body = is_utf8(value) ? api::ValueContent{.value = value}
+                                     : api::ValueContent{.value_base64 = api::to_base64(value)};
+    auto request =
+        key_request(api::kPutValue, {.wanted = wanted, .name = arguments.key, .body = body});
+    // The agent validates the text of the flag.
     if (!arguments.version.empty()) request.query = {{"if_generation", arguments.version}};
     return send_write(context, std::move(request), arguments.key,
                       fmt::format("'{}' written", printable(arguments.key)));
@@ -63,85 +74,67 @@ Outcome<Exit> put(Context& context, const KvArguments& arguments) {
 
 Outcome<Exit> get(Context& context, const KvArguments& arguments) {
     const auto wanted = "read value '" + arguments.key + "'";
-    const bool is_past = !arguments.past.empty();
-    auto answer = context.client.call(
-        {.wanted = wanted,
-         .path = is_past ? history_path(arguments.key) : key_path(arguments.key)});
-    if (!answer) return failed(answer.error());
-    auto found = std::move(answer->body);
-    if (is_past) {
-        const auto all = std::move(found);
-        const auto one = std::find_if(all.begin(), all.end(), [&](const Json& version) {
-            return std::to_string(count_at(version, "generation")) == arguments.past &&
-                   has_value(version);
-        });
-        if (one == all.end()) {
-            return failed({Exit::Failed, wanted,
-                           fmt::format("generation {} is not in its history", arguments.past),
-                           "shoal kv history KEY (lists the available generations)"});
-        }
-        found = *one;
-    }
-    auto value = bytes_of(found, wanted);
+    const auto found = arguments.past.empty() ? fetch_value(context.client, arguments.key, wanted)
+                                              : fetch_past_value(context.client, arguments, wanted);
+    if (!found) return failed(found.error());
+    auto value = bytes_of(*found, wanted);
     if (!value) return failed(value.error());
-    if (is_set(found, "conflict")) {
+    if (found->conflict) {
         warn(context,
              "CONFLICT: another version of '" + arguments.key + "' was written concurrently");
     }
     // Exactly the bytes that were put, so that a file comes back as it went; only a person at a
     // terminal gets a line end.
     if (context.world.out_is_terminal && !value->ends_with('\n')) *value += '\n';
-    print(View{found, {arguments.key}, *value, *value}, context.flags.shape, context.world.out);
+    print(View{found->json, {arguments.key}, *value, *value}, context.flags.shape,
+          context.world.out);
     return Exit::Ok;
 }
 
 Outcome<View> history(Context& context, const std::string& key) {
     constexpr std::size_t kGlance = 40;
     const auto wanted = "read the history of value '" + key + "'";
-    auto answer = context.client.call({.wanted = wanted, .path = history_path(key)});
+    const auto answer = fetch_history(context.client, key, wanted);
     if (!answer) return failed(answer.error());
     std::vector<std::string> names;
     Table table{{"GENERATION", "AUTHOR", "AGE", "SIZE", "VALUE"}};
-    for (const auto& one : answer->body) {
-        const auto value = bytes_of(one, wanted);
+    for (const auto& one : *answer) {
+        const auto value = bytes_of(one.content, wanted);
         if (!value) return failed(value.error());
-        const bool is_known = has_value(one);
-        names.push_back(std::to_string(count_at(one, "generation")));
+        const bool is_known = has_value(one.content);
+        names.push_back(std::to_string(one.generation));
         table.row({{names.back()},
-                   {text_at(one, "author")},
-                   {age_of(text_at(one, "at"), context.world.wall())},
+                   {one.author},
+                   {age_of(one.at, context.world.wall())},
                    {is_known ? human_size(value->size()) : ""},
-                   {is_set(one, "deleted")  ? "(deleted)"
-                    : !is_known             ? "(no longer kept)"
-                    : one.contains("value") ? shortened(printable(*value), kGlance)
-                                            : "(bytes)"}});
+                   {one.deleted         ? "(deleted)"
+                    : !is_known         ? "(no longer kept)"
+                    : one.content.value ? shortened(printable(*value), kGlance)
+                                        : "(bytes)"}});
     }
-    return View{answer->body, names, context.printed(table), {}};
+    return View{json_of(*answer), names, context.printed(table), {}};
 }
 
 Outcome<View> kv_list(Context& context, const std::string& prefix) {
-    Request request{.wanted = "list the values", .path = "/v1/kv"};
-    if (!prefix.empty()) request.query.emplace_back("prefix", prefix);
-    auto answer = context.client.call(request);
-    if (!answer) return failed(answer.error());
-    const auto& values = answer->body;
+    const auto values =
+        context.client.call(api::kListValues, {.wanted = "list the values", .query = {prefix}});
+    if (!values) return failed(values.error());
     Table table{{"KEY", "SIZE", "GENERATION", "AUTHOR", "AGE", "NOTE"}};
-    for (const auto& value : values) {
-        table.row({{text_at(value, "key")},
-                   {human_size(count_at(value, "size"))},
-                   {std::to_string(count_at(value, "generation"))},
-                   {text_at(value, "author")},
-                   {age_of(text_at(value, "at"), context.world.wall())},
-                   {is_set(value, "conflict") ? "CONFLICT" : "", Tone::Bad}});
+    for (const auto& value : *values) {
+        table.row({{value.key},
+                   {human_size(value.size)},
+                   {std::to_string(value.generation)},
+                   {value.author},
+                   {age_of(value.at, context.world.wall())},
+                   {value.conflict ? "CONFLICT" : "", Tone::Bad}});
     }
-    return View{values, texts_of(values, "key"), context.printed(table), {}};
+    return View{
+        json_of(*values), column(*values, &api::ValueLine::key), context.printed(table), {}};
 }
 
 Outcome<Exit> remove_key(Context& context, const KvArguments& arguments) {
-    return send_write(context,
-                      {.wanted = "delete value '" + arguments.key + "'",
-                       .method = "DELETE",
-                       .path = key_path(arguments.key)},
+    const auto wanted = "delete value '" + arguments.key + "'";
+    return send_write(context, key_request(api::kDeleteValue, {wanted, arguments.key}),
                       arguments.key, fmt::format("'{}' deleted", printable(arguments.key)));
 }
 

@@ -1,7 +1,7 @@
 #include "cli/data/kv_watch.h"
 
 #include "cli/text/text.h"
-#include "node/api/content.h"
+#include "node/api/endpoints/services.h"
 
 #include <fmt/format.h>
 
@@ -20,24 +20,16 @@ constexpr milliseconds kRetryEvery{2'000};
 constexpr const char* kWatch = "watch the values";
 constexpr std::string_view kOfValues = "kv/";
 
-Outcome<Answer> ask(Context& context, const std::string& prefix, const std::string& since) {
-    Request request{.wanted = kWatch, .path = "/v1/watch", .timeout = kWait + kGrace};
-    request.query = {{"prefix", std::string{kOfValues} + prefix},
-                     {"since", since},
-                     {"wait_ms", std::to_string(kWait.count())}};
-    return context.client.call(request);
-}
-
-void print_line(Context& context, const std::string& key, const Json& value) {
+void print_line(Context& context, const std::string& key, const Received<api::StoredValue>& value) {
     auto& out = context.world.out;
-    const bool is_gone = value.is_null();
-    const auto base64 = is_gone ? std::string{} : text_at(value, "value_base64");
+    const bool is_gone = value.json.is_null();
+    const Json document = is_gone ? Json{{"key", key}, {"deleted", true}} : value.json;
     switch (context.flags.shape.format) {
         case Format::JsonText:
-            out << dump(is_gone ? Json{{"key", key}, {"deleted", true}} : value) << '\n';
+            out << dump(document) << '\n';
             return;
         case Format::YamlText:
-            out << "---\n" << to_yaml(is_gone ? Json{{"key", key}, {"deleted", true}} : value);
+            out << "---\n" << to_yaml(document);
             out << '\n';
             return;
         case Format::Names:
@@ -46,9 +38,9 @@ void print_line(Context& context, const std::string& key, const Json& value) {
         case Format::Columns:
         case Format::WideColumns:
             out << printable(key)
-                << (is_gone           ? " was deleted"
-                    : !base64.empty() ? " = (bytes)"
-                                      : " = " + printable(text_at(value, "value")))
+                << (is_gone              ? " was deleted"
+                    : value.value_base64 ? " = (bytes)"
+                                         : " = " + printable(or_empty(value.value)))
                 << '\n';
             return;
     }
@@ -60,23 +52,22 @@ using ShownKeys = std::set<std::string>;
 // Those below the prefix; with `only`, the value of exactly that key.
 Outcome<void> show_values(Context& context, ShownKeys& shown, const std::string& prefix,
                           bool only = false) {
-    const auto all =
-        context.client.call({.wanted = kWatch, .path = "/v1/kv", .query = {{"prefix", prefix}}});
+    const auto all = context.client.call(api::kListValues, {.wanted = kWatch, .query = {prefix}});
     if (!all) return failed(all.error());
     // After a reset the node cannot say what was deleted; those keys are missing from the list.
     auto deleted = only ? ShownKeys{prefix} : shown;
-    for (const auto& key : texts_of(all->body, "key")) {
+    for (const auto& key : column(*all, &api::ValueLine::key)) {
         if (only && key != prefix) continue;
         deleted.erase(key);
-        const auto value = context.client.call({.wanted = kWatch, .path = key_path(key)});
+        const auto value = fetch_value(context.client, key, kWatch);
         // It was deleted after the list was made, which the next answer of the watch reports.
         if (!value && value.error().cause == Cause::NoSuchValue) continue;
         if (!value) return failed(value.error());
-        print_line(context, key, value->body);
+        print_line(context, key, *value);
         shown.insert(key);
     }
     for (const auto& key : deleted) {
-        print_line(context, key, nullptr);
+        print_line(context, key, {});
         shown.erase(key);
     }
     return {};
@@ -85,29 +76,30 @@ Outcome<void> show_values(Context& context, ShownKeys& shown, const std::string&
 // One answer's worth; `since` becomes what to ask for next.
 Outcome<void> go_on(Context& context, ShownKeys& shown, const std::string& prefix,
                     std::string& since) {
-    const auto answer = ask(context, prefix, since);
+    const auto answer =
+        context.client.call(api::kWatch, {.wanted = kWatch,
+                                          .query = {.prefix = std::string{kOfValues} + prefix,
+                                                    .since = since,
+                                                    .wait_ms = kWait.count()},
+                                          .timeout = kWait + kGrace});
     if (!answer) return failed(answer.error());
-    if (is_set(answer->body, "reset")) {
+    if (answer->reset) {
         if (auto done = show_values(context, shown, prefix); !done) return done;
     }
-    for (const auto& key : texts_at(answer->body, "changed")) {
+    for (const auto& key : answer->changed) {
         auto done = show_values(context, shown, key.substr(kOfValues.size()), true);
         if (!done) return done;
     }
-    since = text_at(answer->body, "next");
+    since = answer->next;
     context.world.out.flush();
     return {};
 }
 
 }  // namespace
 
-// The API takes '/' in a key as it is; escaping each part keeps it readable in logs.
-std::string key_path(const std::string& key) {
-    std::string path = "/v1/kv";
-    for (const auto part : split(key, '/')) {
-        path += "/" + url_escaped(part);
-    }
-    return path;
+Outcome<Received<api::StoredValue>> fetch_value(Client& client, const std::string& key,
+                                                const std::string& wanted) {
+    return response_of(api::kShowValue, client.call(key_request(api::kShowValue, {wanted, key})));
 }
 
 Outcome<Exit> watch_values(Context& context, const std::string& prefix) {

@@ -3,6 +3,7 @@
 #include "cli/client/older_agent.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/services.h"
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 
@@ -33,8 +34,8 @@ struct Wish {
     bool has_every = false;
 };
 
-Outcome<Json> check_of(const std::string& kind, const std::string& target,
-                       const std::string& interval, const std::string& wanted) {
+Outcome<api::ServiceCheck> check_of(const std::string& kind, const std::string& target,
+                                    const std::string& interval, const std::string& wanted) {
     const auto every = parse_duration(interval);
     if (!every) {
         return failed({Exit::Usage, wanted, "'" + interval + "' is not a duration of 1s or more",
@@ -47,7 +48,7 @@ Outcome<Json> check_of(const std::string& kind, const std::string& target,
                                    kind == "ttl" ? "--ttl" : "--every", interval),
                        {}});
     }
-    return Json{{"kind", kind}, {"target", target}, {"every_ms", every->count()}};
+    return api::ServiceCheck{.kind = kind, .target = target, .every_ms = every->count()};
 }
 
 Outcome<void> check_http_flags(const Wish& wish, const std::string& wanted) {
@@ -67,42 +68,43 @@ Outcome<void> check_http_flags(const Wish& wish, const std::string& wanted) {
 }
 
 // Returns one check for each flag, or one of the kind "none". An older agent runs only the first.
-Outcome<Json> checks_of(const Wish& wish, const std::string& wanted) {
-    std::vector<Outcome<Json>> read;
+Outcome<std::vector<api::ServiceCheck>> checks_of(const Wish& wish, const std::string& wanted) {
+    std::vector<Outcome<api::ServiceCheck>> read;
     if (!wish.http.empty()) read.push_back(check_of("http", wish.http, wish.every, wanted));
     if (!wish.tcp.empty()) read.push_back(check_of("tcp", wish.tcp, wish.every, wanted));
     if (!wish.ttl.empty()) read.push_back(check_of("ttl", "", wish.ttl, wanted));
     if (read.empty()) read.push_back(check_of("none", "", wish.every, wanted));
-    Json out = Json::array();
+    std::vector<api::ServiceCheck> out;
     for (const auto& check : read) {
-        if (!check) return check;
+        if (!check) return failed(check.error());
         out.push_back(*check);
     }
     if (auto good = check_http_flags(wish, wanted); !good) return failed(good.error());
-    out[0]["headers"] = wish.headers;
-    out[0]["insecure"] = wish.insecure;
+    out.front().headers = wish.headers;
+    out.front().insecure = wish.insecure;
     return out;
 }
 
 Outcome<Exit> register_service(Context& context, const Wish& wish) {
     const auto wanted = "register service '" + wish.name + "'";
-    auto checks = checks_of(wish, wanted);
+    const auto checks = checks_of(wish, wanted);
     if (!checks) return failed(checks.error());
     const auto port = parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
     if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is not a port number", {}});
     const auto id = wish.id.empty() ? wish.name : wish.id;
-    Json body{
-        {"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", checks->front()}};
-    checks->erase(0);
-    if (!checks->empty()) body["more_checks"] = *checks;
-    if (!wish.address.empty()) body["address"] = wish.address;
-    const auto answer = context.client.call({.wanted = wanted,
-                                             .method = "PUT",
-                                             .path = "/v1/services/" + url_escaped(id),
-                                             .body = std::move(body),
-                                             .repeatable = true});
+    api::NewService body{.name = wish.name,
+                         .address = wish.address,
+                         .port = *port,
+                         .tags = wish.tags,
+                         .check = checks->front()};
+    for (std::size_t index = 1; index < checks->size(); ++index) {
+        body.more_checks.emplace_back(api::write_json(checks->at(index)));
+    }
+    const auto answer = context.client.call(
+        api::kRegisterService,
+        {.wanted = wanted, .name = id, .body = std::move(body), .repeatable = true});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    const bool has_all_checks = checks->empty() || answer->body.contains("checks");
+    const bool has_all_checks = checks->size() == 1 || answer->checks.has_value();
     if (!has_all_checks) {
         warn(context, fmt::format("the agent runs an older shoal, which applies only {}",
                                   wish.http.empty() ? "--check-tcp" : "--check-http"));
@@ -113,33 +115,31 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     if (!wish.ttl.empty() && has_all_checks) {
         text += fmt::format(
             "It is critical unless it reports its health to this node at least every {}:\n"
-            "  POST /v1/services/{}/health with {{\"health\": \"passing\"}} as application/json\n",
-            printable(wish.ttl), url_escaped(id));
+            "  POST {} with {{\"health\": \"passing\"}} as application/json\n",
+            printable(wish.ttl), api::kReportHealth.path_for(url_escaped(id)));
     }
-    print(View{answer->body, {id}, text, {}}, context.flags.shape, context.world.out);
+    print(View{answer->json, {id}, text, {}}, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
 // The nodes that hold an instance with this ID. The list leaves out those of dead nodes.
-std::vector<std::string> holders_of(const Json& list, const std::string& id) {
+std::vector<std::string> holders_of(const api::ServiceList& list, const std::string& id) {
     std::vector<std::string> out;
-    for (const auto& service : items_at(list, "services")) {
-        if (!is_set(service, "registered")) continue;
-        for (const auto& one : items_at(service, "instances")) {
-            if (text_at(one, "replica") == id) out.push_back(text_at(one, "node"));
+    for (const auto& service : list.services) {
+        if (!service.registered) continue;
+        for (const auto& one : service.instances) {
+            if (one.replica == id) out.push_back(one.node);
         }
     }
     return out;
 }
 
-Outcome<Answer> delete_instance(Context& context, const std::string& wanted, const std::string& id,
-                                const std::string& node, bool is_absent) {
-    Request request{
-        .wanted = wanted,
-        .method = "DELETE",
-        .path = (is_absent ? "/v1/absent-services/" : "/v1/services/") + url_escaped(id)};
-    if (is_absent) request.query = {{"holder", node}};
-    return context.client.call_at(is_absent ? "" : node, request);
+Outcome<Received<api::Identifier>> delete_instance(Context& context, const std::string& wanted,
+                                                   const std::string& id, const std::string& node,
+                                                   bool is_absent) {
+    if (!is_absent) return context.client.call_at(node, api::kDeregisterService, {wanted, id});
+    return context.client.call_at("", api::kDeregisterAbsentService,
+                                  {.wanted = wanted, .name = id, .query = {node}});
 }
 
 std::string deregistered_text(const std::string& id, const std::string& node, bool is_absent,
@@ -155,10 +155,10 @@ std::string deregistered_text(const std::string& id, const std::string& node, bo
 
 Outcome<Exit> deregister(Context& context, const std::string& id) {
     const auto wanted = "deregister service '" + id + "'";
-    const auto list = context.client.call_at("", {.wanted = wanted, .path = "/v1/services"});
+    const auto list = context.client.call_at("", api::kListServices, {wanted});
     if (!list) return failed(list.error());
-    const auto holders = holders_of(list->body, id);
-    const auto absent = texts_at(list->body, "silent");
+    const auto holders = holders_of(*list, id);
+    const auto& absent = list->silent;
     auto candidates = holders.empty() ? absent : holders;
     if (!context.flags.node.empty()) candidates = {context.flags.node};
     const bool is_search = holders.empty() && context.flags.node.empty();
@@ -167,7 +167,7 @@ Outcome<Exit> deregister(Context& context, const std::string& id) {
         const auto answer = delete_instance(context, wanted, id, node, is_absent);
         if (!answer && is_search && answer.error().exit == Exit::Failed) continue;
         if (!answer) return failed(answer.error());
-        print(View{answer->body, {id}, deregistered_text(id, node, is_absent, holders), {}},
+        print(View{answer->json, {id}, deregistered_text(id, node, is_absent, holders), {}},
               context.flags.shape, context.world.out);
         return Exit::Ok;
     }
@@ -195,9 +195,10 @@ void add_register_commands(Program& program, CLI::App& group) {
     registration.add_flag("--check-insecure", wish->insecure,
                           "skip TLS certificate verification in the HTTP health check");
     registration.add_option("--check-tcp", wish->tcp, "HOST:PORT for a TCP health check");
-    registration.add_option("--ttl", wish->ttl,
-                            "time within which the service must report its health again, with POST "
-                            "/v1/services/ID/health (TTL check)");
+    registration.add_option(
+        "--ttl", wish->ttl,
+        "time within which the service must report its health again, with POST " +
+            api::kReportHealth.path_for("ID") + " (TTL check)");
     registration.add_option("--every", wish->every, "interval between health checks (default 10s)")
         .when_given([raw = wish.get()] { raw->has_every = true; });
 

@@ -2,6 +2,7 @@
 #include "cli/data/register.h"
 #include "cli/frame/commands.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/services.h"
 
 #include <fmt/format.h>
 
@@ -15,45 +16,44 @@ namespace {
 constexpr std::size_t kGlance = 60;
 
 // "80 at 10.0.0.1:20001, 443 at 10.0.0.1:443"
-std::string doors_of(const Json& instance) {
+std::string doors_of(const api::ServiceInstance& instance) {
     std::vector<std::string> out;
-    const auto address = text_at(instance, "address");
+    const auto& address = instance.address;
     const bool is_v6 = address.find(':') != std::string::npos;
-    for (const auto& door : items_at(instance, "ports")) {
-        out.push_back(fmt::format("{}{} at {}:{}", count_at(door, "port"),
-                                  text_at(door, "protocol") == "udp" ? "/udp" : "",
-                                  is_v6 ? "[" + address + "]" : address, count_at(door, "at")));
+    out.reserve(instance.ports.size());
+    for (const auto& door : instance.ports) {
+        out.push_back(fmt::format("{}{} at {}:{}", door.port, door.protocol == "udp" ? "/udp" : "",
+                                  is_v6 ? "[" + address + "]" : address, door.at));
     }
     return out.empty() ? "no port" : join(out, ", ");
 }
 
 // The state of an instance that is not an endpoint. "healthy" alone would suggest that it is one.
-std::string state_of_excluded(const Json& instance) {
-    const auto state = text_at(instance, "state");
+std::string state_of_excluded(const api::ServiceInstance& instance) {
+    const auto& state = instance.state;
     return state == "healthy" ? "not ready (last reported healthy)" : state;
 }
 
 Outcome<View> list(Context& context, const std::string& only) {
-    auto answer = context.client.call({.wanted = "list the services", .path = "/v1/services"});
+    auto answer = context.client.call(api::kListServices, {"list the services"});
     if (!answer) return failed(answer.error());
-    auto& body = answer->body;
-    Json services = Json::array();
+    std::vector<Received<api::Service>> services;
     Table table{{"SERVICE", "REPLICA", "NODE", "STATE", "PORTS"}};
     table.wrap_last_column(context.width());
-    for (const auto& service : items_at(body, "services")) {
-        const auto name = text_at(service, "name");
+    for (const auto& service :
+         read_list<Received<api::Service>>(items_at(answer->json, "services"))) {
+        const auto& name = service.name;
         if (!only.empty() && name != only && !name.ends_with("/" + only)) continue;
         services.push_back(service);
-        const auto& instances = items_at(service, "instances");
+        const auto& instances = service.instances;
         if (instances.empty()) table.row({{name}, {""}, {""}, {"no endpoints", Tone::Bad}, {""}});
         for (const auto& one : instances) {
-            const bool answers = is_set(one, "answers");
-            const auto why = shortened(printable(text_at(one, "detail")), kGlance);
+            const auto why = shortened(printable(one.detail), kGlance);
             const auto state = state_of_excluded(one) + (why.empty() ? "" : ": " + why);
             table.row({{name},
-                       {text_at(one, "replica")},
-                       {text_at(one, "node")},
-                       {answers ? "ready" : state, answers ? Tone::Plain : Tone::Warning},
+                       {one.replica},
+                       {one.node},
+                       {one.answers ? "ready" : state, one.answers ? Tone::Plain : Tone::Warning},
                        {doors_of(one)}});
         }
     }
@@ -62,13 +62,13 @@ Outcome<View> list(Context& context, const std::string& only) {
                        "shoal service ls"});
     }
     auto text = context.printed(table);
-    if (const auto silent = texts_at(body, "silent"); !silent.empty()) {
-        text += fmt::format("As of {}; unreachable nodes: {}\n", text_at(body, "as_of"),
-                            join(silent, ", "));
+    if (!answer->silent.empty()) {
+        text += fmt::format("As of {}; unreachable nodes: {}\n", answer->as_of,
+                            join(answer->silent, ", "));
     }
-    auto names = texts_of(services, "name");
-    body["services"] = std::move(services);
-    return View{std::move(body), std::move(names), std::move(text), {}};
+    answer->json["services"] = json_of(services);
+    return View{
+        std::move(answer->json), column(services, &api::Service::name), std::move(text), {}};
 }
 
 }  // namespace

@@ -29,10 +29,10 @@ constexpr milliseconds kVolumePoll{300};
 // Only the node that has a volume knows its size.
 std::map<std::string, Volume> measured_volumes(Context& context, const std::string& node) {
     std::map<std::string, Volume> out;
-    const auto answer = context.client.call_at(
-        node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
+    const auto answer =
+        context.client.call_at(node, api::kListVolumes, {"measure the volumes of " + node});
     if (!answer) return out;
-    for (const auto& one : read_list<Volume>(answer->body)) {
+    for (const auto& one : *answer) {
         if (one.size) out[one.name] = one;
     }
     return out;
@@ -256,10 +256,8 @@ void add_sizes(Context& context, std::vector<Volume>& volumes) {
 Outcome<void> remove_volume(Context& context, const Volume& volume, milliseconds patience) {
     const auto end = context.world.now() + patience;
     for (;;) {
-        const auto answer =
-            context.client.call_at(volume.node, {.wanted = "remove volume '" + volume.name + "'",
-                                                 .method = "DELETE",
-                                                 .path = "/v1/volumes/" + volume.name});
+        const auto answer = context.client.call_at(
+            volume.node, api::kDeleteVolume, {"remove volume '" + volume.name + "'", volume.name});
         if (answer) return {};
         const bool in_use = answer.error().exit == Exit::Conflict;
         if (!in_use || context.world.now() >= end) return failed(answer.error());
@@ -318,7 +316,7 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
     return text;
 }
 
-CLI::App& add_volume_commands(Program& program) {
+void add_volume_commands(Program& program) {
     auto& group = program.group("volume", "manage volumes");
     auto deleted = std::make_shared<bool>(false);
     auto list = program.command(
@@ -359,7 +357,6 @@ CLI::App& add_volume_commands(Program& program) {
     add_volume_recovery_commands(program, group);
     add_volume_edits_command(program, group);
     add_volume_import_command(program, group);
-    return group;
 }
 
 }  // namespace shoal::cli

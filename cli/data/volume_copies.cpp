@@ -5,6 +5,7 @@
 #include "cli/data/volume_wait.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/volume_copies.h"
 
 #include <fmt/format.h>
 
@@ -135,12 +136,13 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
     const auto sure = confirm(context, wanted, printable(loss_by_use(*volume, copy)));
     if (!sure) return failed(sure.error());
     const auto node = reopens ? volume->node_id : copy.node_id;
-    Request request{.wanted = wanted,
-                    .method = "POST",
-                    .path = "/v1/volumes/" + url_escaped(volume->name) + "/use"};
-    request.body.emplace(Json{{"copy", copy.id}, {"force", arguments.force}});
-    request.timeout = context.flags.timeout.value_or(kUseAnswerTimeout);
-    if (const auto done = context.client.call_at(node, request); !done) return failed(done.error());
+    const auto done =
+        context.client.call_at(node, api::kUseVolumeCopy,
+                               {.wanted = wanted,
+                                .name = volume->name,
+                                .body = {copy.id, arguments.force},
+                                .timeout = context.flags.timeout.value_or(kUseAnswerTimeout)});
+    if (!done) return failed(done.error());
     const auto now = await_installed(context, wanted, volume->name, node, copy.id);
     if (!now) return failed(now.error());
     auto text = volume->name + " is now current on " + now->node;
@@ -160,9 +162,8 @@ Outcome<View> remove_copies(Context& context, const std::string& wanted, const V
     const auto sure = confirm(context, wanted, "all data in " + join(what, " and ") + loss);
     if (!sure) return failed(sure.error());
     for (const auto& copy : copies) {
-        const auto begun = context.client.call_at(
-            copy.node_id,
-            {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(copy.id)});
+        const auto begun =
+            context.client.call_at(copy.node_id, api::kDeleteVolumeCopy, {wanted, copy.id});
         if (!begun && begun.error().cause == Cause::TokenRefused) {
             return failed({Exit::Failed, wanted, begun.error().happened, "ask an administrator"});
         }

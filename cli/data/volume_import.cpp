@@ -3,7 +3,6 @@
 #include "cli/client/older_agent.h"
 #include "cli/data/host_folders.h"
 #include "cli/text/text.h"
-#include "node/api/responses/imports.h"
 
 #include <csignal>
 #include <filesystem>
@@ -19,20 +18,21 @@ struct VolumeImportArguments {
     bool cancel = false;
 };
 
-Outcome<Json> await_import_step(Context& context, const Request& poll, bool is_interruptible) {
+Outcome<api::ImportReport> await_import_step(Context& context, const Request& poll,
+                                             bool is_interruptible) {
     constexpr std::chrono::milliseconds kInterval{50};
     const auto began = context.world.now();
     std::size_t shown = 0;
     while (!is_interruptible || context.world.pause(kInterval)) {
         // After Ctrl+C, pause() no longer waits, but the cancellation must be awaited.
         if (!is_interruptible) std::this_thread::sleep_for(kInterval);
-        const auto answer = context.client.call(poll);
+        const auto answer = response_of(api::kShowImportStep, context.client.call(poll));
         if (!answer) return failed(answer.error());
-        const auto [lines, result] = api::read_response<api::ImportStep>(answer->body);
+        const auto& lines = answer->progress;
         for (; shown < lines.size() && context.talkative(); ++shown) {
             context.world.err << printable(lines[shown]) << '\n' << std::flush;
         }
-        if (result) return api::write_response(*result);
+        if (answer->result) return *answer->result;
         if (poll.timeout && context.world.now() - began > *poll.timeout)
             return failed({Exit::TimedOut, poll.wanted, "the copy has exceeded --timeout"});
     }
@@ -54,11 +54,11 @@ Outcome<Exit> import_volume(Context& context, const VolumeImportArguments& argum
         if (asks_this_machine(context) && !unreadable) path = resolved;
     }
     const auto report =
-        run_import_step(context, {{"name", name}, {"path", path}}, cancel ? "cancel" : "switch");
+        run_import_step(context, {.name = name, .path = path}, cancel ? "cancel" : "switch");
     if (!report) return failed(report.error());
     const auto text = cancel ? "import of '" + name + "' cancelled"
                              : "volume '" + name + "' imported from " + path;
-    print(View{*report, {name}, printable(text) + "\n", {}}, context.flags.shape,
+    print(View{api::write_json(*report), {name}, printable(text) + "\n", {}}, context.flags.shape,
           context.world.out);
     return Exit::Ok;
 }
@@ -80,8 +80,9 @@ Outcome<void> keep_to_one_socket(Context& context, const std::string& wanted) {
     return {};
 }
 
-Outcome<Json> run_import_step(Context& context, Json body, const std::string& step) {
-    const auto name = text_at(body, "name");
+Outcome<api::ImportReport> run_import_step(Context& context, api::NewImportStep body,
+                                           const std::string& step) {
+    const auto name = body.name;
     const auto wanted = (step == "cancel" ? "cancel the import of " : "import ") + name;
     const bool copies = step == "copy" || step == "switch";
     if (copies && context.world.heed_interrupt) {
@@ -90,16 +91,15 @@ Outcome<Json> run_import_step(Context& context, Json body, const std::string& st
         (void)std::signal(SIGHUP, SIG_IGN);
         (void)std::signal(SIGPIPE, SIG_IGN);
     }
-    body["step"] = step;
-    const auto begun = context.client.call(
-        {.wanted = wanted, .method = "POST", .path = "/v1/imports", .body = std::move(body)});
+    body.step = step;
+    const auto begun =
+        context.client.call(api::kStartImportStep, {.wanted = wanted, .body = std::move(body)});
     if (!begun) return failed(naming_older_agent(begun.error()));
-    auto report =
-        await_import_step(context,
-                          {.wanted = wanted,
-                           .path = "/v1/imports/" + url_escaped(text_at(begun->body, "id")),
-                           .timeout = copies ? context.flags.timeout : std::nullopt},
-                          copies);
+    const auto poll = request_for(api::kShowImportStep,
+                                  {.wanted = wanted,
+                                   .name = begun->id,
+                                   .timeout = copies ? context.flags.timeout : std::nullopt});
+    auto report = await_import_step(context, poll, copies);
     if (report || !copies) return report;
     const auto exit = report.error().exit;
     if (exit == Exit::Interrupted || exit == Exit::TimedOut)
@@ -109,7 +109,7 @@ Outcome<Json> run_import_step(Context& context, Json body, const std::string& st
 }
 
 Failure undo_import(Context& context, const std::string& name, Failure failure) {
-    const auto undone = run_import_step(context, {{"name", name}}, "cancel");
+    const auto undone = run_import_step(context, {.name = name}, "cancel");
     failure.happened += "\n" + (undone ? "the import is cancelled" : undone.error().happened);
     return failure;
 }

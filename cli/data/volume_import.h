@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/program.h"
+#include "node/api/endpoints/imports.h"
 
 namespace shoal::cli {
 
@@ -9,9 +10,10 @@ namespace shoal::cli {
 // leads to a UNIX socket without a token.
 Outcome<void> keep_to_one_socket(Context& context, const std::string& wanted);
 
-// Runs a step of POST /v1/imports, prints its progress, and returns its report. Ctrl+C cancels the
+// Runs a step of an import, prints its progress, and returns its report. Ctrl+C cancels the
 // import.
-Outcome<Json> run_import_step(Context& context, Json body, const std::string& step);
+Outcome<api::ImportReport> run_import_step(Context& context, api::NewImportStep body,
+                                           const std::string& step);
 
 // Cancels the import after that failure, and adds the outcome to it.
 [[nodiscard]] Failure undo_import(Context& context, const std::string& name, Failure failure);

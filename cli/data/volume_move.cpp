@@ -4,6 +4,7 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/volume_copies.h"
 #include "node/api/released_texts.h"
 #include "node/api/values.h"
 
@@ -75,18 +76,20 @@ Outcome<View> run_volume_move(Context& context, const VolumeMoveArguments& argum
     if (!volume) return failed(volume.error());
     const auto& name = volume->name;
     if (arguments.cancel) {
-        const auto done = ask_volume_holder(context, wanted, *volume, "cancel-move");
+        const auto done = ask_volume_holder(context, wanted, *volume, api::kCancelVolumeMove);
         if (!done) return failed(done.error());
-        return View{*done, {name}, printable(name + " stays on " + volume->node) + "\n", {}};
+        return View{done->json, {name}, printable(name + " stays on " + volume->node) + "\n", {}};
     }
     const auto before = main_volume_rows(context, wanted);
     if (!before) return failed(before.error());
     const auto begun =
-        ask_volume_holder(context, wanted, *volume, "move", {{"to", arguments.node}});
+        ask_volume_holder(context, wanted, *volume, api::kMoveVolume, {.to = arguments.node});
     if (!begun) return failed(begun.error());
-    if (arguments.detach) return View{*begun, {name}, printable(name) + " is being moved\n", {}};
+    if (arguments.detach)
+        return View{begun->json, {name}, printable(name) + " is being moved\n", {}};
     const auto moved =
-        await_volume_move(context, wanted, name, api::read_response<api::VolumeMove>(*begun));
+        await_volume_move(context, wanted, name,
+                          {.group = begun->group, .round = begun->round, .to_id = begun->to_id});
     if (!moved) return failed(moved.error());
     return View{
         moved->json, {name}, move_report(*moved) + await_originals(context, *before, *moved), {}};
@@ -117,8 +120,9 @@ Outcome<bool> is_round_complete(const std::string& wanted, const Volume& volume,
 
 // A holder that is in contact with no other node refuses a round. The command then waits until
 // the nodes have exchanged their state, or until the standbys are known to be down.
-Outcome<Json> request_round(Context& context, const std::string& wanted, const Volume& volume) {
-    auto begun = ask_volume_holder(context, wanted, volume, "sync");
+Outcome<Received<api::VolumeChange>> request_round(Context& context, const std::string& wanted,
+                                                   const Volume& volume) {
+    auto begun = ask_volume_holder(context, wanted, volume, api::kSyncVolume);
     const auto asked = context.world.now();
     const auto is_final = [&] {
         return begun || begun.error().exit != Exit::Unreachable ||
@@ -131,7 +135,7 @@ Outcome<Json> request_round(Context& context, const std::string& wanted, const V
             if (!now.standbys.empty()) {
                 if (auto going = is_round_complete(wanted, now, next); !going) return going;
             }
-            begun = ask_volume_holder(context, wanted, now, "sync");
+            begun = ask_volume_holder(context, wanted, now, api::kSyncVolume);
             return is_final();
         });
     if (!waited) return failed(waited.error());
@@ -146,10 +150,10 @@ Outcome<Volume> sync_one_volume(Context& context, const Volume& volume) {
     }
     const auto begun = request_round(context, wanted, volume);
     if (!begun) return failed(begun.error());
-    const auto round = count_at(*begun, "round");
+    const auto round = begun->round;
     const auto asked = context.world.now();
     return await_volume(context, wanted, volume.name, [&](const Volume& now) -> Outcome<bool> {
-        if (now.group.id == text_at(*begun, "group") && now.group.round >= round) {
+        if (now.group.id == begun->group && now.group.round >= round) {
             return is_round_complete(wanted, now, round);
         }
         if (context.world.now() - asked < kGroupRecordPatience) return false;

@@ -74,15 +74,15 @@ Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments&
     const auto target = arguments.as.empty() ? Outcome<std::string>{source->name}
                                              : choose_restore_target(context, wanted, arguments.as);
     if (!target) return failed(target.error());
-    Request request{.wanted = wanted,
-                    .method = "POST",
-                    .path = "/v1/volumes/" + url_escaped(source->name) + "/restore"};
-    request.body.emplace(Json{{"as", *target}});
-    request.timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout);
     const auto& node = source->node_id;
-    const auto begun = context.client.call_at(node, request);
+    const auto begun =
+        context.client.call_at(node, api::kRestoreVolume,
+                               {.wanted = wanted,
+                                .name = source->name,
+                                .body = {.as = *target},
+                                .timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout)});
     if (!begun) return failed(naming_older_agent(begun.error()));
-    const auto now = await_installed(context, wanted, *target, node, text_at(begun->body, "copy"));
+    const auto now = await_installed(context, wanted, *target, node, begun->copy);
     if (!now) return failed(now.error());
     if (now->backup)
         warn(context, "the backups have the replaced data; run: shoal backup now " + *target);
@@ -94,7 +94,7 @@ Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments&
 
 Outcome<std::vector<Volume>> deleted_volumes(Context& context) {
     const auto answer =
-        context.client.call({.wanted = "list the deleted volumes", .path = "/v1/deleted-volumes"});
+        context.client.call(request_for(api::kListDeletedVolumes, {"list the deleted volumes"}));
     if (answer) return read_list<Volume>(answer->body);
     if (naming_older_agent(answer.error()) != answer.error()) return std::vector<Volume>{};
     return failed(answer.error());

@@ -1,4 +1,4 @@
-// Reads the rows of GET /v1/volumes, and describes them for people.
+// Reads the rows of api::kListVolumes, and describes them for people.
 #pragma once
 
 #include "cli/client/responses.h"

@@ -40,8 +40,8 @@ bool is_in_first_start(const api::VolumeReplica& replica) {
 
 Outcome<std::vector<Volume>> main_volume_rows(Context& context, const std::string& wanted,
                                               const std::string& node) {
-    Request request{.wanted = wanted, .path = "/v1/volumes"};
-    request.query.emplace_back("sizes", "false");
+    const auto request =
+        request_for(api::kListVolumes, {.wanted = wanted, .query = {.sizes = false}});
     auto rows = received_list<Volume>(node.empty() ? context.client.call(request)
                                                    : context.client.call_at(node, request));
     if (rows) std::erase_if(*rows, std::not_fn(is_main_row));
@@ -71,8 +71,8 @@ Outcome<Volume> find_one_volume(Context& context, const std::string& wanted,
                    "choose one of " + join(column(*volumes, &Volume::name), ", ")});
 }
 
-Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Volume& volume,
-                                const std::string& verb, Json body) {
+Outcome<Answer> call_volume_holder(Context& context, const Volume& volume, Request request) {
+    const auto& wanted = request.wanted;
     const auto hint = "shoal volume ls shows its copies, and 'shoal volume use " + volume.name +
                       " --node NODE' makes one current";
     if (has_only_copies(volume)) return failed({Exit::Conflict, wanted, "no node holds it", hint});
@@ -80,13 +80,10 @@ Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, con
         return failed({Exit::Unreachable, wanted,
                        fmt::format("its node {} is {}", volume.node, volume.standing), hint});
     }
-    Request request{.wanted = wanted,
-                    .method = "POST",
-                    .path = "/v1/volumes/" + url_escaped(volume.name) + "/" + verb};
-    request.body.emplace(std::move(body));
+    if (!request.body) request.body.emplace(Json::object());
     auto answer = context.client.call_at(volume.node_id, request);
     if (!answer) return failed(naming_older_agent(answer.error()));
-    return std::move(answer->body);
+    return answer;
 }
 
 Outcome<Volume> await_volume(Context& context, const std::string& wanted, const std::string& name,

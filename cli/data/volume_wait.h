@@ -22,9 +22,15 @@ Outcome<std::vector<Volume>> find_volumes(Context& context, const std::string& w
 Outcome<Volume> find_one_volume(Context& context, const std::string& wanted,
                                 const std::string& name);
 
-// Sends POST /v1/volumes/NAME/VERB to the holder.
-Outcome<Json> ask_volume_holder(Context& context, const std::string& wanted, const Volume& volume,
-                                const std::string& verb, Json body = Json::object());
+Outcome<Answer> call_volume_holder(Context& context, const Volume& volume, Request request);
+
+// Calls an endpoint for this volume on the node that holds it.
+template <class Endpoint>
+auto ask_volume_holder(Context& context, const std::string& wanted, const Volume& volume,
+                       const Endpoint& endpoint, const typename Endpoint::Body& body = {}) {
+    auto request = request_for(endpoint, {.wanted = wanted, .name = volume.name, .body = body});
+    return response_of(endpoint, call_volume_holder(context, volume, std::move(request)));
+}
 
 // Reads the main row of a volume until `is_done` accepts it or fails, or until --timeout. The row
 // is null while there is no such volume. The time is deducted from the context's timeout, so that

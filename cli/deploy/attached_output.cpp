@@ -78,12 +78,12 @@ void AttachedOutput::follow(const api::Slot& slot) {
 }
 
 Request AttachedOutput::next_request() const {
-    Request request{.wanted = "read the output of '" + job_ + "'",
-                    .path = "/v1/logs/" + url_escaped(job_),
-                    .query = {{"epoch", std::to_string(epoch_)}, {"raw", "1"}},
-                    .timeout = std::min(kOutputPageTimeout, context_.client.settings().timeout)};
-    if (cursor_) request.query.emplace_back("cursor", *cursor_);
-    return request;
+    return request_for(
+        api::kShowLogs,
+        {.wanted = "read the output of '" + job_ + "'",
+         .name = job_,
+         .query = {.epoch = epoch_, .raw = true, .range = {.cursor = cursor_}},
+         .timeout = std::min(kOutputPageTimeout, context_.client.settings().timeout)});
 }
 
 AttachedOutput::Progress AttachedOutput::copy_page(const api::Slot& slot) {

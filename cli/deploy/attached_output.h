@@ -5,6 +5,7 @@
 #include "cli/deploy/keep_alive.h"
 #include "cli/frame/context.h"
 #include "cli/jobs/log_line.h"
+#include "node/api/endpoints/logs.h"
 
 #include <chrono>
 #include <cstdint>

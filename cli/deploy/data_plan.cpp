@@ -5,8 +5,8 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/frame/write.h"
-#include "cli/jobs/job.h"
 #include "cli/jobs/settling.h"
+#include "node/api/endpoints/job_writes.h"
 
 #include <fmt/format.h>
 
@@ -61,13 +61,12 @@ std::vector<Step> running_former_writers(const std::vector<Step>& steps) {
 }
 
 // `verb` is "stop" or "start".
-Outcome<void> switch_jobs(Context& context, const std::vector<Step>& steps, const char* verb) {
+Outcome<void> switch_jobs(Context& context, const std::vector<Step>& steps, const char* verb,
+                          const api::JobAction& action) {
     for (const auto& step : steps) {
-        Request request{.wanted = fmt::format("{} job '{}'", verb, step.name),
-                        .method = "POST",
-                        .path = fmt::format("{}/{}", job_path(step.name), verb)};
-        request.body.emplace(Json::object());
-        if (const auto sent = send(context, request); !sent) return failed(sent.error());
+        const auto sent =
+            send(context, action, {fmt::format("{} job '{}'", verb, step.name), step.name});
+        if (!sent) return failed(sent.error());
     }
     return {};
 }
@@ -159,7 +158,7 @@ bool hands_over_volume(const Step& removal, const std::vector<Step>& steps) {
 }
 
 Outcome<void> stop_former_writers(Context& context, const std::vector<Step>& steps) {
-    return switch_jobs(context, running_former_writers(steps), "stop");
+    return switch_jobs(context, running_former_writers(steps), "stop", api::kStopJob);
 }
 
 Outcome<void> resume_former_writers(Context& context, const std::vector<Step>& steps) {
@@ -174,8 +173,8 @@ Outcome<void> resume_former_writers(Context& context, const std::vector<Step>& s
                std::ranges::none_of(
                    former, [&](const Step& old) { return hands_over_volume(old, {step}); });
     });
-    return switch_jobs(context, successors, "stop").and_then([&] {
-        return switch_jobs(context, former, "start");
+    return switch_jobs(context, successors, "stop", api::kStopJob).and_then([&] {
+        return switch_jobs(context, former, "start", api::kStartJob);
     });
 }
 

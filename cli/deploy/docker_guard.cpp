@@ -27,22 +27,23 @@ std::set<std::string> data_sources(const Job& job, const std::vector<HostFolder>
     return sources;
 }
 
-void add_new_sources(const Step& step, const std::vector<HostFolder>& folders, Json& query) {
+void add_new_sources(const Step& step, const std::vector<HostFolder>& folders,
+                     api::DockerCheck& query) {
     auto in_use = data_sources(step.there, folders);
     if (step.kind == Step::Kind::Start) in_use.clear();
     for (const auto& source : data_sources(step.job, folders)) {
         const auto folder = std::ranges::find(folders, source, &HostFolder::volume);
         if (folder != folders.end() && folder->is_new()) {
-            query["paths"].push_back(folder->path);
+            query.paths.push_back(folder->path);
         } else if (!in_use.contains(source)) {
-            query[source.starts_with('/') ? "paths" : "volumes"].push_back(source);
+            (source.starts_with('/') ? query.paths : query.volumes).push_back(source);
         }
     }
 }
 
-Json docker_query(const FolderOwner& owner, const std::vector<Step>& steps,
-                  const std::vector<HostFolder>& folders) {
-    Json query{{"project", owner.project}, {"directory", owner.base}};
+api::DockerCheck docker_query(const FolderOwner& owner, const std::vector<Step>& steps,
+                              const std::vector<HostFolder>& folders) {
+    api::DockerCheck query{.project = owner.project, .directory = owner.base};
     for (const auto& step : steps) {
         // A hook job has the mounts of its service, and runs again with each release.
         if (step.kind == Step::Kind::Remove || !service_of_hook(step.job).empty()) continue;
@@ -111,11 +112,11 @@ Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
     const bool is_new_project =
         !guard.owner.project.empty() &&
         std::ranges::count(steps, Step::Kind::Create, &Step::kind) == std::ssize(steps);
-    if (!query.contains("paths") && !query.contains("volumes") && !is_new_project) return {};
+    if (query.paths.empty() && query.volumes.empty() && !is_new_project) return {};
     const auto report = ask_about_docker(context, query);
     if (!report) {
         // The node may have no Docker at all, and only a host directory can get a second writer.
-        if (query.contains("paths") || !folders.empty()) {
+        if (!query.paths.empty() || !folders.empty()) {
             warn_of_unchecked_docker(context, report.error().happened);
         }
         return {};

@@ -6,7 +6,6 @@
 #include "cli/deploy/project_volumes.h"
 #include "cli/deploy/project_writes.h"
 #include "cli/frame/commands.h"
-#include "cli/frame/write.h"
 #include "cli/gateway/deployed_routes.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
@@ -71,7 +70,7 @@ Outcome<Done> remove_in_order(Context& context, std::vector<Step> steps, bool de
                      [&](const Step& a, const Step& b) { return order.precedes(a.name, b.name); });
     return collect_answers(context, steps, [&](const Step& step) {
         return order.await_turn(step.name).and_then(
-            [&] { return send(context, removal_request(step.name)); });
+            [&] { return send_job_write(context, removal_request(step.name)); });
     });
 }
 
@@ -91,7 +90,7 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     const auto done = remove_in_order(context, steps, detach);
     if (!done) return failed(done.error());
     remove_unused_route_secrets(context, project, steps);
-    View view{Json(done->answers), {}, done->text, {}};
+    View view{json_of(done->answers), {}, done->text, {}};
     for (const auto& step : steps) {
         view.names.push_back(step.name);
     }

@@ -53,9 +53,9 @@ Cell release_state_cell(const std::string& state) {
 }
 
 Outcome<Exit> show_releases(Context& context, const std::string& subject) {
-    const auto releases = received_list<Received<api::PastRelease>>(
-        ask_history(context, {.wanted = "list the releases of '" + subject_name(subject) + "'",
-                              .path = "/v1/releases/" + url_escaped(subject)}));
+    const auto releases =
+        ask_history(context, api::kListReleases,
+                    {"list the releases of '" + subject_name(subject) + "'", subject});
     if (!releases) return failed(releases.error());
     Table table{{"RELEASE", "AGE", "BY", "STATE", "CHANGED", "MESSAGE"}};
     table.wrap_last_column(context.width());
@@ -94,12 +94,11 @@ Outcome<Exit> history_command(Context& context, const HistoryArguments& argument
 Outcome<Exit> diff_command(Context& context, const HistoryArguments& arguments) {
     const auto subject = release_subject(context, arguments.name, "compare the releases of");
     if (!subject) return failed(subject.error());
-    Request request{.wanted = "compare the releases of '" + subject_name(*subject) + "'",
-                    .path = "/v1/diffs/" + url_escaped(*subject)};
-    if (!arguments.from.empty()) request.query.emplace_back("from", arguments.from);
-    if (!arguments.to.empty()) request.query.emplace_back("to", arguments.to);
-    if (arguments.show_values) request.query.emplace_back("show_values", "true");
-    const auto diff = received<Received<api::ReleaseDiff>>(ask_history(context, request));
+    const auto wanted = "compare the releases of '" + subject_name(*subject) + "'";
+    api::DiffQuery query{.show_values = arguments.show_values};
+    if (!arguments.from.empty()) query.from = arguments.from;
+    if (!arguments.to.empty()) query.to = arguments.to;
+    const auto diff = ask_history(context, api::kDiffReleases, {wanted, *subject, query});
     if (!diff) return failed(diff.error());
     auto text = printable(fmt::format("{}, from release {} to release {}", subject_name(*subject),
                                       diff->from, diff->to));
@@ -149,13 +148,10 @@ std::string job_change_lines(const std::vector<api::RollbackStep>& jobs) {
     return out;
 }
 
-void describe_release(const Context& context, const std::string& message, Request& request) {
+std::string releasing_user(const Context& context) {
     auto user = context.world.variable("SUDO_USER");
     if (user.empty()) user = context.world.variable("USER");
-    if (!user.empty() && job::validate(job::ReleaseInfo{.user = user})) {
-        request.query.emplace_back("user", std::move(user));
-    }
-    if (!message.empty()) request.query.emplace_back("message", message);
+    return job::validate(job::ReleaseInfo{.user = user}) ? user : std::string{};
 }
 
 Outcome<void> check_release_message(const std::string& message) {

@@ -4,6 +4,7 @@
 #include "cli/frame/context.h"
 
 #include <string>
+#include <utility>
 
 namespace shoal::cli {
 
@@ -17,11 +18,16 @@ Outcome<std::string> release_subject(Context& context, const std::string& word,
 // Sends a request about releases, and explains the answer of an agent that keeps no history.
 Outcome<Answer> ask_history(Context& context, const Request& request);
 
+template <class Endpoint>
+auto ask_history(Context& context, const Endpoint& endpoint, CallArguments<Endpoint> arguments) {
+    return response_of(endpoint, ask_history(context, request_for(endpoint, std::move(arguments))));
+}
+
 // For each job of a diff or of a rollback plan: its action, and one line for each change.
 [[nodiscard]] std::string job_change_lines(const std::vector<api::RollbackStep>& jobs);
 
-// Adds the name of the user and the message, if there is one, to a write that makes a release.
-void describe_release(const Context& context, const std::string& message, Request& request);
+// Returns the name of the user for the history, or an empty string if it cannot be recorded.
+[[nodiscard]] std::string releasing_user(const Context& context);
 
 // Fails with a usage error if the value of -m cannot be recorded.
 Outcome<void> check_release_message(const std::string& message);

@@ -79,7 +79,7 @@ bool has_port(const std::vector<PublishedPort>& ports, const PublishedPort& port
 // decide.
 bool shares_its_ports(const Job& job, const std::vector<ClusterNode>& nodes) {
     if (is_global(job) || job.publish == "host") return false;
-    if (text_at(member(job.json, "process"), "network") == "host") return false;
+    if (job.process.network == "host") return false;
     for (const auto& text : job.ports) {
         const auto port = parse_published(text);
         if (!port || port->host_port == 0) continue;
@@ -242,7 +242,8 @@ std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps
 Neighbours look_around(Context& context) {
     Neighbours out;
     out.nodes = fetch_nodes(context.client).value_or(out.nodes);
-    out.jobs = received_list<Job>(context.client.call({.path = "/v1/jobs"})).value_or(out.jobs);
+    out.jobs =
+        received_list<Job>(context.client.call(request_for(api::kListJobs, {}))).value_or(out.jobs);
     out.slots = fetch_slots(context.client, {}).value_or(out.slots);
     return out;
 }

@@ -4,6 +4,7 @@
 #include "cli/frame/write.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/release_writes.h"
 #include "node/api/limits.h"
 #include "node/base/level.h"
 
@@ -14,46 +15,54 @@ namespace {
 
 constexpr const char* kOversizedRelease = "oversized-release";
 
-Json release_body(const WholeRelease& release) {
-    Json out{{"rollback", release.rollback}, {"deadline_ms", release.deadline_ms}};
-    if (release.starts_here) out["start_here"] = true;
+api::NewRelease release_body(const WholeRelease& release, bool dry_run) {
+    api::NewRelease out{.start_here = release.starts_here,
+                        .rollback = release.rollback,
+                        .deadline_ms = release.deadline_ms,
+                        .dry_run = dry_run};
     std::uint64_t newest = 0;
     for (const Step& step : release.steps) {
         newest = std::max(newest, or_empty(step.there.release).number);
-        if (step.kind == Step::Kind::Create || step.kind == Step::Kind::Change) {
-            out["jobs"].push_back(submitted_job(step));
+        if (step.kind == Step::Kind::Start) {
+            out.restart.push_back(step.name);
+        } else if (step.kind == Step::Kind::Remove) {
+            out.remove.push_back(step.name);
+        } else if (step.kind == Step::Kind::Keep) {
+            out.keep.push_back(step.name);
         } else {
-            out[std::string{step.kind == Step::Kind::Start ? "restart" : to_string(step.kind)}]
-                .push_back(step.name);
+            out.jobs.push_back(submitted_job(step));
         }
     }
-    out["based_on"] = newest;
+    out.based_on = static_cast<std::uint32_t>(newest);
     std::set<std::string> named;
     for (const auto& service : release.project.services) {
         for (const auto& [name, content] : service.route_secrets) {
             if (!named.insert(name).second) continue;
-            out["secrets"].push_back({{"name", name},
-                                      {"project", release.project.name},
-                                      {"value_base64", api::to_base64(content)}});
+            out.secrets.push_back({.name = name,
+                                   .value_base64 = api::to_base64(content),
+                                   .project = release.project.name});
         }
     }
     return out;
 }
 
-Outcome<Json> post_whole_release(Context& context, const WholeRelease& release, bool dry_run) {
-    Request request{.wanted = "bring up project '" + release.project.name + "'",
-                    .method = "POST",
-                    .path = "/v1/releases/" + url_escaped(release.project.name + "/")};
-    Json& body = request.body.emplace(release_body(release));
-    body["dry_run"] = dry_run;
-    if (release.steps.size() > job::kReleaseMembersMax || dump(body).size() > api::kJobBodyMax) {
+Outcome<Received<api::WrittenRelease>> post_whole_release(Context& context,
+                                                          const WholeRelease& release,
+                                                          bool dry_run) {
+    api::NewReleaseQuery query{.user = releasing_user(context), .message = release.options.message};
+    if (!dry_run) query.write.submission = release.options.id;
+    auto request = request_for(api::kReleaseProject,
+                               {.wanted = "bring up project '" + release.project.name + "'",
+                                .name = release.project.name + "/",
+                                .query = query,
+                                .body = release_body(release, dry_run)});
+    if (release.steps.size() > job::kReleaseMembersMax ||
+        dump(or_empty(request.body)).size() > api::kJobBodyMax) {
         return failed({.exit = Exit::Conflict,
                        .wanted = request.wanted,
                        .happened = "the project has more than 500 jobs or 12 MiB",
                        .code = kOversizedRelease});
     }
-    if (!dry_run) request.query.emplace_back("submission", release.options.id);
-    describe_release(context, release.options.message, request);
     const Failure older{Exit::Conflict, request.wanted, "the agent runs an older shoal",
                         "upgrade it", Cause::OlderNode};
     // An older agent would refuse a large body, or deny the unknown route to an access token.
@@ -63,7 +72,8 @@ Outcome<Json> post_whole_release(Context& context, const WholeRelease& release, 
         return node.self && node.level >= kProjectReleaseLevel;
     };
     if (std::ranges::none_of(*nodes, is_new)) return failed(older);
-    return send(context, std::move(request));
+    return response_of(api::kReleaseProject,
+                       context.client.call(write_request(context, std::move(request))));
 }
 
 }  // namespace
@@ -77,15 +87,15 @@ Outcome<void> check_release(Context& context, const WholeRelease& release) {
 Outcome<Done> send_release(Context& context, const WholeRelease& release) {
     const auto answer = post_whole_release(context, release, false);
     if (!answer) return failed(answer.error());
-    for (const auto& name : texts_at(*answer, "secrets")) {
+    for (const auto& name : answer->secrets) {
         if (context.talkative()) context.world.err << "secret '" << printable(name) << "' saved\n";
     }
-    std::map<std::string, Json> written;
-    for (const Json& one : items_at(*answer, "jobs")) {
-        written[text_at(one, "name")] = one;
+    std::map<std::string, JobWrite> written;
+    for (const auto& one : read_list<JobWrite>(items_at(answer->json, "jobs"))) {
+        written[one.name] = one;
     }
     auto done = collect_answers(context, release.steps, [&](const Step& step) {
-        return Outcome<Json>{written[step.name]};
+        return Outcome<JobWrite>{written[step.name]};
     });
     if (done && changes_anything(release.steps))
         done->rollout = {release.project.name, release.options.id};

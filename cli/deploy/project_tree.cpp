@@ -68,8 +68,9 @@ std::vector<std::string> reachable_ports(const api::Slot& slot, const std::strin
 // "migrate (init)", "proxy (companion)"
 std::vector<std::string> additional_containers(const Job& job) {
     std::vector<std::string> out;
-    for (const auto& one : items_at(job.json, "containers")) {
-        out.push_back(fmt::format("{} ({})", text_at(one, "name"), text_at(one, "role")));
+    out.reserve(job.containers.size());
+    for (const auto& one : job.containers) {
+        out.push_back(fmt::format("{} ({})", one.name, one.role));
     }
     return out;
 }
@@ -103,13 +104,11 @@ void add_share_branches(std::string& out, const Job& job) {
 }
 
 void add_trigger_branches(std::string& out, const Job& job) {
-    if (!specifies_trigger(job.json)) return;
-    const auto& schedules = items_at(job.json, "schedule");
-    if (schedules.empty()) {
-        branch(out, "runs",
-               {text_at(job.json, "manual") == "only" ? "on request" : "as a dependency"});
+    if (!specifies_trigger(job)) return;
+    if (job.schedule.empty()) {
+        branch(out, "runs", {job.manual == "only" ? "on request" : "as a dependency"});
     } else {
-        branch(out, "schedule", {api::schedules_text(nlohmann::json(schedules))});
+        branch(out, "schedule", {api::schedules_text(nlohmann::json(Json(job.schedule)))});
     }
     std::vector<std::string> dependencies;
     for (const auto& after : job.after) {

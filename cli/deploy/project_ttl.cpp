@@ -1,9 +1,9 @@
 #include "cli/deploy/project_ttl.h"
 
 #include "cli/frame/write.h"
-#include "cli/jobs/job.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/job_writes.h"
 
 #include <fmt/format.h>
 
@@ -68,16 +68,16 @@ Outcome<void> renew_project(Context& context, const std::string& project, const 
         // A restart does not renew the job.
         if (step.kind != Step::Kind::Keep && step.kind != Step::Kind::Start) names.erase(step.name);
     }
-    std::vector<Json> answers;
+    std::vector<api::Written> receipts;
     for (const auto& name : names) {
-        auto answer = send(context, {.wanted = fmt::format("renew job '{}'", name),
-                                     .method = "POST",
-                                     .path = job_path(name) + "/renew",
-                                     .body = Json{{"ttl_ms", ttl.ms}}});
+        const auto answer = send(context, api::kRenewJob,
+                                 {.wanted = fmt::format("renew job '{}'", name),
+                                  .name = name,
+                                  .body = {static_cast<std::uint32_t>(ttl.ms)}});
         if (!answer) return failed(answer.error());
-        answers.push_back(std::move(*answer));
+        receipts.push_back(answer->written);
     }
-    warn_of(context, answers);
+    warn_of(context, receipts);
     if (context.talkative()) {
         const std::chrono::milliseconds span{static_cast<std::int64_t>(ttl.ms)};
         context.world.err << fmt::format(

@@ -18,18 +18,19 @@ namespace {
 
 Json with_released_modes(Json job, const compose::Project& project,
                          const std::vector<Job>& existing, const Digests& digests) {
-    const auto service = text_at(member(job, "labels"), compose::kServiceLabel);
+    const Job wanted(job);
+    const auto service = value_in(wanted.labels, compose::kServiceLabel);
     const auto& keys = compose::at(compose::at(project.root, "services"), service);
     // The copies come after the configs and secrets, whose modes the Compose file sets.
     const auto first_copy =
         compose::at(keys, "configs").items.size() + compose::at(keys, "secrets").items.size();
     // Releases ran neither manifests nor pods.
-    if (!compose::is_said(keys) || !items_at(job, "containers").empty()) return job;
-    if (items_at(job, "files").size() <= first_copy) return job;
+    if (!compose::is_said(keys) || !wanted.containers.empty()) return job;
+    if (wanted.files.size() <= first_copy) return job;
     auto released = job;
     auto& files = released["files"];
     for (auto i = first_copy; i < files.size(); ++i) {
-        const auto mode = std::stoul(text_at(files[i], "mode"), nullptr, 8);
+        const auto mode = std::stoul(wanted.files[i].mode, nullptr, 8);
         if ((mode & 0444U) != 0444U) continue;
         files[i]["uid"] = 0;
         files[i]["gid"] = 0;
@@ -92,12 +93,11 @@ Json with_released_copies(Context& context, Json job, const compose::Project& pr
     auto released = job;
     released["mounts"] = Json::array();
     std::vector<std::string> directories;
-    for (const Json& mount : items_at(job, "mounts")) {
-        if (is_set(mount, "read_only") &&
-            text_at(mount, "mode") == api::octal(compose::kEmptyDirectoryMode)) {
-            directories.push_back(text_at(mount, "target"));
+    for (const auto& mount : read_list<Received<api::JobMount>>(items_at(job, "mounts"))) {
+        if (mount.read_only && mount.mode == api::octal(compose::kEmptyDirectoryMode)) {
+            directories.push_back(mount.target);
         } else {
-            released["mounts"].push_back(mount);
+            released["mounts"].push_back(mount.json);
         }
     }
     if (directories.empty()) return with_released_modes(std::move(job), project, existing, digests);
@@ -134,25 +134,21 @@ Json with_stored_docker_names(Json job, const std::vector<Job>& existing) {
     const Job wanted(job);
     const auto stored = std::ranges::find(existing, wanted.name, &Job::name);
     if (stored == existing.end()) return job;
-    const auto& aliases = items_at(stored->json, "aliases");
     for (const auto& [label, name] : wanted.labels) {
         if (!label.starts_with(job::kDockerNameLabel) || stored->labels.contains(label)) continue;
         const bool had_name =
-            name == job::service_of(wanted.name) ||
-            std::find(aliases.begin(), aliases.end(), Json(name)) != aliases.end();
+            name == job::service_of(wanted.name) || std::ranges::count(stored->aliases, name) != 0;
         if (had_name) job["labels"].erase(label);
     }
     return job;
 }
 
 Json with_released_cpus(Json job, const std::vector<Job>& existing) {
-    const auto name = Job(job).name;
+    const Job wanted(job);
     const auto has_limit_alone = [&](const Job& there) {
-        return there.name == name && member(there.json, "cpus") == member(job, "cpus") &&
-               number_at(there.json, "cpu_reservation") == 0;
+        return there.name == wanted.name && there.cpus == wanted.cpus && there.cpu_reservation == 0;
     };
-    if (member(job, "cpu_reservation") == member(job, "cpus") &&
-        std::ranges::any_of(existing, has_limit_alone)) {
+    if (wanted.cpu_reservation == wanted.cpus && std::ranges::any_of(existing, has_limit_alone)) {
         job["cpu_reservation"] = 0.0;
     }
     return job;

@@ -5,6 +5,7 @@
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/hooks.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/compose/networks.h"
 #include "node/compose/render.h"
 
@@ -24,19 +25,19 @@ void warn_of_each(Context& context, const std::vector<std::string>& lines) {
 void warn_of_missing_secrets(Context& context, const std::vector<Step>& steps) {
     std::set<std::string> missing;
     for (const auto& step : steps) {
-        const auto names = texts_of(items_at(step.job.json, "secrets"), "source");
+        const auto names = column(step.job.secrets, &api::JobMount::source);
         missing.insert(names.begin(), names.end());
     }
     for (const auto& step : steps) {
-        for (const auto& name : texts_of(items_at(step.there.json, "secrets"), "source")) {
-            missing.erase(name);
+        for (const auto& secret : step.there.secrets) {
+            missing.erase(secret.source);
         }
     }
     if (missing.empty()) return;
-    const auto stored = context.client.call({.path = "/v1/secrets"});
+    const auto stored = context.client.call(api::kListSecrets, {});
     if (!stored) return;
-    for (const auto& name : texts_of(stored->body, "name")) {
-        missing.erase(name);
+    for (const auto& secret : *stored) {
+        missing.erase(secret.name);
     }
     for (const auto& name : missing) {
         warn(context, "secret '" + name + "' is not in 'shoal secret ls'; store it first");

@@ -15,21 +15,13 @@
 namespace shoal::cli {
 namespace {
 
-Request request_for(const Context& context, const Step& step, const ReleaseOptions& release) {
+Request request_of_step(const Context& context, const Step& step, const ReleaseOptions& release) {
     if (step.kind == Step::Kind::Remove) return removal_request(step.name);
-    if (step.kind == Step::Kind::Start) {
-        return {.wanted = "start job '" + step.name + "'",
-                .method = "POST",
-                .path = job_path(step.name) + "/restart",
-                .body = Json::object()};
-    }
-    Request out{.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),
-                .method = "PUT",
-                .path = job_path(step.name),
-                .body = submitted_job(step)};
-    if (!release.id.empty()) out.query.emplace_back("release", release.id);
-    describe_release(context, release.message, out);
-    return out;
+    const auto wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name);
+    if (step.kind == Step::Kind::Start) return request_for(api::kRestartJob, {wanted, step.name});
+    const api::PutJobQuery query{
+        .release = release.id, .user = releasing_user(context), .message = release.message};
+    return request_for(api::kPutJob, {wanted, step.name, query, {.job = submitted_job(step)}});
 }
 
 std::string_view past_of(Step::Kind kind) {
@@ -78,12 +70,12 @@ Json submitted_job(const Step& step) {
 Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
                         const ReleaseOptions& release) {
     return collect_answers(context, steps, [&](const Step& step) {
-        return send(context, request_for(context, step, release));
+        return send_job_write(context, request_of_step(context, step, release));
     });
 }
 
 Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
-                              const std::function<Outcome<Json>(const Step&)>& answer_of) {
+                              const std::function<Outcome<JobWrite>(const Step&)>& answer_of) {
     Done done;
     const auto kept = count_kept(steps);
     for (const auto& step : steps) {
@@ -93,12 +85,13 @@ Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
             auto answer = answer_of(step);
             if (!answer) {
                 if (context.talkative()) context.world.err << done.text;
-                warn_of(context, done.answers);
+                warn_of(context, column(done.answers, &JobWrite::written));
                 return failed(with_retry_hint(answer.error()));
             }
-            warn_of_unkept(context, *answer, "add a volume under volumes:");
-            generation = count_at(*answer, "generation");
-            sentence += ": " + written(*answer);
+            warn_of_unkept(context, answer->name, or_empty(answer->unkept),
+                           "add a volume under volumes:");
+            generation = answer->written.generation;
+            sentence += ": " + written(answer->written);
             done.answers.push_back(std::move(*answer));
         }
         if (is_listed(step, kept)) done.text += sentence + "\n";
@@ -107,7 +100,7 @@ Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
         done.awaited.push_back({step.name, generation});
     }
     if (kept > kKeptShownMax) done.text += fmt::format("{} others unchanged\n", kept);
-    warn_of(context, done.answers);
+    warn_of(context, column(done.answers, &JobWrite::written));
     return done;
 }
 

@@ -1,6 +1,7 @@
 // What `up` and `down` share: carrying out the plan of a project.
 #pragma once
 
+#include "cli/jobs/job.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/rollout.h"
 #include "cli/jobs/settling.h"
@@ -15,7 +16,7 @@ namespace shoal::cli {
 [[nodiscard]] std::string consequence(const std::vector<Step>& steps);
 
 struct Done {
-    std::vector<Json> answers{};
+    std::vector<JobWrite> answers{};
     std::vector<std::string> names{};
     std::string text{};
     std::vector<Awaited> awaited{};
@@ -35,7 +36,7 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
 
 // Asks for the agent's answer to each step that writes something, and describes the result.
 Outcome<Done> collect_answers(Context& context, const std::vector<Step>& steps,
-                              const std::function<Outcome<Json>(const Step&)>& answer_of);
+                              const std::function<Outcome<JobWrite>(const Step&)>& answer_of);
 
 // The job of a step as a request has it.
 [[nodiscard]] Json submitted_job(const Step& step);

@@ -2,6 +2,7 @@
 
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/backups.h"
 
 #include <fmt/format.h>
 
@@ -14,14 +15,13 @@ namespace {
 
 constexpr std::size_t kSingleVolumesShown = 4;
 
-bool job_excludes(const Job& job, const char* key, const std::string& source) {
-    const auto names = texts_at(member(job.json, key), "exclude");
-    return std::ranges::count(names, source) != 0;
+bool excludes_volume(const auto& protection, const std::string& source) {
+    return std::ranges::count(protection.exclude, source) != 0;
 }
 
 bool job_protects(const Job& job, const std::string& source) {
-    return (job_wants_standby(job) && !job_excludes(job, "standby", source)) ||
-           (job_wants_backup(job) && !job_excludes(job, "backup", source));
+    return (job_wants_standby(job) && !excludes_volume(job.standby, source)) ||
+           (job_wants_backup(job) && !excludes_volume(job.backup, source));
 }
 
 bool is_cluster_of_one(Context& context) {
@@ -62,7 +62,7 @@ bool is_in_protected_group(const std::vector<Step>& steps, const Job& job) {
 
 bool is_protected_or_opted_out(const std::vector<Step>& steps, const Job& job,
                                const std::string& volume) {
-    return (!job_wants_standby(job) && job_excludes(job, "standby", volume)) ||
+    return (!job_wants_standby(job) && excludes_volume(job.standby, volume)) ||
            job_protects(job, volume) || is_in_protected_group(steps, job);
 }
 
@@ -99,12 +99,11 @@ void note_single_volumes(Context& context, std::vector<std::string> names) {
 }  // namespace
 
 bool job_wants_standby(const Job& job) {
-    return count_at(member(job.json, "standby"), "copies") != 0 ||
-           job.on_volume_node_loss == "standby";
+    return job.standby.copies != 0 || job.on_volume_node_loss == "standby";
 }
 
 bool job_wants_backup(const Job& job) {
-    return is_set(member(job.json, "backup"), "enabled");
+    return job.backup.enabled;
 }
 
 void warn_of_unmet_protection(Context& context, const std::vector<Job>& jobs) {
@@ -115,35 +114,33 @@ void warn_of_unmet_protection(Context& context, const std::vector<Job>& jobs) {
         warn(context, "there is no standby until a second node joins the cluster");
     }
     if (std::ranges::none_of(jobs, job_wants_backup)) return;
-    const auto backup = context.client.call({.path = "/v1/backup"});
-    if (!backup || is_set(backup->body, "configured")) return;
+    const auto backup = context.client.call(api::kShowBackupTarget, {});
+    if (!backup || backup->configured) return;
     warn(context, "no backups are made until the cluster has a target: shoal backup init TARGET");
 }
 
-void warn_if_nothing_is_protected(Context& context, const Job& job, const Json& answer) {
+void warn_if_nothing_is_protected(Context& context, const Job& job, const JobWrite& answer) {
     if (!job_wants_standby(job) && !job_wants_backup(job)) return;
-    for (const auto& volume : texts_at(answer, "volumes")) {
+    for (const auto& volume : or_empty(answer.volumes)) {
         if (job_protects(job, volume)) return;
     }
-    warn(context, text_at(answer, "name") +
+    warn(context, answer.name +
                       ": 'standby' and 'backup' have no effect, because the job has no volume that "
                       "they apply to");
 }
 
 void report_protection(Context& context, const compose::Project& project,
-                       const std::vector<Step>& steps, const std::vector<Json>& answers) {
+                       const std::vector<Step>& steps, const std::vector<JobWrite>& answers) {
     std::set<std::string> single;
     for (const auto& service : compose::at(project.root, "services").members) {
         const auto name = compose::job_name(project.name, service.key);
         const auto step = std::ranges::find(steps, name, &Step::name);
-        const auto answer = std::ranges::find_if(
-            answers, [&](const Json& one) { return text_at(one, "name") == name; });
-        if (answer == answers.end() || !answer->contains("volumes") || step == steps.end())
-            continue;
+        const auto answer = std::ranges::find(answers, name, &JobWrite::name);
+        if (answer == answers.end() || !answer->volumes || step == steps.end()) continue;
         if (mentions_protection(service.value)) {
             warn_if_nothing_is_protected(context, step->job, *answer);
         } else if (!is_global(step->job) && step->job.ttl_ms == 0) {
-            auto volumes = texts_at(*answer, "volumes");
+            auto volumes = or_empty(answer->volumes);
             std::erase_if(volumes,
                           [&](const std::string& one) { return job_protects(step->job, one); });
             single.insert(volumes.begin(), volumes.end());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "cli/jobs/job.h"
 #include "cli/jobs/project_plan.h"
 #include "node/compose/project.h"
 
@@ -16,11 +17,11 @@ namespace shoal::cli {
 void warn_of_unmet_protection(Context& context, const std::vector<Job>& jobs);
 
 // `answer` is the response to the job's submission, which also lists the volumes of its image.
-void warn_if_nothing_is_protected(Context& context, const Job& job, const Json& answer);
+void warn_if_nothing_is_protected(Context& context, const Job& job, const JobWrite& answer);
 
 // Of the jobs that `up` has written, names the volumes that exist only once, and the services that
 // ask for protection and have no volume.
 void report_protection(Context& context, const compose::Project& project,
-                       const std::vector<Step>& steps, const std::vector<Json>& answers);
+                       const std::vector<Step>& steps, const std::vector<JobWrite>& answers);
 
 }  // namespace shoal::cli

@@ -8,6 +8,7 @@
 #include "cli/gateway/route_wait.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/release_writes.h"
 
 #include <fmt/format.h>
 
@@ -30,9 +31,10 @@ struct RollbackArguments {
     bool show_values = false;
 };
 
-Request rollback_request(const std::string& subject) {
-    return {.wanted = "roll back '" + subject_name(subject) + "'",
-            .path = "/v1/rollbacks/" + url_escaped(subject)};
+using RollbackWrites = std::vector<Received<api::RollbackWrite>>;
+
+std::string wanted_rollback(const std::string& subject) {
+    return "roll back '" + subject_name(subject) + "'";
 }
 
 // "restore shop/web; remove shop/cache". Empty if the plan changes nothing.
@@ -64,42 +66,41 @@ void warn_of_removed_jobs(Context& context, const api::RollbackPlan& plan) {
 }
 
 // Returns one answer for each job that was written.
-Outcome<Json> send_rollback(Context& context, const std::string& subject,
-                            const api::RollbackPlan& plan, const RollbackArguments& arguments,
-                            const std::string& id) {
-    auto request = rollback_request(subject);
-    request.method = "POST";
-    request.body = Json{{"to", plan.to}};
-    if (arguments.secrets) (*request.body)["secrets"] = true;
-    request.query.emplace_back("submission", id);
-    describe_release(context, arguments.message, request);
-    auto answers = send(context, std::move(request));
-    if (answers) warn_of(context, std::vector<Json>(answers->begin(), answers->end()));
+Outcome<RollbackWrites> send_rollback(Context& context, const std::string& subject,
+                                      const api::RollbackPlan& plan,
+                                      const RollbackArguments& arguments, const std::string& id) {
+    const api::ReleaseQuery query{
+        .write = {.submission = id}, .user = releasing_user(context), .message = arguments.message};
+    auto answers = send(context, api::kRollBack,
+                        {.wanted = wanted_rollback(subject),
+                         .name = subject,
+                         .query = query,
+                         .body = {.to = plan.to, .secrets = arguments.secrets}});
+    if (answers) warn_of(context, column(*answers, &api::RollbackWrite::written));
     return answers;
 }
 
 // A job has no answer if an earlier attempt of the request has restored it.
-std::vector<Awaited> restored_jobs(const api::RollbackPlan& plan, const Json& answers) {
+std::vector<Awaited> restored_jobs(const api::RollbackPlan& plan, const RollbackWrites& answers) {
     std::vector<Awaited> out;
     for (const auto& job : plan.jobs) {
         if (job.action != "restore") continue;
         Awaited awaited{.name = job.name};
         for (const auto& answer : answers) {
-            if (text_at(answer, "name") != awaited.name) continue;
-            awaited.generation = count_at(answer, "generation");
+            if (answer.name == awaited.name) awaited.generation = answer.written.generation;
         }
         out.push_back(std::move(awaited));
     }
     return out;
 }
 
-View rollback_result(const Json& answers) {
-    View out{answers, texts_of(answers, "name"), {}, {}};
+View rollback_result(const RollbackWrites& answers) {
+    View out{json_of(answers), column(answers, &api::RollbackWrite::name), {}, {}};
     for (const auto& answer : answers) {
-        const auto action = text_at(answer, "action");
-        const char* other = action == "stop" ? "stopped" : "removed";
-        out.text += fmt::format("job '{}' {}: {}\n", printable(text_at(answer, "name")),
-                                action == "restore" ? "restored" : other, written(answer));
+        const char* other = answer.action == "stop" ? "stopped" : "removed";
+        out.text +=
+            fmt::format("job '{}' {}: {}\n", printable(answer.name),
+                        answer.action == "restore" ? "restored" : other, written(answer.written));
     }
     return out;
 }
@@ -145,11 +146,10 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     }
     const auto subject = release_subject(context, arguments.name, "roll back");
     if (!subject) return failed(subject.error());
-    auto request = rollback_request(*subject);
-    if (arguments.has_to) request.query.emplace_back("to", arguments.to);
-    if (arguments.secrets) request.query.emplace_back("secrets", "true");
-    if (arguments.show_values) request.query.emplace_back("show_values", "true");
-    const auto plan = received<Received<api::RollbackPlan>>(ask_history(context, request));
+    const auto wanted = wanted_rollback(*subject);
+    api::RollbackQuery query{.show_values = arguments.show_values, .secrets = arguments.secrets};
+    if (arguments.has_to) query.to = arguments.to;
+    const auto plan = ask_history(context, api::kShowRollback, {wanted, *subject, query});
     if (!plan) return failed(plan.error());
     const auto text = rollback_plan_text(*subject, *plan);
     const auto changes = rollback_consequence(*plan);
@@ -165,12 +165,12 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     }
     if (context.talkative()) context.world.err << text << std::flush;
     if (changes.empty()) {
-        return failed({Exit::Conflict, request.wanted,
+        return failed({Exit::Conflict, wanted,
                        "a rollback to release " + plan->to + " would change nothing",
                        "choose a release with --to; to list them: shoal history --releases " +
                            subject_name(*subject)});
     }
-    const auto sure = confirm(context, request.wanted, changes);
+    const auto sure = confirm(context, wanted, changes);
     if (!sure) return failed(sure.error());
     return apply_rollback(context, *subject, *plan, arguments);
 }
@@ -178,8 +178,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
 // Returns a sentence that says what was done.
 Outcome<std::string> undo_release(Context& context, const std::string& subject,
                                   const std::string& release_id) {
-    const auto plan =
-        received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
+    const auto plan = ask_history(context, api::kShowRollback, {wanted_rollback(subject), subject});
     if (!plan) return failed(plan.error());
     if (plan->from_id != release_id) {
         return std::string{"nothing was rolled back: the newest release is not from this command"};
@@ -204,8 +203,7 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
 // and appears in the history. Returns the target, or an empty string if it is not known.
 std::string confirm_rollback(Context& context, const RolloutId& rollout) {
     const auto subject = rollout.project + "/";
-    const auto plan =
-        received<Received<api::RollbackPlan>>(ask_history(context, rollback_request(subject)));
+    const auto plan = ask_history(context, api::kShowRollback, {wanted_rollback(subject), subject});
     if (!plan || plan->from_id != rollout.id) return {};
     if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
     const auto sent = send_rollback(context, subject, *plan, {}, context.world.draw_id());

@@ -43,23 +43,15 @@ constexpr int kNamesMax = 3;  // tries, when a made-up name is taken
 
 struct Made {
     std::string name{};
-    Json answer{};
+    JobWrite answer{};
 };
 
-Outcome<Json> create(Context& context, Json job, const std::string& name, const std::string& id) {
-    job["name"] = name;
-    return write(context, {.wanted = "run job '" + name + "'",
-                           .method = "PUT",
-                           .path = job_path(name),
-                           .query = {{"if_absent", "1"}, {"submission", id}},
-                           .body = std::move(job)});
-}
-
-Outcome<Made> create(Context& context, const RunWords& words, const Json& job) {
+Outcome<Made> create(Context& context, const RunWords& words, Json job) {
     for (int left = kNamesMax;; --left) {
         const auto id = words.submission.empty() ? context.world.draw_id() : words.submission;
         auto name = words.name.empty() ? derived_name(words.image, id) : words.name;
-        auto answer = create(context, job, name, id);
+        job["name"] = name;
+        auto answer = create_job(context, "run job '" + name + "'", job, id);
         if (answer) return Made{std::move(name), std::move(*answer)};
         auto failure = answer.error();
         if (failure.cause != Cause::AlreadyExists) return failed(std::move(failure));
@@ -99,7 +91,7 @@ void explain_docker_socket(Context& context, const RunWords& words) {
 
 void warn_of_shared_ports(Context& context, const std::string& name, Json job) {
     if (items_at(job, "ports").empty()) return;
-    auto answer = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    auto answer = context.client.call(request_for(api::kListJobs, {"list the jobs"}));
     if (!answer || !answer->body.is_array()) return;
     Neighbours around;
     around.jobs = read_list<Job>(std::move(answer->body));
@@ -176,7 +168,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
         warn(context, warning);
     }
     std::vector<WantedImage> images{{words.image, words.pull}};
-    for (const auto& image : texts_of(items_at(*job, "containers"), "image")) {
+    for (const auto& image : column(Job(*job).containers, &api::JobContainer::image)) {
         if (image != words.image) images.push_back({image, words.pull});
     }
     const auto known = know_images(context, images);
@@ -199,11 +191,12 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
 Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made,
                               bool has_routes) {
     if (!words.remove) {  // Nobody expects anything to be left of that.
-        warn_of_unkept(context, made.answer, "use -v NAME:PATH to keep the data");
+        warn_of_unkept(context, made.answer.name, or_empty(made.answer.unkept),
+                       "use -v NAME:PATH to keep the data");
     }
     const auto sentence = fmt::format("job '{}' accepted", printable(made.name));
     if (words.detach) {
-        show_written(context, made.answer, made.name, sentence);
+        show_written(context, made.answer.json, made.name, sentence);
         if (context.talkative()) {
             context.world.out << fmt::format(
                 "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(made.name));
@@ -211,10 +204,10 @@ Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Mad
         return Exit::Ok;
     }
     if (context.talkative()) {
-        context.world.err << sentence << ": " << written(made.answer) << std::endl;
+        context.world.err << sentence << ": " << written(made.answer.written) << std::endl;
     }
-    auto settled = wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
-                                      Ending::One);
+    auto settled =
+        wait_until_settled(context, {{made.name, made.answer.written.generation}}, Ending::One);
     if (!settled || *settled != Exit::Ok) return settled;
     if (context.talkative()) warn_of_placement(context, made.name);
     return has_routes ? wait_for_routes(context, {made.name}) : settled;

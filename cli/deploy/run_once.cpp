@@ -312,7 +312,7 @@ private:
             gone = context_.client.call(request);
         }
         if (gone) {
-            warn_of(context_, std::vector<Json>(1, gone->body));
+            warn_of(context_, {api::read_response<api::Written>(gone->body)});
         } else if (gone.error().cause != Cause::NoSuchJob) {
             warn(context_,
                  fmt::format("job '{0}' was not removed: {1}; to remove it later: shoal rm {0}",

@@ -56,7 +56,7 @@ Outcome<void> apply_batch_flags(const RunWords& words, Json& job) {
         job["replicas"] = *count;
         job["batch"]["enabled"] = true;
     }
-    const bool is_triggered = specifies_trigger(job);
+    const bool is_triggered = specifies_trigger(Job(job));
     if (is_triggered && words.remove) {
         return bad_batch_flag("--rm cannot be used together with --cron or --manual",
                               "leave out --rm, and remove the job later with 'shoal rm'");
@@ -77,8 +77,8 @@ Outcome<void> check_time_zones(Context& context, const ComposeFile& file) {
         }
         for (const auto& zone : zones) {
             if (!checked.insert(zone).second) continue;
-            const auto answer = context.client.call({.wanted = fmt::format("read {}", file.file),
-                                                     .path = "/v1/timezones/" + url_escaped(zone)});
+            const auto answer =
+                context.client.call(api::kShowTimeZone, {"read " + file.file, zone});
             if (answer) continue;
             auto failure = answer.error();
             const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));

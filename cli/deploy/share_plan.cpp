@@ -34,11 +34,11 @@ std::vector<std::string> share_lines(const Job& job) {
     if (auto note = share_protection_note(job); !note.empty()) out.push_back(std::move(note));
     if (!writes) return out;
     out.emplace_back(
-        text_at(member(job.json, "update"), "order") == "start-first"
+        job.update.order == "start-first"
             ? "order: start-first, so a replica and its replacement both write for a time"
             : "order: stop-first, so a replica stops before its replacement starts");
     out.emplace_back(
-        text_at(job.json, "on_partition") == "keep"
+        job.on_partition == "keep"
             ? "on_partition: keep, so a replica is replaced only once its node is declared dead"
             : "on_partition: replace, so an unreachable replica may write beside its replacement");
     return out;

@@ -119,9 +119,9 @@ std::map<std::string, bool> paths_read(const std::vector<Json>& jobs,
     for (const auto& path : copied) {
         out[path] = true;
     }
-    for (const auto& job : jobs) {
-        for (const auto& mount : items_at(job, "mounts")) {
-            if (text_at(mount, "type") == "bind") out[text_at(mount, "source")] = true;
+    for (const auto& job : read_list<Job>(jobs)) {
+        for (const auto& mount : job.mounts) {
+            if (mount.type == "bind") out[mount.source] = true;
         }
     }
     for (const auto& folder : folders) {

@@ -51,7 +51,7 @@ Outcome<void> check_comparable(Context& context, const std::vector<Step>& steps)
         if (dump(step.there.json).find("\"(hidden)\"") == std::string::npos) continue;
         auto readable =
             check_token_may_read(context.client, "compare job '" + step.name + "' with the file",
-                                 "/v1/diffs/" + url_escaped(step.name));
+                                 api::kDiffReleases.path_for(url_escaped(step.name)));
         if (!readable) return readable;
     }
     return {};

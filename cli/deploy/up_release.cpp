@@ -21,7 +21,7 @@ namespace {
 Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                           const Done& done) {
     if (arguments.detach) {
-        print(View{Json(done.answers), done.names, done.text, {}}, context.flags.shape,
+        print(View{json_of(done.answers), done.names, done.text, {}}, context.flags.shape,
               context.world.out);
         return Exit::Ok;
     }
@@ -39,10 +39,9 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
 }
 
 void warn_of_unrecorded_message(Context& context, const UpArguments& arguments,
-                                const std::vector<Json>& answers) {
-    const bool is_recorded = std::any_of(answers.begin(), answers.end(), [](const Json& answer) {
-        return answer.contains("release");
-    });
+                                const std::vector<JobWrite>& answers) {
+    const bool is_recorded =
+        std::ranges::any_of(answers, [](const JobWrite& one) { return one.release.has_value(); });
     if (arguments.message.empty() || is_recorded) return;
     warn(context, "the message is not recorded, because the agent has made no new release");
 }

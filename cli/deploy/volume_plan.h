@@ -1,4 +1,4 @@
-// What a plan means for the data in volumes. `volumes` is the answer to GET /v1/volumes.
+// What a plan means for the data in volumes. `volumes` is the answer to api::kListVolumes.
 #pragma once
 
 #include "cli/deploy/neighbours.h"

@@ -6,6 +6,10 @@
 #include "cli/frame/known_words.h"
 #include "cli/frame/saved_contexts.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/images.h"
+#include "node/api/endpoints/jobs.h"
+#include "node/api/endpoints/nodes.h"
+#include "node/api/endpoints/values.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -84,25 +88,25 @@ std::vector<std::string> context_names(const World& world) {
 }
 
 std::vector<std::string> names_of(Context& context, Objects objects) {
-    const auto ask = [&](const char* path, const char* name) -> std::vector<std::string> {
-        const auto answer = context.client.call({.path = path, .timeout = kCompletionPatience});
-        return answer ? texts_of(answer->body, name) : std::vector<std::string>{};
+    const auto ask = [&](const auto& endpoint, auto name) {
+        const auto answer = context.client.call(endpoint, {.timeout = kCompletionPatience});
+        return answer ? column(*answer, name) : std::vector<std::string>{};
     };
     switch (objects) {
         case Objects::Jobs:
-            return ask("/v1/jobs", "name");
+            return ask(api::kListJobs, &api::JobLine::name);
         case Objects::Nodes:
-            return ask("/v1/nodes", "name");
+            return ask(api::kListNodes, &api::Node::name);
         case Objects::JobsAndNodes: {
-            auto all = ask("/v1/jobs", "name");
-            const auto nodes = ask("/v1/nodes", "name");
+            auto all = ask(api::kListJobs, &api::JobLine::name);
+            const auto nodes = ask(api::kListNodes, &api::Node::name);
             all.insert(all.end(), nodes.begin(), nodes.end());
             return all;
         }
         case Objects::Keys:
-            return ask("/v1/kv", "key");
+            return ask(api::kListValues, &api::ValueLine::key);
         case Objects::Images:
-            return ask("/v1/images", "name");
+            return ask(api::kListImages, &api::Image::name);
         case Objects::Contexts:
             return context_names(context.world);
         case Objects::None:

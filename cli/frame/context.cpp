@@ -1,6 +1,7 @@
 #include "cli/frame/context.h"
 
 #include "cli/text/text.h"
+#include "node/api/endpoints/services.h"
 
 #include <chrono>
 #include <sstream>
@@ -16,11 +17,11 @@ constexpr std::string_view kClearScreen = "\x1b[H\x1b[2J\x1b[3J";
 // Until something changes on any node, or two seconds are over: some columns are times. False: a
 // person has stopped it.
 bool await_news(Context& context, std::string& seen) {
-    Request request{.wanted = "wait for changes", .path = "/v1/watch", .timeout = 3 * kRedrawEvery};
-    request.query = {{"since", seen}, {"wait_ms", std::to_string(kRedrawEvery.count() * 1000)}};
-    const auto news = context.client.call(request);
+    const api::WatchQuery query{.since = seen, .wait_ms = kRedrawEvery.count() * 1000};
+    const auto news = context.client.call(
+        api::kWatch, {.wanted = "wait for changes", .query = query, .timeout = 3 * kRedrawEvery});
     const bool has_waited = news && !seen.empty();
-    seen = news ? text_at(news->body, "next") : std::string{};
+    seen = news ? news->next : std::string{};
     return context.world.pause(has_waited ? kRedrawAtMost : kRedrawEvery);
 }
 

@@ -1,7 +1,7 @@
 #include "cli/frame/program.h"
 
+#include "cli/frame/commands.h"
 #include "cli/frame/known_words.h"
-#include "cli/frame/overview.h"
 #include "cli/frame/tail.h"
 #include "cli/frame/target.h"
 #include "cli/frame/word_order.h"

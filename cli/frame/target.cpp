@@ -2,6 +2,7 @@
 
 #include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/status.h"
 
 #include <filesystem>
 #include <system_error>
@@ -106,7 +107,7 @@ void defer_stalled_addresses(Client::Settings& settings) {
     for (auto left = all.size(); left > 1 && !std::holds_alternative<SshAddress>(*next); --left) {
         Connection connection{*next, settings.bearer_for(*next), settings.ca_file};
         const auto began = std::chrono::steady_clock::now();
-        if (connection.exchange({.target = "/v1/status", .timeout = patience})) return;
+        if (connection.exchange({.target = api::kShowStatus.path, .timeout = patience})) return;
         if (std::chrono::steady_clock::now() - began < patience / 2) {
             ++next;  // The client reports a refusal itself.
         } else {

@@ -13,11 +13,11 @@
 namespace shoal::cli {
 namespace {
 
-std::string word_on_missing(const Json& answer) {
-    const auto acked = count_at(answer, "acked");
-    const auto wanted = count_at(answer, "wanted");
+std::string word_on_missing(const api::Written& receipt) {
+    const auto acked = receipt.acked;
+    const auto wanted = receipt.wanted;
     if (acked >= wanted) return {};
-    auto missing = texts_at(answer, "missing");
+    auto missing = receipt.missing;
     if (missing.size() > api::kMissingNodesShownMax) missing.clear();
     return fmt::format("the write is stored on {} of {}{}; replication continues", acked,
                        counted(wanted, "node"),
@@ -38,55 +38,45 @@ Request write_request(const Context& context, Request request) {
     return request;
 }
 
-std::string written(const Json& answer) {
-    const auto wanted = count_at(answer, "wanted");
-    const auto acked = count_at(answer, "acked");
-    return fmt::format("generation {}, stored on {}", count_at(answer, "generation"),
+std::string written(const api::Written& receipt) {
+    const auto wanted = receipt.wanted;
+    const auto acked = receipt.acked;
+    return fmt::format("generation {}, stored on {}", receipt.generation,
                        acked < wanted ? fmt::format("{} of {}", acked, counted(wanted, "node"))
                                       : counted(acked, "node"));
 }
 
-Outcome<Json> send(Context& context, Request request) {
-    auto answer = context.client.call(write_request(context, std::move(request)));
-    if (!answer) return failed(answer.error());
-    return std::move(answer->body);
-}
-
-void warn_of(Context& context, const std::vector<Json>& answers) {
+void warn_of(Context& context, const std::vector<api::Written>& receipts) {
     std::set<std::string> said{""};
-    for (const auto& answer : answers) {
-        const auto word = word_on_missing(answer);
+    for (const auto& receipt : receipts) {
+        const auto word = word_on_missing(receipt);
         if (said.insert(word).second) warn(context, word);
     }
 }
 
-void warn_of_unkept(Context& context, const Json& answer, const std::string& remedy) {
-    const auto folders = texts_at(answer, "unkept");
+void warn_of_unkept(Context& context, const std::string& job,
+                    const std::vector<std::string>& folders, const std::string& remedy) {
     if (folders.empty()) return;
     const bool one = folders.size() == 1;
-    warn(context, fmt::format("{}: {} {} lost whenever a container restarts or is replaced: the "
-                              "image declares {} as a volume, and nothing is mounted there; {}",
-                              text_at(answer, "name"), join(folders, ", "), one ? "is" : "are",
-                              one ? "it" : "them", remedy));
-}
-
-Outcome<Json> write(Context& context, Request request) {
-    auto answer = send(context, std::move(request));
-    if (answer) warn_of(context, std::vector<Json>(1, *answer));
-    return answer;
+    warn(context,
+         fmt::format("{}: {} {} lost whenever a container restarts or is replaced: the "
+                     "image declares {} as a volume, and nothing is mounted there; {}",
+                     job, join(folders, ", "), one ? "is" : "are", one ? "it" : "them", remedy));
 }
 
 void show_written(Context& context, const Json& answer, const std::string& name,
                   const std::string& sentence) {
-    print(View{answer, {name}, sentence + ": " + written(answer) + "\n", {}}, context.flags.shape,
+    const auto receipt = api::read_response<api::Written>(answer);
+    print(View{answer, {name}, sentence + ": " + written(receipt) + "\n", {}}, context.flags.shape,
           context.world.out);
 }
 
 Outcome<Exit> send_write(Context& context, Request request, const std::string& name,
                          const std::string& sentence) {
-    const auto answer = write(context, std::move(request));
+    const auto answer = context.client.call(write_request(context, std::move(request)));
     if (!answer) return failed(answer.error());
-    show_written(context, *answer, name, sentence);
+    warn_of(context, {api::read_response<api::Written>(answer->body)});
+    show_written(context, answer->body, name, sentence);
     return Exit::Ok;
 }
 

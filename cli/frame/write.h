@@ -13,27 +13,37 @@ namespace shoal::cli {
 [[nodiscard]] Request write_request(const Context& context, Request request);
 
 // "generation 3, stored on 3 nodes"
-[[nodiscard]] std::string written(const Json& answer);
-
-// Sends it. What came back says which generation it made, and what there is to warn of.
-Outcome<Json> send(Context& context, Request request);
+[[nodiscard]] std::string written(const api::Written& receipt);
 
 // Prints the warnings of these writes, such as which nodes do not have one yet. The writes stand
 // all the same. What several have in common is said once.
-void warn_of(Context& context, const std::vector<Json>& answers);
+void warn_of(Context& context, const std::vector<api::Written>& receipts);
 
 // Warns that the image of a job just written wants folders kept in which nothing is mounted.
 // `remedy` says how this command would mount something.
-void warn_of_unkept(Context& context, const Json& answer, const std::string& remedy);
-
-// Sends a write, and warns of nodes that do not have it yet.
-Outcome<Json> write(Context& context, Request request);
+void warn_of_unkept(Context& context, const std::string& job,
+                    const std::vector<std::string>& folders, const std::string& remedy);
 
 // Shows "SENTENCE: generation 3, stored on 3 nodes".
 void show_written(Context& context, const Json& answer, const std::string& name,
                   const std::string& sentence);
 
-// Both.
+// Sends a write.
+template <class Endpoint>
+auto send(Context& context, const Endpoint& endpoint, CallArguments<Endpoint> arguments) {
+    const auto request = write_request(context, request_for(endpoint, std::move(arguments)));
+    return response_of(endpoint, context.client.call(request));
+}
+
+// Sends a write, and warns of nodes that do not have it yet.
+template <class Endpoint>
+auto write(Context& context, const Endpoint& endpoint, CallArguments<Endpoint> arguments) {
+    auto answer = send(context, endpoint, std::move(arguments));
+    if (answer) warn_of(context, {answer->written});
+    return answer;
+}
+
+// Sends a write from request_for(), warns likewise, and shows the sentence.
 Outcome<Exit> send_write(Context& context, Request request, const std::string& name,
                          const std::string& sentence);
 

@@ -4,7 +4,7 @@
 #include "cli/nodes/drain.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
-#include "node/api/responses/addresses.h"
+#include "node/api/endpoints/addresses.h"
 #include "node/base/ascii.h"
 
 #include <fmt/format.h>
@@ -18,27 +18,19 @@ namespace {
 using Floating = Received<api::FloatingAddress>;
 
 struct AddressArguments {
-    api::FloatingAddress settings{};
+    std::string address{};
+    api::AddressSettings settings{};
     std::string node{};
 
     [[nodiscard]] std::string name() const {
-        auto out = lower(settings.address);
+        auto out = lower(address);
         if (out.ends_with('.')) out.pop_back();
         return out;
     }
 };
 
-Request address_request(std::string wanted, const char* method, const std::string& name) {
-    return {.wanted = std::move(wanted),
-            .method = method,
-            .path = "/v1/addresses/" + url_escaped(name)};
-}
-
 Outcome<std::vector<Floating>> fetch_addresses(Context& context, const std::string& wanted) {
-    auto all =
-        received_list<Floating>(context.client.call({.wanted = wanted, .path = "/v1/addresses"}));
-    if (!all) return failed(naming_older_agent(all.error()));
-    return all;
+    return context.client.call(api::kListAddresses, {wanted}).map_error(naming_older_agent);
 }
 
 Outcome<Floating> fetch_address(Context& context, const std::string& wanted,
@@ -122,12 +114,8 @@ Outcome<Floating> move_address(Context& context, const std::string& wanted, cons
                                const std::string& to) {
     const auto node = fetch_node(context.client, to, wanted);
     if (!node) return failed(node.error());
-    Request request = address_request(wanted, "POST", name);
-    request.path += "/take";
-    request.body.emplace(Json::object());
-    if (const auto begun = context.client.call_at(node->id, request); !begun) {
-        return failed(naming_older_agent(begun.error()));
-    }
+    const auto begun = context.client.call_at(node->id, api::kTakeAddress, {wanted, name});
+    if (!begun) return failed(naming_older_agent(begun.error()));
     const auto has_moved = [&](const Floating& now) {
         return now.state == "up" && now.node == node->name;
     };
@@ -191,26 +179,22 @@ Outcome<Floating> await_first_holder(Context& context, const std::string& wanted
 Outcome<Exit> run_address_add(Context& context, const AddressArguments& arguments) {
     const auto name = arguments.name();
     const auto wanted = "add address " + name;
-    const api::FloatingAddress& settings = arguments.settings;
+    const api::AddressSettings& settings = arguments.settings;
     const auto before = fetch_addresses(context, wanted);
     if (!before) return failed(before.error());
     const bool is_new = std::ranges::count(*before, name, &api::FloatingAddress::address) == 0;
-    Request request = address_request(wanted, "PUT", name);
-    request.body.emplace(Json{{"constraints", settings.constraints},
-                              {"provider", settings.provider},
-                              {"unwitnessed", settings.unwitnessed},
-                              {"external", settings.external}});
     if (is_new) {
         if (auto agreed = confirm_new_address(context, wanted, settings.provider); !agreed)
             return failed(agreed.error());
-        request.query.emplace_back("if_absent", "1");
     }
-    if (const auto stored = write(context, std::move(request)); !stored)
-        return failed(stored.error());
+    const auto stored =
+        write(context, api::kPutAddress,
+              {.wanted = wanted, .name = name, .query = {.if_absent = is_new}, .body = settings});
+    if (!stored) return failed(stored.error());
     auto address = await_first_holder(context, wanted, name);
     if (!address) {
         const bool is_undone = is_new && address.error().exit != Exit::Interrupted &&
-                               write(context, address_request(wanted, "DELETE", name));
+                               write(context, api::kRemoveAddress, {wanted, name});
         address.error().happened +=
             is_undone ? "\nthe address was removed again" : "\nits settings are stored";
         return failed(address.error());
@@ -237,7 +221,7 @@ Outcome<Exit> run_address_rm(Context& context, const std::string& name) {
     const auto agreed = confirm(context, wanted, "clients may no longer reach the cluster there");
     if (!agreed) return failed(agreed.error());
     if (!address->provider.empty()) warn(context, "the provider keeps its current target");
-    return send_write(context, address_request(wanted, "DELETE", name), name,
+    return send_write(context, request_for(api::kRemoveAddress, {wanted, name}), name,
                       "address " + name + " removed");
 }
 
@@ -247,12 +231,12 @@ void add_address_commands(Program& program) {
     auto& group =
         program.group("address", "manage addresses that move to another node when one fails");
     auto arguments = std::make_shared<AddressArguments>();
-    api::FloatingAddress& settings = arguments->settings;
+    api::AddressSettings& settings = arguments->settings;
     auto add = program.command(
         group, "add", "add a floating address, or replace its settings",
         [arguments](Context& context) { return run_address_add(context, *arguments); },
         {.acks = true});
-    add.add_option("ADDRESS", settings.address,
+    add.add_option("ADDRESS", arguments->address,
                    "a free IPv4 address of the LAN; with --provider, a floating IP or a DNS name")
         .required();
     add.add_option("--constraint", settings.constraints,
@@ -272,14 +256,14 @@ void add_address_commands(Program& program) {
     auto move = program.command(
         group, "mv", "move a floating address to a node; open connections break",
         [arguments](Context& context) { return run_address_mv(context, *arguments); });
-    move.add_option("ADDRESS", settings.address, "floating address").required();
+    move.add_option("ADDRESS", arguments->address, "floating address").required();
     move.add_option("NODE", arguments->node, "node name, ID or ID prefix").required();
     program
         .command(
             group, "rm", "remove a floating address",
             [arguments](Context& context) { return run_address_rm(context, arguments->name()); },
             {.acks = true})
-        .add_option("ADDRESS", settings.address, "floating address")
+        .add_option("ADDRESS", arguments->address, "floating address")
         .required();
 }
 

@@ -3,6 +3,8 @@
 #include "cli/frame/write.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/gateway.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/api/job_json.h"
 #include "node/base/ascii.h"
 #include "node/compose/routes.h"
@@ -24,14 +26,6 @@ bool publishes_tcp_port(const job::Spec& spec, std::uint16_t port) {
            });
 }
 
-Request route_secret_request(const char* method, const std::string& name,
-                             const std::string& project) {
-    return {.wanted = "store secret '" + name + "'",
-            .method = method,
-            .path = "/v1/secrets/" + url_escaped(name),
-            .query = {{"project", project}}};
-}
-
 }  // namespace
 
 std::vector<std::string> routed_jobs(const compose::Project& project,
@@ -50,9 +44,9 @@ Outcome<void> check_gateway_ports(Context& context, const compose::Project& proj
         project.services, [](const auto& one) { return !one.job.routes.empty(); });
     if (routed == project.services.end()) return {};
     const auto wanted = "bring up project '" + project.name + "'";
-    const auto gateway = context.client.call({.wanted = wanted, .path = "/v1/gateway"});
+    const auto gateway = context.client.call(api::kShowGateway, {wanted});
     if (!gateway) return failed(gateway.error());
-    const auto ports = text_at(member(gateway->body, "settings"), "ports");
+    const auto ports = value_in(gateway->settings, "ports");
     for (const auto port : split(ports, ',')) {
         for (const auto& service : project.services) {
             if (!publishes_tcp_port(service.job, parse_number<std::uint16_t>(port).value_or(0)))
@@ -75,9 +69,11 @@ Outcome<void> store_route_secrets(Context& context, const compose::Project& proj
         secrets.insert(service.route_secrets.begin(), service.route_secrets.end());
     }
     for (const auto& [name, content] : secrets) {
-        auto request = route_secret_request("PUT", name, project.name);
-        request.body.emplace(Json{{"value_base64", api::to_base64(content)}});
-        const auto answer = write(context, std::move(request));
+        const auto answer = write(context, api::kPutSecret,
+                                  {.wanted = "store secret '" + name + "'",
+                                   .name = name,
+                                   .query = {.project = project.name},
+                                   .body = {.value_base64 = api::to_base64(content)}});
         if (!answer) return failed(answer.error());
         if (context.talkative()) context.world.err << "secret '" << name << "' saved\n";
     }
@@ -91,15 +87,14 @@ void remove_unused_route_secrets(Context& context, const std::string& project,
         return step.kind == Step::Kind::Remove || !items_at(step.there.json, "routes").empty();
     };
     if (std::ranges::none_of(steps, may_free_secrets)) return;
-    const auto secrets =
-        context.client.call({.path = "/v1/secrets", .query = {{"project", project}}});
+    const auto secrets = context.client.call(api::kListSecrets, {.query = {project}});
     if (!secrets) return;
-    for (const auto& secret : secrets->body) {
-        const auto name = text_at(secret, "name");
-        if (!name.starts_with(compose::route_secret_prefix(project)) ||
-            !items_at(secret, "used_by").empty())
+    for (const auto& secret : *secrets) {
+        const auto& name = secret.name;
+        if (!name.starts_with(compose::route_secret_prefix(project)) || !secret.used_by.empty())
             continue;
-        const auto removed = send(context, route_secret_request("DELETE", name, project));
+        const auto removed =
+            send(context, api::kRemoveSecret, {.name = name, .query = {.project = project}});
         if (!removed)
             warn(context, "secret '" + name + "' was not removed: " + removed.error().happened);
     }

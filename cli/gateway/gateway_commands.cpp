@@ -6,11 +6,13 @@
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
+#include "node/api/endpoints/gateway.h"
 #include "node/base/ascii.h"
 #include "node/job/cidr.h"
 
 #include <fmt/format.h>
 
+#include <map>
 #include <memory>
 
 namespace shoal::cli {
@@ -23,12 +25,6 @@ struct GatewayArguments {
     std::vector<std::string> settings{};
 };
 
-Outcome<Json> read_gateway_api(Context& context, const char* wanted, const char* path) {
-    auto answer = context.client.call({.wanted = wanted, .path = path});
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return std::move(answer->body);
-}
-
 Outcome<Exit> write_gateway_api(Context& context, Request request, const std::string& name,
                                 const std::string& sentence) {
     return send_write(context, std::move(request), name, printable(sentence))
@@ -36,109 +32,99 @@ Outcome<Exit> write_gateway_api(Context& context, Request request, const std::st
 }
 
 Outcome<View> gateway_settings(Context& context) {
-    const auto gateway = read_gateway_api(context, "show the gateway", "/v1/gateway");
-    if (!gateway) return failed(gateway.error());
-    const auto state = text_at(*gateway, "state");
-    const auto error = text_at(*gateway, "error");
+    const auto gateway = context.client.call(api::kShowGateway, {"show the gateway"});
+    if (!gateway) return failed(naming_older_agent(gateway.error()));
     Table table;
-    table.row({{"state"}, {state + (error.empty() ? "" : ": " + error)}});
-    const Json& settings = member(*gateway, "settings");
-    for (const auto& setting : settings.items()) {
-        const auto value = text_at(settings, setting.key().c_str());
-        table.row(
-            {{setting.key()}, {setting.key() == "acme-ca" && !value.empty() ? "(set)" : value}});
+    table.row(
+        {{"state"}, {gateway->state + (gateway->error.empty() ? "" : ": " + gateway->error)}});
+    for (const auto& [name, value] : gateway->settings) {
+        table.row({{name}, {name == "acme-ca" && !value.empty() ? "(set)" : value}});
     }
-    return View{*gateway, {state}, context.printed(table), {}};
+    return View{gateway->json, {gateway->state}, context.printed(table), {}};
 }
 
 Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& words) {
-    Request request{
-        .wanted = "change the settings of the gateway", .method = "PUT", .path = "/v1/gateway"};
-    Json settings = Json::object();
+    const std::string wanted = "change the settings of the gateway";
+    std::map<std::string, std::string> settings;
     for (const auto& word : words) {
         const auto equals = word.find('=');
         const auto name = word.substr(0, equals);
         if (equals == std::string::npos || settings.contains(name)) {
-            return failed({Exit::Usage, request.wanted,
+            return failed({Exit::Usage, wanted,
                            "'" + word + "': expected NAME=VALUE, once for each name",
                            "shoal gateway show"});
         }
         Result<std::string> value{word.substr(equals + 1)};
         if (name == "acme-ca" && !value->empty()) value = read_file(*value).map(api::plain_text);
-        if (!value)
-            return failed({Exit::Usage, request.wanted, "acme-ca: " + value.error().detail, {}});
+        if (!value) return failed({Exit::Usage, wanted, "acme-ca: " + value.error().detail, {}});
         settings[name] = *value;
     }
-    request.body.emplace(Json{{"settings", std::move(settings)}});
-    const auto answer = write(context, std::move(request));
+    const auto answer = write(context, api::kChangeGateway, {.wanted = wanted, .body = {settings}});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    for (const auto& warning : texts_at(*answer, "warnings")) {
+    for (const auto& warning : or_empty(answer->warnings)) {
         warn(context, warning);
     }
-    show_written(context, *answer, "settings", "the settings of the gateway are saved");
+    show_written(context, answer->json, "settings", "the settings of the gateway are saved");
     return Exit::Ok;
 }
 
 Outcome<View> certificate_list(Context& context) {
     const auto certificates =
-        read_gateway_api(context, "list the certificates", "/v1/certificates");
-    if (!certificates) return failed(certificates.error());
+        context.client.call(api::kListCertificates, {"list the certificates"});
+    if (!certificates) return failed(naming_older_agent(certificates.error()));
     Table table{{"HOST", "SOURCE", "EXPIRES", "ISSUER", "NOTE"}};
     table.wrap_last_column(context.width());
     for (const auto& one : *certificates) {
-        const auto problem = text_at(one, "problem");
-        table.row({{text_at(one, "host")},
-                   {text_at(one, "source")},
-                   {text_at(one, "expires").substr(0, 10)},
-                   {text_at(one, "issuer")},
-                   problem.empty() ? Cell{one.contains("expires") ? "" : "being issued"}
-                                   : Cell{problem, Tone::Bad}});
+        table.row({{one.host},
+                   {one.source},
+                   {one.expires.substr(0, 10)},
+                   {or_empty(one.issuer)},
+                   one.problem.empty() ? Cell{one.expires.empty() ? "being issued" : ""}
+                                       : Cell{one.problem, Tone::Bad}});
     }
-    return View{*certificates, texts_of(*certificates, "host"), context.printed(table), {}};
+    return View{json_of(*certificates),
+                column(*certificates, &api::RouteCertificate::host),
+                context.printed(table),
+                {}};
 }
 
 Outcome<View> cluster_ca(Context& context) {
-    const auto ca = read_gateway_api(context, "print the cluster's CA", "/v1/certificates/ca");
-    if (!ca) return failed(ca.error());
-    const auto pem = text_at(*ca, "pem");
-    return View{*ca, {"ca"}, pem, pem};
+    const auto ca = context.client.call(api::kShowCa, {"print the cluster's CA"});
+    if (!ca) return failed(naming_older_agent(ca.error()));
+    return View{ca->json, {"ca"}, ca->pem, ca->pem};
 }
 
 Outcome<Exit> run_cert_renew(Context& context, const std::string& host) {
-    Request request{.wanted = "renew the certificate of '" + host + "'",
-                    .method = "POST",
-                    .path = "/v1/certificates/" + url_escaped(host) + "/renew"};
-    request.body.emplace(Json::object());
+    auto request =
+        request_for(api::kRenewCertificate, {"renew the certificate of '" + host + "'", host});
     return write_gateway_api(
         context, std::move(request), host,
         "a new certificate for '" + host + "' is requested, see 'shoal cert ls'");
 }
 
 Outcome<View> block_list(Context& context) {
-    const auto blocks = read_gateway_api(context, "list the blocks", "/v1/blocks");
-    if (!blocks) return failed(blocks.error());
+    const auto blocks = context.client.call(api::kListBlocks, {"list the blocks"});
+    if (!blocks) return failed(naming_older_agent(blocks.error()));
     Table table{{"RANGE", "EXPIRES"}};
     for (const auto& block : *blocks) {
-        table.row({{text_at(block, "range")},
-                   {block.contains("expires") ? text_at(block, "expires") : "never"}});
+        table.row({{block.range}, {block.expires.empty() ? "never" : block.expires}});
     }
-    return View{*blocks, texts_of(*blocks, "range"), context.printed(table), {}};
+    return View{json_of(*blocks), column(*blocks, &api::Block::range), context.printed(table), {}};
 }
 
 Outcome<Exit> run_block(Context& context, const GatewayArguments& arguments) {
     const auto& range = arguments.subject;
     if (range == "ls" && !arguments.has_duration && !context.flags.acks)
         return show(context, block_list);
-    Request request{.wanted = "block '" + range + "'",
-                    .method = "PUT",
-                    .path = "/v1/blocks/" + url_escaped(range)};
-    request.body.emplace(Json::object());
+    const auto wanted = "block '" + range + "'";
+    api::NewBlock body;
     if (arguments.has_duration) {
         const auto duration = parse_duration(arguments.duration);
         if (!duration)
-            return failed({Exit::Usage, request.wanted, "--for: " + duration.error().detail, {}});
-        (*request.body)["for_ms"] = static_cast<std::uint64_t>(duration->count());
+            return failed({Exit::Usage, wanted, "--for: " + duration.error().detail, {}});
+        body.for_ms = duration->count();
     }
+    auto request = request_for(api::kPutBlock, {.wanted = wanted, .name = range, .body = body});
     const auto name = job::parse_cidr(range).value_or(range);
     return write_gateway_api(context, std::move(request), name, name + " is blocked");
 }
@@ -146,9 +132,7 @@ Outcome<Exit> run_block(Context& context, const GatewayArguments& arguments) {
 Outcome<Exit> run_unblock(Context& context, const std::string& range) {
     const auto name = job::parse_cidr(range).value_or(range);
     return write_gateway_api(context,
-                             {.wanted = "unblock '" + range + "'",
-                              .method = "DELETE",
-                              .path = "/v1/blocks/" + url_escaped(range)},
+                             request_for(api::kRemoveBlock, {"unblock '" + range + "'", range}),
                              name, "the block of " + name + " is removed");
 }
 

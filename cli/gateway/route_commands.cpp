@@ -4,10 +4,11 @@
 #include "cli/frame/write.h"
 #include "cli/gateway/route_logs.h"
 #include "cli/gateway/route_wait.h"
-#include "cli/jobs/job.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
+#include "node/api/endpoints/gateway.h"
+#include "node/api/endpoints/job_writes.h"
 #include "node/base/ascii.h"
 #include "node/job/route_rules.h"
 
@@ -16,6 +17,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <utility>
 
 namespace shoal::cli {
 namespace {
@@ -29,64 +31,58 @@ struct RouteArguments {
     bool moves_sticky = false;
 };
 
-std::string services_text(const Json& route) {
-    const auto& services = items_at(route, "services");
-    if (services.size() < 2) return text_at(route, "job").empty() ? "(API)" : text_at(route, "job");
+std::string services_text(const api::GatewayRoute& route) {
+    if (route.services.size() < 2) return route.job.empty() ? "(API)" : route.job;
     std::vector<std::string> out;
-    for (const auto& service : services) {
-        out.push_back(fmt::format("{}={}", text_at(service, "job"), count_at(service, "weight")));
+    out.reserve(route.services.size());
+    for (const auto& service : route.services) {
+        out.push_back(fmt::format("{}={}", service.job, service.weight));
     }
     return join(out, ",");
 }
 
-bool needs_replicas(const Json& route) {
-    const Json& settings = member(route, "settings");
-    return !items_at(route, "services").empty() && !settings.contains("respond") &&
-           !settings.contains("redirect");
+bool needs_replicas(const api::GatewayRoute& route) {
+    return !route.services.empty() && !route.settings.contains("respond") &&
+           !route.settings.contains("redirect");
 }
 
-Cell route_note(const Json& route) {
-    auto notes = texts_at(route, "problems");
+Cell route_note(const api::GatewayRoute& route) {
+    auto notes = route.problems;
     const auto tone = notes.empty() ? Tone::Warning : Tone::Bad;
-    const auto state = text_at(route, "state");
-    if (state != "serving")
-        notes.insert(notes.begin(), state == "off" ? "off on this node" : state);
-    if (is_set(route, "maintenance")) notes.emplace_back("in maintenance");
-    if (needs_replicas(route) && items_at(route, "replicas").empty())
-        notes.emplace_back("no replica is ready");
-    const auto& replicas = items_at(route, "replicas");
-    const auto is_idle = [](const Json& replica) { return number_at(replica, "share") == 0; };
-    if (!replicas.empty() && std::ranges::all_of(replicas, is_idle))
+    if (route.state != "serving")
+        notes.insert(notes.begin(), route.state == "off" ? "off on this node" : route.state);
+    if (route.maintenance) notes.emplace_back("in maintenance");
+    if (needs_replicas(route) && route.replicas.empty()) notes.emplace_back("no replica is ready");
+    const auto is_idle = [](const auto& replica) { return replica.share == 0; };
+    if (!route.replicas.empty() && std::ranges::all_of(route.replicas, is_idle))
         notes.emplace_back("all weights are 0, so it responds with 503");
-    for (auto& note : texts_at(route, "notes")) {
-        notes.push_back(std::move(note));
-    }
+    notes.insert(notes.end(), route.notes.begin(), route.notes.end());
     return {join(notes, "; "), tone};
 }
 
 Outcome<View> route_list(Context& context) {
-    const auto answer = context.client.call({.wanted = "list the routes", .path = "/v1/routes"});
+    const auto answer = context.client.call(api::kListRoutes, {"list the routes"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"ROUTE", "SERVICE", "REPLICAS", "TLS", "NOTE"}};
     table.wrap_last_column(context.width());
-    for (const auto& route : answer->body) {
-        table.row(
-            {{text_at(route, "route")},
-             {services_text(route)},
-             {needs_replicas(route) ? std::to_string(items_at(route, "replicas").size()) : ""},
-             {text_at(route, "tls")},
-             route_note(route)});
+    for (const auto& route : *answer) {
+        table.row({{route.route},
+                   {services_text(route)},
+                   {needs_replicas(route) ? std::to_string(route.replicas.size()) : ""},
+                   {route.tls},
+                   route_note(route)});
     }
-    return View{answer->body, texts_of(answer->body, "route"), context.printed(table), {}};
+    return View{
+        json_of(*answer), column(*answer, &api::GatewayRoute::route), context.printed(table), {}};
 }
 
-std::string route_details(Context& context, const Json& route) {
+std::string route_details(Context& context, const api::GatewayRoute& route) {
     Table head;
-    head.row({{"route"}, {text_at(route, "route")}});
-    head.row({{"url"}, {text_at(route, "url")}});
+    head.row({{"route"}, {route.route}});
+    head.row({{"url"}, {route.url}});
     head.row({{"service"}, {services_text(route)}});
-    head.row({{"tls"}, {text_at(route, "tls")}});
-    for (const auto& setting : member(route, "settings").items()) {
+    head.row({{"tls"}, {route.tls}});
+    for (const auto& setting : route.settings.items()) {
         const auto& key = setting.key();
         if (key == "host" || key == "path" || key == "tls") continue;
         head.row({{key},
@@ -94,53 +90,49 @@ std::string route_details(Context& context, const Json& route) {
                                                : dump(setting.value())}});
     }
     Table replicas{{"REPLICA", "NODE", "ADDRESS", "SHARE"}};
-    for (const auto& replica : items_at(route, "replicas")) {
-        replicas.row(
-            {{text_at(replica, "replica") + (is_set(replica, "canary") ? " (canary)" : "")},
-             {text_at(replica, "node")},
-             {text_at(replica, "address")},
-             {fmt::format("{:.0f}%", 100 * number_at(replica, "share"))}});
+    for (const auto& replica : route.replicas) {
+        replicas.row({{replica.replica + (replica.canary ? " (canary)" : "")},
+                      {replica.node},
+                      {replica.address},
+                      {fmt::format("{:.0f}%", 100 * replica.share)}});
     }
     return context.printed(head) + (needs_replicas(route) ? "\n" + context.printed(replicas) : "");
 }
 
 Outcome<View> route_inspection(Context& context, const std::string& url) {
-    const Request request{.wanted = "inspect the route of '" + url + "'",
-                          .path = "/v1/routes",
-                          .query = {{"url", url}}};
-    const auto answer = context.client.call(request);
+    const auto wanted = "inspect the route of '" + url + "'";
+    const auto answer = context.client.call(api::kListRoutes, {.wanted = wanted, .query = {url}});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    if (!answer->body.is_array() || answer->body.empty() || !answer->body.front().is_object()) {
-        return failed({Exit::Failed, request.wanted, "none of the listed routes matches it",
-                       "shoal route ls"});
+    if (answer->empty()) {
+        return failed(
+            {Exit::Failed, wanted, "none of the listed routes matches it", "shoal route ls"});
     }
     const auto nodes = living_nodes(context);
     if (!nodes) return failed(nodes.error());
-    Json route = answer->body.front();
+    auto route = answer->front();
     Table states{{"GATEWAY", "STATE", "NOTE"}};
     for (const auto& node : *nodes) {
-        const auto there = context.client.call_at(node, request);
-        const bool is_known = there && there->body.is_array() && !there->body.empty();
+        auto there =
+            context.client.call_at(node, api::kListRoutes, {.wanted = wanted, .query = {url}});
         const auto problem = there ? "it does not have the route yet" : there.error().happened;
-        const Json view =
-            is_known ? there->body.front() : Json{{"state", "unknown"}, {"problems", {problem}}};
-        const auto state = text_at(view, "state");
-        route["nodes"].push_back(
-            {{"node", node}, {"state", state}, {"problems", items_at(view, "problems")}});
-        Json notes = view;
-        notes["state"] = "serving";  // The state has its own column.
+        api::GatewayRoute unknown{.state = "unknown", .problems = {problem}};
+        api::GatewayRoute& view = there && !there->empty() ? there->front() : unknown;
+        route.json["nodes"].push_back(
+            {{"node", node}, {"state", view.state}, {"problems", view.problems}});
+        const auto state = std::exchange(view.state, "serving");  // The state has its own column.
         states.row(
-            {{node}, {state, state == "serving" ? Tone::Good : Tone::Warning}, route_note(notes)});
+            {{node}, {state, state == "serving" ? Tone::Good : Tone::Warning}, route_note(view)});
     }
-    return View{route,
-                {text_at(route, "route")},
+    return View{route.json,
+                {route.route},
                 route_details(context, route) + "\n" + context.printed(states),
                 {}};
 }
 
-// "JOB=N", "JOB.SLOT=N" or "JOB=default". Returns the body of the request for each job.
-Outcome<std::map<std::string, Json>> weight_requests(const std::vector<std::string>& words) {
-    std::map<std::string, Json> out;
+// "JOB=N", "JOB.SLOT=N" or "JOB=default". Returns the weights of each job.
+Outcome<std::map<std::string, api::SlotWeights>> weight_requests(
+    const std::vector<std::string>& words) {
+    std::map<std::string, api::SlotWeights> out;
     for (const auto& word : words) {
         const auto parts = split(word, '=');
         const auto target = split(parts.front(), '.');
@@ -154,7 +146,7 @@ Outcome<std::map<std::string, Json>> weight_requests(const std::vector<std::stri
                            "shoal route weight shop/web=90 shop/next=10"});
         }
         const std::string slot{target.size() == 2 ? target.back() : "job"};
-        out[std::string{target.front()}]["weights"][slot] = weight ? Json(*weight) : Json{};
+        out[std::string{target.front()}][slot] = weight;
     }
     return out;
 }
@@ -163,24 +155,23 @@ Outcome<Exit> run_route_weight(Context& context, const RouteArguments& arguments
     const auto requests = weight_requests(arguments.weights);
     if (!requests) return failed(requests.error());
     // A misspelled job must not leave the others with their new weights.
-    for (const auto& [name, body] : *requests) {
-        const auto known = context.client.call(
-            {.wanted = "set the weight of '" + name + "'", .path = job_path(name)});
+    for (const auto& [name, weights] : *requests) {
+        const auto known = fetch_job(context.client, name, "set the weight of '" + name + "'");
         if (!known) return failed(known.error());
     }
     View view{Json::array()};
-    for (const auto& [name, body] : *requests) {
-        Request request{.wanted = "set the weight of '" + name + "'",
-                        .method = "POST",
-                        .path = job_path(name) + "/weights"};
-        request.body.emplace(body);
-        if (arguments.moves_sticky) (*request.body)["move_sticky"] = true;
-        const auto answer = write(context, std::move(request));
+    for (const auto& [name, weights] : *requests) {
+        const auto answer =
+            write(context, api::kWeighJob,
+                  {.wanted = "set the weight of '" + name + "'",
+                   .name = name,
+                   .body = {.weights = weights, .move_sticky = arguments.moves_sticky}});
         if (!answer) return failed(naming_older_agent(answer.error()));
-        view.document.push_back(*answer);
+        view.document.push_back(answer->json);
         view.names.push_back(name);
         view.text +=
-            printable(fmt::format("weights of '{}' saved: {}", name, written(*answer))) + "\n";
+            printable(fmt::format("weights of '{}' saved: {}", name, written(answer->written))) +
+            "\n";
     }
     print(view, context.flags.shape, context.world.out);
     const auto is_zero = [](const std::string& word) { return word.ends_with("=0"); };
@@ -195,20 +186,20 @@ Outcome<Exit> run_route_weight(Context& context, const RouteArguments& arguments
 Outcome<Exit> run_route_maintenance(Context& context, const RouteArguments& arguments) {
     const auto& host = arguments.subject;
     const bool begins = arguments.mode == "on";
-    Request request{.wanted = fmt::format("turn maintenance {} for '{}'", arguments.mode, host),
-                    .method = begins ? "PUT" : "DELETE",
-                    .path = "/v1/routes/" + url_escaped(host) + "/maintenance"};
-    if (begins) request.body.emplace(Json::object());
+    const auto wanted = fmt::format("turn maintenance {} for '{}'", arguments.mode, host);
+    api::MaintenancePage body;
     if (!arguments.page.empty()) {
-        if (!begins)
-            return failed({Exit::Usage, request.wanted, "--page can be used only with 'on'", {}});
+        if (!begins) return failed({Exit::Usage, wanted, "--page can be used only with 'on'", {}});
         const auto page = read_file(arguments.page, job::kFixedBodyMax);
         if (!page) {
-            return failed({Exit::Usage, request.wanted, "--page: " + page.error().detail,
+            return failed({Exit::Usage, wanted, "--page: " + page.error().detail,
                            "a page can have 12000 bytes"});
         }
-        (*request.body)["page"] = api::plain_text(*page);
+        body.page = api::plain_text(*page);
     }
+    auto request =
+        begins ? request_for(api::kSetMaintenance, {.wanted = wanted, .name = host, .body = body})
+               : request_for(api::kEndMaintenance, {wanted, host});
     const auto sentence = fmt::format("maintenance of '{}' is {}", printable(host), arguments.mode);
     return send_write(context, std::move(request), host, sentence).map_error(naming_older_agent);
 }

@@ -3,6 +3,7 @@
 #include "cli/client/older_agent.h"
 #include "cli/gateway/route_wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/gateway.h"
 
 #include <fmt/format.h>
 
@@ -13,13 +14,17 @@
 namespace shoal::cli {
 namespace {
 
-std::string request_line(const Json& request) {
-    const auto replica = text_at(request, "replica");
-    return printable(fmt::format(
-        "{} {} {} {} {}{} {} {}B {}ms {}", text_at(request, "time"), text_at(request, "node"),
-        text_at(request, "client"), text_at(request, "method"), text_at(request, "host"),
-        text_at(request, "path"), count_at(request, "status"), count_at(request, "bytes"),
-        count_at(request, "duration_ms"), replica.empty() ? "-" : replica));
+struct RequestAtNode : Received<api::RouteRequest> {
+    using Received::Received;
+
+    std::string node{};
+};
+
+std::string request_line(const RequestAtNode& request) {
+    return printable(fmt::format("{} {} {} {} {}{} {} {}B {}ms {}", request.time, request.node,
+                                 request.client, request.method, request.host, request.path,
+                                 request.status, request.bytes, request.duration_ms,
+                                 request.replica.empty() ? "-" : request.replica));
 }
 
 class RequestReader {
@@ -27,11 +32,11 @@ public:
     RequestReader(Context& context, std::string host) : context_(context), host_(std::move(host)) {}
 
     // Returns the requests since the last call, by time. It fails if no node answers.
-    Outcome<std::vector<Json>> read() {
+    Outcome<std::vector<RequestAtNode>> read() {
         auto nodes = living_nodes(context_);
         if (!nodes) return failed(nodes.error());
         if (!context_.flags.node.empty() && !nodes->empty()) nodes->resize(1);
-        std::vector<Json> out;
+        std::vector<RequestAtNode> out;
         std::map<std::string, Failure> failures;
         for (const auto& node : *nodes) {
             if (auto done = read_node(node, out); !done)
@@ -45,21 +50,21 @@ public:
                      printable("the requests of " + node + " are missing: " + failure.happened));
             }
         }
-        std::ranges::stable_sort(out, {},
-                                 [](const Json& request) { return text_at(request, "time"); });
+        std::ranges::stable_sort(out, {}, &api::RouteRequest::time);
         return out;
     }
 
 private:
-    Outcome<void> read_node(const std::string& node, std::vector<Json>& out) {
+    Outcome<void> read_node(const std::string& node, std::vector<RequestAtNode>& out) {
         const auto answer = context_.client.call_at(
-            node, {.wanted = "read the requests",
-                   .path = "/v1/routes/logs",
-                   .query = {{"since", std::to_string(cursors_[node])}, {"host", host_}}});
+            node, api::kShowRouteLog,
+            {.wanted = "read the requests", .query = {cursors_[node], host_}});
         if (!answer) return failed(answer.error());
-        cursors_[node] = count_at(answer->body, "cursor");
-        for (const auto& request : items_at(answer->body, "requests")) {
-            if (request.is_object()) out.emplace_back(request)["node"] = node;
+        cursors_[node] = answer->cursor;
+        for (auto& request : read_list<RequestAtNode>(items_at(answer->json, "requests"))) {
+            request.node = node;
+            request.json["node"] = node;
+            out.push_back(std::move(request));
         }
         return {};
     }
@@ -89,7 +94,7 @@ Outcome<Exit> print_route_logs(Context& context, const std::string& host, bool f
         const auto requests = reader.read();
         if (!requests) return failed(requests.error());
         for (const auto& request : *requests) {
-            context.world.out << (format == Format::JsonText ? dump(request)
+            context.world.out << (format == Format::JsonText ? dump(request.json)
                                                              : request_line(request))
                               << '\n';
         }

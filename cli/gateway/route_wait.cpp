@@ -1,6 +1,7 @@
 #include "cli/gateway/route_wait.h"
 
 #include "cli/text/text.h"
+#include "node/api/endpoints/gateway.h"
 #include "node/base/ascii.h"
 
 #include <fmt/format.h>
@@ -18,37 +19,34 @@ constexpr std::chrono::seconds kRouteTimeout{30};
 constexpr std::chrono::milliseconds kRoutePollInterval{100};
 
 struct NodeRoutes {
-    std::vector<Json> routes{};
+    std::vector<Received<api::GatewayRoute>> routes{};
     std::string error{};  // why the node does not serve them
     bool is_pending = false;
     bool is_off = false;
 };
 
-std::vector<std::string> jobs_of_route(const Json& route) {
-    auto out = texts_of(items_at(route, "services"), "job");
-    if (out.empty()) out.push_back(text_at(route, "job"));
+std::vector<std::string> jobs_of_route(const api::GatewayRoute& route) {
+    auto out = column(route.services, &api::RouteService::job);
+    if (out.empty()) out.push_back(route.job);
     return out;
 }
 
 NodeRoutes routes_at(Context& context, const std::string& node,
                      const std::vector<std::string>& jobs) {
-    const auto answer =
-        context.client.call_at(node, {.wanted = "list the routes", .path = "/v1/routes"});
+    const auto answer = context.client.call_at(node, api::kListRoutes, {"list the routes"});
     if (!answer) return {.error = answer.error().happened};
     NodeRoutes out;
     std::set<std::string> missing{jobs.begin(), jobs.end()};
-    for (const auto& route : answer->body) {
+    for (const auto& route : *answer) {
         const auto owners = jobs_of_route(route);
         if (std::ranges::find_first_of(owners, jobs) == owners.end()) continue;
         for (const auto& owner : owners) {
             missing.erase(owner);
         }
-        const auto state = text_at(route, "state");
-        out.is_pending = out.is_pending || state == "pending";
-        out.is_off = out.is_off || state == "off";
-        if (state == "failed") {
-            out.error =
-                "route " + text_at(route, "route") + ": " + join(texts_at(route, "problems"), "; ");
+        out.is_pending = out.is_pending || route.state == "pending";
+        out.is_off = out.is_off || route.state == "off";
+        if (route.state == "failed") {
+            out.error = "route " + route.route + ": " + join(route.problems, "; ");
         }
         out.routes.push_back(route);
     }
@@ -88,25 +86,24 @@ Failure unserved_failure(const std::vector<std::string>& errors) {
             "the jobs are running, and their routes are served once this is fixed"};
 }
 
-Outcome<Exit> report_routes(Context& context, const std::vector<Json>& routes) {
+Outcome<Exit> report_routes(Context& context,
+                            const std::vector<Received<api::GatewayRoute>>& routes) {
     std::vector<std::string> rejected;
     for (const auto& route : routes) {
-        const auto subject = "route " + text_at(route, "route") + ": ";
-        if (text_at(route, "state") == "rejected") {
-            rejected.push_back(fmt::format("{}: {}{}", text_at(route, "job"), subject,
-                                           join(texts_at(route, "problems"), "; ")));
+        const auto subject = "route " + route.route + ": ";
+        if (route.state == "rejected") {
+            rejected.push_back(
+                fmt::format("{}: {}{}", route.job, subject, join(route.problems, "; ")));
             continue;
         }
-        for (const auto& problem : texts_at(route, "problems")) {
+        for (const auto& problem : route.problems) {
             warn(context, printable(subject + problem));
         }
         if (!context.talkative()) continue;
-        for (const auto& note : texts_at(route, "notes")) {
+        for (const auto& note : route.notes) {
             context.world.err << printable(subject + note) << '\n';
         }
-        context.world.out << printable(join(jobs_of_route(route), ",") + "  " +
-                                       text_at(route, "url"))
-                          << '\n';
+        context.world.out << printable(join(jobs_of_route(route), ",") + "  " + route.url) << '\n';
     }
     if (rejected.empty()) return Exit::Ok;
     return failed({Exit::Conflict, "serve the routes", join(rejected, "\n"), "shoal route ls"});
@@ -130,7 +127,7 @@ Outcome<Exit> wait_for_routes(Context& context, const std::vector<std::string>& 
     const auto nodes = living_nodes(context);
     if (!nodes) return failed(nodes.error());
     const auto start = context.world.now();
-    std::vector<Json> served;
+    std::vector<Received<api::GatewayRoute>> served;
     std::map<std::string, std::vector<std::string>> nodes_by_error;
     std::size_t asked = 0;
     for (const auto& node : *nodes) {

@@ -6,6 +6,7 @@
 #include "cli/images/image_prune.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/images.h"
 
 #include <fmt/format.h>
 
@@ -19,49 +20,42 @@ namespace {
 // "on disk: a 230 MiB, b 54 MiB": layers that images share are there once. Nothing from a node that
 // does not know yet.
 std::string disk_use(Context& context) {
-    const auto answer =
-        context.client.call({.wanted = "read the disk usage of images", .path = "/v1/images/disk"});
-    if (!answer || answer->body.empty()) return {};
+    const auto answer = context.client.call(api::kShowImageDisk, {"read the disk usage of images"});
+    if (!answer || answer->empty()) return {};
     std::vector<std::string> nodes;
-    for (const auto& one : answer->body) {
-        nodes.push_back(printable(text_at(one, "node")) + " " + human_size(count_at(one, "bytes")));
+    for (const auto& one : *answer) {
+        nodes.push_back(printable(one.node) + " " + human_size(one.bytes));
     }
     return "on disk: " + join(nodes, ", ") + "\n";
 }
 
 Outcome<View> image_list(Context& context) {
-    auto answer = context.client.call({.wanted = "list the images", .path = "/v1/images"});
-    if (!answer) return failed(answer.error());
-    const auto& images = answer->body;
+    const auto images = context.client.call(api::kListImages, {"list the images"});
+    if (!images) return failed(images.error());
     std::vector<std::string> header{"IMAGE", "DIGEST", "SIZE", "AGE", "NODES", "JOBS"};
     if (context.wide()) header.emplace_back("PLATFORMS");
     Table table{header};
     table.wrap_last_column(context.width());
-    for (const auto& image : images) {
-        const auto name = text_at(image, "name");
-        const auto digest = text_at(image, "digest");
-        const auto nodes = texts_at(image, "nodes");
-        std::vector<Cell> row{name.empty() ? Cell{"<none>"} : Cell{name},
-                              {context.wide() ? digest : short_image(digest)},
-                              {human_size(count_at(image, "size"))},
-                              {age_of(text_at(image, "at"), context.world.wall())},
-                              nodes.empty() ? Cell{"none", Tone::Bad} : Cell{join(nodes, ",")},
-                              {join(texts_at(image, "jobs"), ",")}};
-        if (context.wide()) row.push_back({join(texts_at(image, "platforms"), ",")});
+    for (const auto& image : *images) {
+        std::vector<Cell> row{
+            image.name.empty() ? Cell{"<none>"} : Cell{image.name},
+            {context.wide() ? image.digest : short_image(image.digest)},
+            {human_size(image.size)},
+            {age_of(image.at, context.world.wall())},
+            image.nodes.empty() ? Cell{"none", Tone::Bad} : Cell{join(image.nodes, ",")},
+            {join(image.jobs, ",")}};
+        if (context.wide()) row.push_back({join(image.platforms, ",")});
         table.row(std::move(row));
     }
-    return View{images,
-                texts_of(images, "name"),
+    return View{json_of(*images),
+                column(*images, &api::Image::name),
                 context.printed(table) + (context.talkative() ? disk_use(context) : ""),
                 {}};
 }
 
 Outcome<Exit> remove_image(Context& context, const std::string& name) {
     return send_write(context,
-                      {.wanted = "remove image '" + name + "'",
-                       .method = "DELETE",
-                       .path = "/v1/images/" + url_escaped(name)},
-                      name,
+                      request_for(api::kRemoveImage, {"remove image '" + name + "'", name}), name,
                       fmt::format("'{}' removed; its layers are deleted when nothing uses them",
                                   printable(name)));
 }

@@ -3,6 +3,7 @@
 #include "cli/jobs/progress.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/image_transfers.h"
 
 #include <fmt/format.h>
 
@@ -32,9 +33,11 @@ public:
 
     Outcome<Json> run(std::istream& in, const std::function<Outcome<void>()>& is_whole) {
         if (context_.world.heed_interrupt) context_.world.heed_interrupt();
-        auto begun = ask({.method = "POST", .path = "/v1/uploads", .body = Json::object()});
+        auto request = request_for(api::kBeginUpload, {});
+        request.body.emplace(Json::object());
+        const auto begun = response_of(api::kBeginUpload, ask(std::move(request)));
         if (!begun) return failed(begun.error());
-        path_ = "/v1/uploads/" + url_escaped(text_at(begun->body, "id"));
+        id_ = begun->id;
         auto sent = send(in);
         if (sent && is_whole) sent = is_whole();
         if (sent && sent_ == 0) {
@@ -42,13 +45,14 @@ public:
                            "an OCI archive, or the output of 'docker save'"});
         }
         if (!sent) {
-            (void)ask({.method = "DELETE", .path = path_});  // It would go by itself, later.
+            // If this fails, the upload expires later.
+            (void)ask(request_for(api::kCancelUpload, {.name = id_}));
             return failed(sent.error());
         }
-        Json body = Json::object();
-        if (!words_.name.empty()) body["name"] = words_.name;
-        if (!words_.combine_with.empty()) body["combine_with"] = words_.combine_with;
-        auto asked = ask({.method = "POST", .path = path_ + "/load", .body = std::move(body)});
+        api::ImageLoad body;
+        if (!words_.name.empty()) body.name = words_.name;
+        if (!words_.combine_with.empty()) body.combine_with = words_.combine_with;
+        auto asked = ask(request_for(api::kLoadUpload, {.name = id_, .body = body}));
         if (!asked) return failed(asked.error());
         return wait();
     }
@@ -79,10 +83,9 @@ private:
             piece.resize(static_cast<std::size_t>(in.gcount()));
             if (piece.empty()) break;
             const auto size = piece.size();
-            auto taken = ask({.method = "PUT",
-                              .path = path_,
-                              .query = {{"offset", std::to_string(sent_)}},
-                              .bytes = std::move(piece)});
+            auto request = request_for(api::kAppendToUpload, {.name = id_, .query = {sent_}});
+            request.bytes = std::exchange(piece, {});
+            auto taken = ask(std::move(request));
             if (!taken) return failed(taken.error());
             sent_ += size;
         }
@@ -96,9 +99,10 @@ private:
         Progress progress{context_};
         const auto deadline = context_.world.now() + context_.flags.timeout.value_or(kUnpacking);
         for (bool told = false;; told = true) {
-            auto answer = ask({.path = path_});
+            auto answer =
+                response_of(api::kShowUpload, ask(request_for(api::kShowUpload, {.name = id_})));
             if (!answer) return failed(answer.error());
-            if (text_at(answer->body, "state") == "done") return member(answer->body, "images");
+            if (answer->state == "done") return member(answer->json, "images");
             if (!told && context_.talkative()) {
                 progress.say(fmt::format("{} sent; unpacking", human_size(sent_)));
             }
@@ -117,7 +121,7 @@ private:
     Context& context_;
     const LoadWords& words_;
     std::string wanted_;
-    std::string path_{};
+    std::string id_{};
     std::uint64_t sent_ = 0;
 };
 
@@ -129,11 +133,12 @@ Outcome<Json> send_archive(Context& context, const LoadWords& words, std::istrea
 }
 
 View view_of_images(const Json& images) {
-    View view{images, texts_of(images, "name"), {}, {}};
-    for (const auto& image : images) {
-        view.text +=
-            fmt::format("{}  {}  {}\n", printable(text_at(image, "name")),
-                        short_image(text_at(image, "digest")), human_size(count_at(image, "size")));
+    View view{images, {}, {}, {}};
+    for (const auto& item : images) {
+        const auto image = api::read_response<api::LoadedImage>(item);
+        view.names.push_back(image.name);
+        view.text += fmt::format("{}  {}  {}\n", printable(image.name), short_image(image.digest),
+                                 human_size(image.size));
     }
     return view;
 }
@@ -149,10 +154,10 @@ Outcome<Exit> load_image(Context& context, const LoadWords& words) {
     }
     const auto images = send_archive(context, words, words.file == "-" ? context.world.in : file);
     if (!images) return failed(images.error());
-    print(view_of_images(*images), context.flags.shape, context.world.out);
+    const auto view = view_of_images(*images);
+    print(view, context.flags.shape, context.world.out);
     if (context.talkative() && !images->empty()) {
-        context.world.out << fmt::format("next: shoal run {}\n",
-                                         printable(text_at(images->front(), "name")));
+        context.world.out << fmt::format("next: shoal run {}\n", printable(view.names.front()));
     }
     return Exit::Ok;
 }

@@ -2,7 +2,7 @@
 
 #include "cli/text/human.h"
 #include "cli/text/text.h"
-#include "node/api/responses/images.h"
+#include "node/api/endpoints/images.h"
 
 #include <fmt/format.h>
 
@@ -38,10 +38,9 @@ std::string outdated_summary(const std::map<std::string, std::size_t>& counts,
 
 Outcome<Exit> list_outdated_images(Context& context, bool all) {
     const std::string wanted = "check all images";
-    const auto answer =
-        context.client.call({.wanted = wanted,
-                             .path = "/v1/images/outdated",
-                             .timeout = context.flags.timeout.value_or(std::chrono::minutes{10})});
+    const auto answer = context.client.call(
+        api::kListOutdatedImages,
+        {.wanted = wanted, .timeout = context.flags.timeout.value_or(std::chrono::minutes{10})});
     if (!answer) return failed(answer.error());
     Table table{{"JOB", "IMAGE", "STATE", "DIGEST", "LATEST", "NOTE"}};
     table.wrap_last_column(context.width());
@@ -50,8 +49,7 @@ Outcome<Exit> list_outdated_images(Context& context, bool all) {
     std::set<std::string> commands;
     std::set<std::string> jobs;
     std::size_t unchecked = 0;
-    for (const auto& item : answer->body) {
-        const auto row = api::read_response<api::ImageStatus>(item);
+    for (const auto& row : *answer) {
         ++counts[row.state];
         if (row.state == "outdated") {
             commands.insert(row.command);
@@ -61,7 +59,7 @@ Outcome<Exit> list_outdated_images(Context& context, bool all) {
         } else if (!all) {
             continue;
         }
-        view.document.push_back(item);
+        view.document.push_back(row.json);
         table.row(image_status_cells(row, context.wide()));
     }
     view.names.assign(jobs.begin(), jobs.end());

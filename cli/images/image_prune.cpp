@@ -5,7 +5,7 @@
 #include "cli/client/responses.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
-#include "node/api/responses/images.h"
+#include "node/api/endpoints/images.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
@@ -19,24 +19,24 @@ namespace {
 using Pruned = Received<api::PrunedImages>;
 
 Outcome<Request> confirmed_prune_request(Context& context, const PruneOptions& options) {
-    Request out{.wanted = "remove unused images", .method = "POST", .path = "/v1/images/prune"};
-    const auto misuse = [&](const char* what) {
-        return failed({Exit::Usage, out.wanted, what, {}});
-    };
+    const std::string wanted = "remove unused images";
+    const auto misuse = [&](const char* what) { return failed({Exit::Usage, wanted, what, {}}); };
+    api::PruneQuery query;
     if (options.has_age) {
         if (!options.all) return misuse("--older-than requires --all");
         const auto age = api::parse_duration(options.older_than, std::chrono::days{3650});
         if (!age) return misuse("--older-than: expected a duration, such as 12h or 7d");
-        out.query.emplace_back("older_than_ms", std::to_string(age->count()));
+        query.older_than_ms = static_cast<std::uint64_t>(age->count());
     }
+    auto out = request_for(api::kPruneImages, {.wanted = wanted, .query = query});
     if (!options.all) return out;
     if (!context.flags.node.empty()) {
         return misuse("--all removes names from the whole cluster, so it takes no --node");
     }
     out.timeout = context.flags.timeout.value_or(std::chrono::minutes{10});
     out.query.emplace_back("all", "true");
-    const auto sure = confirm(context, out.wanted,
-                              "unused images that were loaded or built cannot be pulled again");
+    const auto sure =
+        confirm(context, wanted, "unused images that were loaded or built cannot be pulled again");
     if (!sure) return failed(sure.error());
     return out;
 }

@@ -4,6 +4,7 @@
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/default_registry.h"
+#include "node/api/endpoints/image_transfers.h"
 
 #include <fmt/format.h>
 
@@ -54,10 +55,6 @@ Outcome<std::string> password_of(Context& context, const LoginWords& words,
     return line;
 }
 
-std::string path_of(const LoginWords& words) {
-    return "/v1/logins/" + url_escaped(words.registry);
-}
-
 Outcome<Exit> log_in(Context& context, const LoginWords& words) {
     const auto wanted = "log in to " + words.registry;
     const auto user = user_of(context, words, wanted);
@@ -65,42 +62,37 @@ Outcome<Exit> log_in(Context& context, const LoginWords& words) {
     const auto password = password_of(context, words, wanted);
     if (!password) return failed(password.error());
     if (password->empty()) return failed({Exit::Usage, wanted, "the password is empty", {}});
-    Json body = {{"user", *user}, {"password", *password}};
-    if (words.insecure) body["insecure"] = true;
-    const auto done = context.client.call({.wanted = wanted,
-                                           .method = "PUT",
-                                           .path = path_of(words),
-                                           .body = std::move(body),
-                                           .repeatable = true,
-                                           .timeout = kLoginPatience});
+    const auto done =
+        context.client.call(api::kPutLogin, {.wanted = wanted,
+                                             .name = words.registry,
+                                             .body = {{*user, *password}, words.insecure},
+                                             .repeatable = true,
+                                             .timeout = kLoginPatience});
     if (!done) return failed(done.error());
-    const auto nodes = join(texts_at(done->body, "nodes"), " and ");
-    print(View{done->body,
-               {text_at(done->body, "host")},
-               fmt::format("logged in to {}; the credentials are stored on {}\n",
-                           text_at(done->body, "host"), nodes),
-               {}},
-          context.flags.shape, context.world.out);
+    const auto nodes = join(done->nodes, " and ");
+    print(
+        View{done->json,
+             {done->host},
+             fmt::format("logged in to {}; the credentials are stored on {}\n", done->host, nodes),
+             {}},
+        context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
 Outcome<Exit> log_out(Context& context, const LoginWords& words) {
-    const auto done = context.client.call({.wanted = "log out of " + words.registry,
-                                           .method = "DELETE",
-                                           .path = path_of(words),
-                                           .repeatable = true,
-                                           .timeout = kLoginPatience});
+    const auto done =
+        context.client.call(api::kRemoveLogin, {.wanted = "log out of " + words.registry,
+                                                .name = words.registry,
+                                                .repeatable = true,
+                                                .timeout = kLoginPatience});
     if (!done) return failed(done.error());
-    const auto left = texts_at(done->body, "left");
+    const auto& left = or_empty(done->left);
     if (!left.empty()) {
         return failed({Exit::Failed, "log out of " + words.registry,
                        join(left, " and ") + " cannot be reached, and still has the credentials",
                        "run it again when the node is back: shoal logout " + words.registry});
     }
-    print(View{done->body,
-               {text_at(done->body, "host")},
-               fmt::format("logged out of {}\n", text_at(done->body, "host")),
-               {}},
+    print(View{done->json, {done->host}, fmt::format("logged out of {}\n", done->host), {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }

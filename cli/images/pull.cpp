@@ -5,6 +5,8 @@
 #include "cli/jobs/progress.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/image_transfers.h"
+#include "node/api/endpoints/images.h"
 #include "node/api/image_name.h"
 
 #include <fmt/format.h>
@@ -32,24 +34,22 @@ public:
     Pulling(Context& context, const PullWords& words)
         : context_(context), words_(words), wanted_("pull " + words.image), progress_(context) {}
 
-    Outcome<Json> run(Until until) {
+    Outcome<Received<api::Pull>> run(Until until) {
         const auto name = api::parse_image_name(words_.image);
         if (!name) return failed({Exit::Usage, wanted_, name.error().detail, {}});
         auto request = body(name->name);
-        if (until == Until::LoginSent && !request.contains("login")) return Json{};
-        auto begun = ask({.method = "POST", .path = "/v1/pulls", .body = std::move(request)});
+        if (until == Until::LoginSent && !request.login) return {};
+        const auto begun =
+            context_.client.call(api::kBeginPull, {.wanted = wanted_, .body = std::move(request)});
         if (!begun) return failed(begun.error());
-        const auto path = "/v1/pulls/" + url_escaped(text_at(begun->body, "id"));
         auto pause = kPollFirst;
         const auto deadline = context_.world.now() + context_.flags.timeout.value_or(kPullPatience);
         for (;;) {
-            auto answer = ask({.path = path});
+            auto answer = context_.client.call(api::kShowPull, {wanted_, begun->id});
             if (!answer) return failed(explained(answer.error()));
-            const auto state = text_at(answer->body, "state");
-            if (state == "done" || (until != Until::Here && state != "asking")) {
-                return std::move(answer->body);
-            }
-            tell(answer->body);
+            const auto& state = answer->state;
+            if (state == "done" || (until != Until::Here && state != "asking")) return answer;
+            tell(*answer);
             if (context_.world.now() >= deadline) {
                 return failed({Exit::TimedOut, wanted_, "the node is still pulling the image",
                                "shoal image ls (shows the image when it is ready)"});
@@ -64,11 +64,6 @@ public:
     }
 
 private:
-    Outcome<Answer> ask(Request request) {
-        request.wanted = wanted_;
-        return context_.client.call(request);
-    }
-
     // Only the agent that began a pull knows its id, and only in memory.
     static Failure explained(Failure failure) {
         if (failure.cause != Cause::NoSuchTransfer) return failure;
@@ -77,27 +72,25 @@ private:
         return failure;
     }
 
-    [[nodiscard]] Json body(const std::string& name) {
-        Json out = {{"image", words_.image}};
-        if (words_.if_unknown) out["if_unknown"] = true;
-        if (words_.insecure) out["insecure"] = true;
+    [[nodiscard]] api::NewPull body(const std::string& name) {
+        api::NewPull out{
+            .image = words_.image, .insecure = words_.insecure, .if_unknown = words_.if_unknown};
         std::string warned;
         const auto patience =
             std::min(context_.flags.timeout.value_or(kHelperPatience), kHelperPatience);
         auto login = docker_login(context_.world, api::place_of(name).host, patience, warned);
         if (!warned.empty()) warn(context_, warned);
-        if (!login.is_null()) out["login"] = std::move(login);
+        if (!login.is_null()) out.login.emplace(std::move(login));
         return out;
     }
 
-    void tell(const Json& pull) {
+    void tell(const api::Pull& pull) {
         if (!context_.talkative()) return;
-        const bool known = text_at(pull, "state") != "asking";
-        auto text = text_at(pull, "progress");
+        const bool known = pull.state != "asking";
+        auto text = pull.progress;
         if (text.empty() && !known) text = "contacting the registry";
         if (text.empty()) {
-            text = fmt::format("{} of {}", human_size(count_at(pull, "bytes")),
-                               human_size(count_at(pull, "size")));
+            text = fmt::format("{} of {}", human_size(pull.bytes), human_size(pull.size));
         }
         progress_.show({}, Progress::Summary::Passing,
                        {{words_.image, known ? "pulling" : "asking", text}});
@@ -159,24 +152,23 @@ Outcome<Exit> pull(Context& context, const PullWords& words) {
     if (context.world.heed_interrupt) context.world.heed_interrupt();
     const auto done = Pulling{context, words}.run(Until::Here);
     if (!done) return failed(done.error());
-    const auto name = text_at(*done, "name");
-    print(View{*done,
+    const auto& name = done->name;
+    print(View{done->json,
                {name},
-               fmt::format("{}  {}  {}\n", printable(name), short_image(text_at(*done, "digest")),
-                           human_size(count_at(*done, "size"))),
+               fmt::format("{}  {}  {}\n", printable(name), short_image(done->digest),
+                           human_size(done->size)),
                {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
 Outcome<std::map<std::string, KnownImage>> known_images(Context& context) {
-    const auto answer = context.client.call({.wanted = "list the images", .path = "/v1/images"});
+    const auto answer = context.client.call(api::kListImages, {"list the images"});
     if (!answer) return failed(answer.error());
     std::map<std::string, KnownImage> out;
-    for (const auto& image : answer->body) {
-        out[text_at(image, "name")] = {text_at(image, "digest"), is_set(image, "from_registry"),
-                                       !items_at(image, "nodes").empty(),
-                                       texts_at(image, "platforms")};
+    for (const auto& image : *answer) {
+        out[image.name] = {image.digest, image.from_registry, !image.nodes.empty(),
+                           image.platforms};
     }
     return out;
 }

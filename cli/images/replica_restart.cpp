@@ -5,29 +5,32 @@
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/replicas.h"
 
 #include <fmt/format.h>
 
 namespace shoal::cli {
 namespace {
 
-Outcome<Json> ask_replica_node(Context& context, const std::string& wanted, const Replica& replica,
-                               const std::string& verb, Json body) {
-    Request request{
-        .wanted = wanted,
-        .method = "POST",
-        .path = fmt::format("/v1/slots/{}.{}/{}", url_escaped(replica.job), replica.index, verb)};
-    request.body.emplace(std::move(body));
-    auto answer = context.client.call_at(replica.node, request);
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return std::move(answer->body);
+// The response to a restart is the same, without volumes.
+using RestartReceipt = Received<api::EmptiedReplica>;
+
+template <class Endpoint>
+Outcome<RestartReceipt> ask_replica_node(Context& context, const std::string& wanted,
+                                         const Replica& replica, const Endpoint& endpoint,
+                                         typename Endpoint::Body body) {
+    const auto name = fmt::format("{}.{}", replica.job, replica.index);
+    const auto request = request_for(endpoint, {.wanted = wanted, .name = name, .body = body});
+    return received<RestartReceipt>(context.client.call_at(replica.node, request))
+        .map_error(naming_older_agent);
 }
 
 // Returns once the empty volumes are in place.
-Outcome<Json> empty_replica(Context& context, const std::string& wanted, const Replica& replica) {
-    auto plan = ask_replica_node(context, wanted, replica, "empty", {{"dry_run", true}});
+Outcome<RestartReceipt> empty_replica(Context& context, const std::string& wanted,
+                                      const Replica& replica) {
+    auto plan = ask_replica_node(context, wanted, replica, api::kEmptyReplica, {.dry_run = true});
     if (!plan) return plan;
-    const auto volumes = texts_at(*plan, "volumes");
+    const auto& volumes = plan->volumes;
     const auto before = find_one_volume(context, wanted, volumes.empty() ? "" : volumes.front());
     if (!before) return failed(before.error());
     const auto sure = confirm(
@@ -35,7 +38,7 @@ Outcome<Json> empty_replica(Context& context, const std::string& wanted, const R
         printable(fmt::format("it restarts without the data in {}, which {} keeps as a copy",
                               join(volumes, ", "), replica.node)));
     if (!sure) return failed(sure.error());
-    auto begun = ask_replica_node(context, wanted, replica, "empty", Json::object());
+    auto begun = ask_replica_node(context, wanted, replica, api::kEmptyReplica, {});
     if (!begun) return begun;
     CopyTaskWatch tasks{context, wanted};
     const auto is_replaced = [&](const Volume& now) -> Outcome<bool> {
@@ -58,22 +61,23 @@ Outcome<Exit> restart_replica(Context& context, const ReplicaRestart& restart) {
         return failed({Exit::Conflict, wanted, "canaries restart only together",
                        "shoal restart " + replica->job});
     }
-    const auto done = restart.empty ? empty_replica(context, wanted, *replica)
-                                    : ask_replica_node(context, wanted, *replica, "restart",
-                                                       {{"epoch", replica->epoch}});
+    const auto done = restart.empty
+                          ? empty_replica(context, wanted, *replica)
+                          : ask_replica_node(context, wanted, *replica, api::kRestartReplica,
+                                             {.epoch = replica->epoch});
     if (!done) return failed(done.error());
     const auto name = slot_name(replica->job, *replica);
     auto text = name + " is restarting";
     if (restart.empty) {
         text += fmt::format(" with empty {}; 'shoal status' shows how to remove the earlier data",
-                            join(texts_at(*done, "volumes"), ", "));
+                            join(done->volumes, ", "));
     }
-    print(View{*done, {name}, printable(text) + "\n", {}}, context.flags.shape, context.world.out);
+    print(View{done->json, {name}, printable(text) + "\n", {}}, context.flags.shape,
+          context.world.out);
     if (restart.detach) return Exit::Ok;
     context.world.out.flush();
-    const Awaited awaited{.name = replica->job,
-                          .any_version = true,
-                          .restarted = {{replica->index, count_at(*done, "epoch")}}};
+    const Awaited awaited{
+        .name = replica->job, .any_version = true, .restarted = {{replica->index, done->epoch}}};
     return wait_until_settled(context, {awaited}, Ending::Recovery);
 }
 

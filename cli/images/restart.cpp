@@ -1,5 +1,5 @@
-#include "cli/images/restart.h"
-
+// `shoal restart [--pull] NAME...`
+#include "cli/frame/commands.h"
 #include "cli/images/pull.h"
 #include "cli/images/replica_restart.h"
 #include "cli/jobs/named_jobs.h"

@@ -2,7 +2,7 @@
 
 #include "cli/jobs/exec_talk.h"
 #include "cli/text/text.h"
-#include "node/api/exec_frame.h"
+#include "node/api/endpoints/replicas.h"
 
 #include <fmt/format.h>
 
@@ -59,13 +59,10 @@ std::string AttachedInput::wanted() const {
 }
 
 Outcome<void> AttachedInput::connect(const api::Slot& slot) {
-    const Request request{
-        .wanted = wanted(),
-        .method = "POST",
-        .path = fmt::format("/v1/slots/{}.{}/input", url_escaped(job_), slot.index),
-        .query = {{"node", slot.node}},
-        .body = Json{{"epoch", slot.epoch}},
-        .upgrade = api::kExecProtocol};
+    auto request = request_for(
+        api::kAttachInput,
+        {.wanted = wanted(), .name = fmt::format("{}.{}", job_, slot.index), .body = {slot.epoch}});
+    request.query.emplace_back("node", slot.node);
     auto line = open_exec_line(context_.client.verified_settings(), request);
     if (!line && line.error().code == "not-running") return {};  // It does not wait yet.
     if (!line) return failed(line.error());

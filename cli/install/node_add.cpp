@@ -1,5 +1,5 @@
 // `shoal node add USER@HOST...`: installs shoal over SSH, and joins the machines to the cluster.
-#include "cli/install/commands.h"
+#include "cli/frame/commands.h"
 #include "cli/install/package_source.h"
 #include "cli/nodes/reachability.h"
 #include "cli/nodes/token.h"
@@ -121,25 +121,28 @@ struct NodeAddition {
         return failed({Exit::Conflict, {}, "another node is named " + host->node, "--name NAME"});
     }
 
-    Outcome<void> join_with_token() {
-        const Request create{.method = "POST",
-                             .path = "/v1/tokens",
-                             .body = Json{{"lifetime_ms", kNewHostTokenMs}, {"uses", 1}}};
-        const bool has_member_list = cluster.trust == "members";
-        const auto token = has_member_list ? context.client.call(create) : ask_token(context);
-        if (!token) return failed(token.error());
-        const auto address = text_at(token->body, "address");
-        auto joined = run_step("joining through " + address,
-                               {"step_join", address, text_at(token->body, "token")});
+    Outcome<void> join_through(const api::JoinSecret& secret) {
+        auto joined = run_step("joining through " + secret.address,
+                               {"step_join", secret.address, secret.token});
         if (!joined && joined.error().hint.empty()) {
             joined.error().hint = fmt::format(
                 "{}; if its address is wrong, add --advertise ADDRESS, which replaces the one "
                 "kept in its /etc/shoal/agent.yaml",
                 kOpenPortsHint);
         }
-        const Request remove{.method = "DELETE",
-                             .path = "/v1/tokens/" + url_escaped(text_at(token->body, "id"))};
-        if (has_member_list && !context.client.call(remove)) {
+        return joined;
+    }
+
+    Outcome<void> join_with_token() {
+        if (cluster.trust != "members") {
+            const auto shared = ask_token(context);
+            return shared ? join_through(*shared) : failed(shared.error());
+        }
+        const auto token = context.client.call(
+            api::kAddJoinToken, {.body = {.lifetime_ms = kNewHostTokenMs, .uses = 1U}});
+        if (!token) return failed(token.error());
+        auto joined = join_through(token->secret);
+        if (!context.client.call(api::kRemoveJoinToken, {.name = token->details.id})) {
             warn(context, "the join token could not be removed; it expires in 10 minutes");
         }
         return joined;
@@ -224,7 +227,8 @@ Outcome<Exit> run_node_add(Context& context, const NodeAddArguments& arguments) 
     if (!cluster) return failed(cluster.error());
     // A caller who cannot get a token fails before anything is installed.
     const auto allowed = context.client.call(
-        {.wanted = "add a node", .path = cluster->trust == "members" ? "/v1/tokens" : "/v1/token"});
+        cluster->trust == "members" ? request_for(api::kListJoinTokens, {"add a node"})
+                                    : request_for(api::kShowJoinToken, {"add a node"}));
     if (!allowed) return failed(allowed.error());
     View view{.document = Json::array()};
     for (const auto& host : *hosts) {

@@ -1,6 +1,6 @@
 // `shoal cluster upgrade`: installs a release on one node at a time, and stops at the first
 // failure. The programs that the nodes run show what is left to do.
-#include "cli/install/commands.h"
+#include "cli/frame/commands.h"
 #include "cli/install/package_source.h"
 #include "cli/install/upgrade_queries.h"
 #include "cli/text/text.h"

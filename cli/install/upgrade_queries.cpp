@@ -66,14 +66,15 @@ Outcome<std::vector<Replica>> steady_replicas_on(Context& context, const std::st
 
 UpgradeObservation observe_upgraded_node(Client& client, const std::string& id,
                                          const std::string& witness) {
-    const auto get = [&](const std::string& node, const std::string& path) {
-        return client.call_at(node, {.path = path, .timeout = std::chrono::seconds{5}});
+    const auto get = [&](const std::string& node, Request request) {
+        request.timeout = std::chrono::seconds{5};
+        return client.call_at(node, request);
     };
-    const auto status = get(id, "/v1/status");
+    const auto status = get(id, request_for(api::kShowStatus, {}));
     if (!status) return {};
-    auto replicas = received_list<Replica>(get(id, "/v1/slots"));
+    auto replicas = received_list<Replica>(get(id, request_for(api::kListSlots, {})));
     if (!replicas) return {};
-    const auto seen = get(witness, "/v1/nodes/" + id).value_or(Answer{});
+    const auto seen = get(witness, request_for(api::kShowNode, {.name = id})).value_or(Answer{});
     return {api::read_response<api::Status>(status->body), std::move(*replicas),
             api::read_response<api::Node>(seen.body)};
 }

@@ -3,13 +3,13 @@
 #include "cli/jobs/apply.h"
 
 #include "cli/frame/write.h"
-#include "cli/jobs/job.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/files.h"
 #include "cli/text/place_in_file.h"
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
+#include "node/api/endpoints/job_writes.h"
 #include "node/api/job_json.h"
 #include "node/api/limits.h"
 #include "node/api/marathon_group.h"
@@ -142,23 +142,23 @@ Outcome<Exit> apply(Context& context, const ApplyArguments& arguments) {
     std::string lines;
     for (Json& job : file->jobs) {
         const auto name = text_at(job, "name");
-        Request request{.wanted = "apply job '" + name + "'",
-                        .method = "PUT",
-                        .path = job_path(name),
-                        .body = std::move(job)};
-        if (arguments.if_absent) request.query.emplace_back("if_absent", "1");
-        const auto done = write(context, std::move(request));
+        const auto done = write(context, api::kPutJob,
+                                {.wanted = "apply job '" + name + "'",
+                                 .name = name,
+                                 .query = {.create = {.if_absent = arguments.if_absent}},
+                                 .body = {.job = std::move(job)}});
         if (!done) {
             context.world.err << lines;  // These jobs stay.
             auto failure = done.error();
             failure.happened = with_place(file->name, file->text, failure.happened);
             return failed(std::move(failure));
         }
-        warn_of_unkept(context, *done, "add a volume under \"mounts\"");
-        accepted.push_back({name, count_at(*done, "generation")});
-        answers.push_back(*done);
+        warn_of_unkept(context, done->name, or_empty(done->unkept),
+                       "add a volume under \"mounts\"");
+        accepted.push_back({name, done->written.generation});
+        answers.push_back(done->json);
         names.push_back(name);
-        lines += fmt::format("job '{}' accepted: {}\n", printable(name), written(*done));
+        lines += fmt::format("job '{}' accepted: {}\n", printable(name), written(done->written));
     }
     print(View{file->is_group ? answers : answers.front(), names, lines, {}}, context.flags.shape,
           context.world.out);

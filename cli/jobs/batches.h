@@ -28,9 +28,8 @@ namespace shoal::cli {
 }
 
 // Whether a job that is about to be submitted runs on a schedule or on request.
-[[nodiscard]] inline bool specifies_trigger(const Json& job) {
-    const auto manual = text_at(job, "manual");
-    return !items_at(job, "schedule").empty() || (!manual.empty() && manual != "allowed");
+[[nodiscard]] inline bool specifies_trigger(const Job& job) {
+    return !job.schedule.empty() || (!job.manual.empty() && job.manual != "allowed");
 }
 
 // Whether the run has failed, was lost or was missed.

@@ -70,7 +70,7 @@ private:
     // Asks what is still ending. That no node answers is not a failure yet: it may pass.
     Outcome<void> poll() {
         const auto answer = context_.client.call(
-            {.wanted = wanted_, .path = "/v1/slots", .query = {{"ending", "1"}}});
+            request_for(api::kListSlots, {.wanted = wanted_, .query = {.ending = true}}));
         if (!answer) {
             const auto exit = answer.error().exit;
             const bool may_pass = exit == Exit::Unreachable || exit == Exit::TimedOut;
@@ -200,6 +200,19 @@ Outcome<void> StopOrder::await_turn(const std::string& job) {
     }
     stopping.conclude(whose + " have stopped");
     return {};
+}
+
+std::vector<Job> jobs_with_dependencies(Context& context, std::vector<std::string> names) {
+    std::vector<Job> out;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        auto job = fetch_job(context.client, names[i]);
+        if (!job) continue;
+        for (const auto& after : job->after) {
+            if (std::ranges::count(names, after.job) == 0) names.push_back(after.job);
+        }
+        out.push_back(std::move(*job));
+    }
+    return out;
 }
 
 }  // namespace shoal::cli

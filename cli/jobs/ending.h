@@ -43,4 +43,7 @@ private:
     std::chrono::milliseconds deadline_;
 };
 
+// The jobs and all that they come after. A job that cannot be read is left out.
+std::vector<Job> jobs_with_dependencies(Context& context, std::vector<std::string> names);
+
 }  // namespace shoal::cli

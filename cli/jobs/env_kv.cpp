@@ -1,6 +1,7 @@
 #include "cli/jobs/env_kv.h"
 
 #include "cli/data/kv_watch.h"
+#include "node/api/endpoints/values.h"
 
 #include <fmt/format.h>
 
@@ -21,27 +22,27 @@ bool is_kv_variable_name(const std::string& name) {
 
 Outcome<std::string> read_kv_text(Context& context, const std::string& key) {
     const auto wanted = "read value '" + key + "'";
-    const auto answer = context.client.call({.wanted = wanted, .path = key_path(key)});
+    const auto answer = fetch_value(context.client, key, wanted);
     if (!answer) return failed(answer.error());
-    auto text = text_at(answer->body, "value");
-    if (!answer->body.contains("value") || text.find('\0') != std::string::npos) {
+    auto text = or_empty(answer->value);
+    if (!answer->value || text.find('\0') != std::string::npos) {
         return failed({Exit::Failed, wanted,
                        "a variable must be UTF-8 text without NUL bytes, and this value is binary",
                        "store the value as base64, or move it to another prefix"});
     }
-    if (is_set(answer->body, "conflict")) {
+    if (answer->conflict) {
         warn(context, "CONFLICT: another version of '" + key + "' was written concurrently");
     }
     return text;
 }
 
 Outcome<void> add_kv_variables(Context& context, const std::string& prefix, Environment& out) {
-    Request request{.wanted = "read the variables below '" + prefix + "'", .path = "/v1/kv"};
-    request.query.emplace_back("prefix", prefix);
-    const auto listed = context.client.call(request);
+    const auto wanted = "read the variables below '" + prefix + "'";
+    const auto listed =
+        context.client.call(api::kListValues, {.wanted = wanted, .query = {prefix}});
     if (!listed) return failed(listed.error());
     bool found = false;
-    for (const auto& key : texts_of(listed->body, "key")) {
+    for (const auto& key : column(*listed, &api::ValueLine::key)) {
         if (!key.starts_with(prefix)) continue;
         const auto name = key.substr(prefix.size());
         if (name.find('/') != std::string::npos) continue;  // It belongs to another prefix.
@@ -58,7 +59,7 @@ Outcome<void> add_kv_variables(Context& context, const std::string& prefix, Envi
     }
     if (found) return {};
     // A mistyped prefix must not deploy the project with empty variables.
-    return failed({Exit::Failed, request.wanted,
+    return failed({Exit::Failed, wanted,
                    "the key-value store has no variable there that you may read",
                    "shoal kv ls; shoal kv put " + prefix + "NAME VALUE"});
 }

@@ -38,8 +38,8 @@ Failure misused(const ExecWords& words, std::string happened, std::string hint) 
             std::move(hint)};
 }
 
-Outcome<Json> variables(const ExecWords& words, const World& world) {
-    auto out = Json::array();
+Outcome<std::vector<std::string>> variables(const ExecWords& words, const World& world) {
+    std::vector<std::string> out;
     for (const auto& word : words.environment) {
         const auto known = world.environment.find(word);
         if (word.find('=', 1) != std::string::npos) {
@@ -63,21 +63,20 @@ int terminal_here() {
     return -1;
 }
 
-Outcome<Json> body_of(const Context& context, const ExecWords& words) {
+Outcome<api::ExecCommand> body_of(const Context& context, const ExecWords& words) {
     auto environment = variables(words, context.world);
-    if (!environment) return environment;
-    Json out{{"command", context.tail}};
-    if (!environment->empty()) out["environment"] = std::move(*environment);
-    if (!words.container.empty()) out["container"] = words.container;
-    if (!words.user.empty()) out["user"] = words.user;
-    if (!words.directory.empty()) out["directory"] = words.directory;
-    if (words.input) out["input"] = true;
-    if (!words.terminal) return out;
-    out["terminal"] = true;
+    if (!environment) return failed(environment.error());
+    api::ExecCommand out{.command = context.tail,
+                         .container = words.container,
+                         .user = words.user,
+                         .directory = words.directory,
+                         .environment = std::move(*environment),
+                         .input = words.input,
+                         .terminal = words.terminal};
     winsize size{};
-    if (::ioctl(terminal_here(), TIOCGWINSZ, &size) == 0) {
-        out["rows"] = size.ws_row;
-        out["columns"] = size.ws_col;
+    if (words.terminal && ::ioctl(terminal_here(), TIOCGWINSZ, &size) == 0) {
+        out.rows = size.ws_row;
+        out.columns = size.ws_col;
     }
     return out;
 }
@@ -96,7 +95,7 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
     if (!replica) return failed(replica.error());
     auto body = body_of(context, words);
     if (!body) return failed(body.error());
-    if (auto text = check_utf8(*body, wanted); !text) return failed(text.error());
+    if (auto text = check_utf8(api::write_json(*body), wanted); !text) return failed(text.error());
     // Held before the command can begin: from then on a signal is for it.
     const HeldSignals signals;
     const auto line = call_in(context, *replica, wanted, std::move(*body));

@@ -6,7 +6,6 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
-#include "node/api/exec_frame.h"
 
 #include <fmt/format.h>
 
@@ -69,15 +68,12 @@ Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
 }
 
 Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::string& wanted,
-                          Json body) {
+                          api::ExecCommand body) {
     const auto slot = fmt::format("{}.{}", replica.job, replica.index);
-    body["epoch"] = replica.epoch;
-    const Request request{.wanted = wanted,
-                          .method = "POST",
-                          .path = "/v1/slots/" + url_escaped(slot) + "/exec",
-                          .query = {{"node", replica.node}},
-                          .body = std::move(body),
-                          .upgrade = api::kExecProtocol};
+    body.target.epoch = replica.epoch;
+    auto request =
+        request_for(api::kRunCommand, {.wanted = wanted, .name = slot, .body = std::move(body)});
+    request.query.emplace_back("node", replica.node);
     auto line = open_exec_line(context.client.verified_settings(), request);
     if (line) return line;
     if (line.error().exit == Exit::Unreachable && line.error().cause == Cause::RelayBroken) {

@@ -3,6 +3,7 @@
 
 #include "cli/frame/context.h"
 #include "cli/jobs/exec_door.h"
+#include "node/api/endpoints/replicas.h"
 
 #include <string>
 
@@ -15,6 +16,6 @@ Outcome<Replica> replica_to_ask(Context& context, const std::string& name,
 
 // Starts the command that `body` says (docs/reference/api.md, "exec") in the replica's container.
 Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::string& wanted,
-                          Json body);
+                          api::ExecCommand body);
 
 }  // namespace shoal::cli

@@ -138,15 +138,15 @@ Failure refusal(const Request& request, const Address& address, const RawAnswer&
                 to_string(address) + " did not pass the Upgrade header on to the node",
                 "let the proxy forward 'Upgrade: shoal-exec', or use an ssh:// address"};
     }
-    const auto body = parse_json(answer.body);
-    const Json error = body ? member(*body, "error") : Json{};
-    if (!error.is_object()) {
+    const auto body = parse_json(answer.body).value_or(Json{});
+    const auto error = api::read_response<api::ErrorResponse>(body).error;
+    if (!error) {
         return {Exit::Failed, request.wanted,
                 fmt::format("{} answered with status {}, but not with a shoal API response",
                             to_string(address), answer.status),
                 "check that SHOAL_ADDR points to a shoal agent"};
     }
-    return failure_of(request.wanted, error);
+    return failure_of(request.wanted, *error);
 }
 
 Failure missing_answer(const Request& request, const Address& address, bool has_timed_out) {

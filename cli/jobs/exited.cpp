@@ -54,10 +54,10 @@ bool is_completed_dependency(const Job& job, const std::vector<Job>& jobs) {
 
 bool is_server_job(const Job& job, const std::vector<Job>& jobs) {
     if (is_awaited_as(job, jobs, "complete")) return false;
-    const auto test = texts_at(member(job.json, "health"), "test");
+    const auto& test = job.health.test;
     const bool has_check = !test.empty() && test.front() != "NONE";
-    return has_check || !job.ports.empty() || !items_at(job.json, "expose").empty() ||
-           text_at(job.json, "restart") == "always" || is_awaited_as(job, jobs, "healthy");
+    return has_check || !job.ports.empty() || !job.expose.empty() || job.restart == "always" ||
+           is_awaited_as(job, jobs, "healthy");
 }
 
 std::string replica_summary(const std::vector<Job>& jobs) {

@@ -29,11 +29,9 @@ constexpr std::size_t kTroublesMax = 3;
 
 // The explanation with the troubles of this slot alone, and how the slot stands.
 Explanation about_slot(Explanation explanation, const Replica& slot) {
-    Json pending = Json::array();
-    for (const auto& one : items_at(explanation.json, "pending")) {
-        if (count_at(one, "index") == slot.index) pending.push_back(one);
-    }
-    explanation.json["pending"] = std::move(pending);
+    auto pending = read_list<Received<api::Pending>>(items_at(explanation.json, "pending"));
+    std::erase_if(pending, [&](const api::Pending& one) { return one.index != slot.index; });
+    explanation.json["pending"] = json_of(pending);
     explanation.json["slot"] = slot.json;
     return Explanation(std::move(explanation.json));
 }
@@ -104,15 +102,14 @@ Outcome<View> explain_view(Context& context, const std::string& word) {
 }  // namespace
 
 Outcome<Explanation> explanation(Context& context, const std::string& job) {
-    const Request request{.wanted = "explain job '" + job + "'",
-                          .path = job_path(job) + "/explain"};
-    auto here = received<Explanation>(context.client.call(request));
+    const auto wanted = "explain job '" + job + "'";
+    auto here = context.client.call(api::kExplainJob, {wanted, job});
     if (!here) return failed(here.error());
     if (!context.flags.node.empty() || here->coordinator.empty()) return here;
     // Only the coordinator has asked everybody; what others heard may have gaps.
-    const auto status = fetch_status(context.client, request.wanted);
+    const auto status = fetch_status(context.client, wanted);
     if (status && status->node == here->coordinator) return here;
-    auto there = received<Explanation>(context.client.call_at(here->coordinator, request));
+    auto there = context.client.call_at(here->coordinator, api::kExplainJob, {wanted, job});
     return there ? there : here;
 }
 

@@ -1,6 +1,5 @@
 #include "cli/jobs/hooks.h"
 
-#include "cli/frame/write.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
 #include "cli/text/text.h"
@@ -18,18 +17,18 @@ namespace {
 constexpr std::chrono::milliseconds kStandbyWait{30'000};
 constexpr std::chrono::milliseconds kStandbyPoll{200};
 
-std::uint64_t hook_revision(const Json& job) {
-    return count_at(member(job, "hooks"), "revision");
+api::JobHooks hooks_of(const api::JobSummary& job) {
+    return api::read_response<api::JobHooks>(job.hooks);
 }
 
 // `group` is a service and its hook jobs.
 bool must_run_hooks(const std::vector<Step*>& group) {
-    const auto stored = hook_revision(group.front()->there.json);
+    const auto stored = hooks_of(group.front()->there).revision;
     return stored == 0 || std::ranges::any_of(group, [&](const Step* step) {
                const bool has_failed = !service_of_hook(step->there).empty() &&
                                        api::any_in_state(step->there.slots, {"failed"});
                return has_failed || step->there.hook_data == "outdated" ||
-                      hook_revision(step->there.json) != stored || changes_containers(*step);
+                      hooks_of(step->there).revision != stored || changes_containers(*step);
            });
 }
 
@@ -54,17 +53,17 @@ void start_hook_revision(const std::vector<Step*>& group, WallTime now) {
     // The time keeps a project that is created again from reusing a revision.
     auto revision = static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1));
     for (const Step* step : group) {
-        revision = std::max(revision, hook_revision(step->there.json) + 1);
+        revision = std::max(revision, hooks_of(step->there).revision + 1);
     }
     for (Step* step : group) {
         step->job.json["hooks"]["revision"] = revision;
         if (step->kind == Step::Kind::Create) continue;
         step->kind = Step::Kind::Change;
-        if (hook_revision(step->there.json) == 0) hide_attachment(*step);
+        if (hooks_of(step->there).revision == 0) hide_attachment(*step);
         step->differences.push_back(
             {.field = "hooks",
              .visibility = api::FieldChange::Visibility::Always,
-             .before = hook_revision(step->there.json) == 0 ? "none" : "previous run",
+             .before = hooks_of(step->there).revision == 0 ? "none" : "previous run",
              .after = "new run"});
     }
 }
@@ -93,19 +92,20 @@ Outcome<std::vector<JobLine>> hook_jobs_of(Context& context,
 }  // namespace
 
 std::string service_of_hook(const api::JobSummary& job) {
-    if (text_at(job.hooks, "kind").empty()) return {};
+    if (hooks_of(job).kind.empty()) return {};
     return job.name.substr(0, job.name.rfind('/'));
 }
 
 bool has_release_hooks(const Job& job) {
-    return hook_revision(job.json) != 0;
+    return hooks_of(job).revision != 0;
 }
 
 Json with_stored_revision(Json wanted, const std::vector<Job>& existing) {
-    if (hook_revision(wanted) == 0) return wanted;
+    const Job next(wanted);
+    if (!has_release_hooks(next)) return wanted;
     for (const Job& job : existing) {
-        if (job.name != text_at(wanted, "name") || hook_revision(job.json) == 0) continue;
-        wanted["hooks"]["revision"] = hook_revision(job.json);
+        if (job.name != next.name || hooks_of(job).revision == 0) continue;
+        wanted["hooks"]["revision"] = hooks_of(job).revision;
     }
     return wanted;
 }
@@ -117,7 +117,7 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now) {
         std::erase_if(step.differences, [](const api::FieldChange& change) {
             return change.field == "hooks.revision";
         });
-        if (step.kind == Step::Kind::Remove || hook_revision(step.job.json) == 0) continue;
+        if (step.kind == Step::Kind::Remove || hooks_of(step.job).revision == 0) continue;
         const auto service = service_of_hook(step.job);
         groups[service.empty() ? step.name : service].push_back(&step);
     }
@@ -128,7 +128,7 @@ void plan_hook_runs(std::vector<Step>& steps, WallTime now) {
 
 void keep_running_hooks(Context& context, std::vector<Step>& steps) {
     std::erase_if(steps, [&](const Step& step) {
-        if (step.kind != Step::Kind::Remove || text_at(step.there.hooks, "kind") != "pre_start" ||
+        if (step.kind != Step::Kind::Remove || hooks_of(step.there).kind != "pre_start" ||
             !api::any_in_state(step.there.slots, {"starting", "healthy", "unhealthy"})) {
             return false;
         }
@@ -171,7 +171,7 @@ Outcome<void> require_current_hooks(Context& context, const std::string& wanted,
 
 void skip_waiting_verify_jobs(std::vector<Job>& jobs) {
     for (Job& job : jobs) {
-        if (text_at(job.hooks, "kind") != "verify") continue;
+        if (hooks_of(job).kind != "verify") continue;
         const auto service = service_of_hook(job);
         const bool is_judged = std::ranges::any_of(jobs, [&](const Job& other) {
             return other.name == service && (awaits_verdict(other) || has_canaries(other));
@@ -195,7 +195,7 @@ Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::strin
     const auto hooks = hook_jobs_of(context, services);
     if (!hooks) return failed(hooks.error());
     for (const api::JobSummary& job : *hooks) {
-        const auto answer = send(context, removal_request(job.name));
+        const auto answer = send_job_write(context, removal_request(job.name));
         if (!answer) return failed(answer.error());
         if (context.talkative())
             context.world.err << "hook job '" << printable(job.name) << "' deleted\n";

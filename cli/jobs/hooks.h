@@ -39,7 +39,7 @@ void keep_running_hooks(Context& context, std::vector<Step>& steps);
 // verdict. The verdict includes its result, and a release that is held never starts it.
 void skip_waiting_verify_jobs(std::vector<Job>& jobs);
 
-// Removes the hook jobs from `names`, unless there is no other job. `listed` is GET /v1/jobs.
+// Removes the hook jobs from `names`, unless there is no other job. `listed` has all jobs.
 void remove_hook_jobs(std::vector<std::string>& names, const std::vector<JobLine>& listed);
 
 // Deletes the hook jobs of these services, which have been deleted.

@@ -49,50 +49,50 @@ Outcome<View> job_list(Context& context) {
 }
 
 // "volume shop_data at /data, read only"; a file has no source.
-std::string line_of_mount(const Json& mount) {
-    auto out = text_at(mount, "type") + " " + text_at(mount, "source");
-    if (mount.contains("device")) out = trimmed(out) + " (" + text_at(mount, "device") + ")";
-    if (mount.contains("subpath")) out = trimmed(out) + ", subpath " + text_at(mount, "subpath");
-    return trimmed(out) + " at " + text_at(mount, "target") +
-           (is_set(mount, "in_memory") ? ", in memory" : "") +
-           (is_set(mount, "read_only") ? ", read only" : "");
+std::string line_of_mount(const api::JobMount& mount) {
+    auto out = mount.type + " " + mount.source;
+    if (!mount.device.empty()) out = trimmed(out) + " (" + mount.device + ")";
+    if (!mount.subpath.empty()) out = trimmed(out) + ", subpath " + mount.subpath;
+    return trimmed(out) + " at " + mount.target + (mount.in_memory ? ", in memory" : "") +
+           (mount.read_only ? ", read only" : "");
 }
 
-std::string line_of_file(const Json& file) {
-    return text_at(file, "target") + (is_set(file, "secret") ? ", a secret" : "");
+std::string line_of_file(const api::MountedFile& file) {
+    return file.target + (file.secret ? ", a secret" : "");
 }
 
 // "readiness: HTTP 8080/ready, every 10s"
-std::string line_of_probe(const Json& probe) {
-    const std::chrono::milliseconds interval{count_at(probe, "interval_ms")};
-    return fmt::format("{}: {}, every {}", text_at(probe, "type"),
-                       join(texts_at(probe, "test"), " "), time_span(interval));
+std::string line_of_probe(const api::JobProbe& probe) {
+    const std::chrono::milliseconds interval{probe.interval_ms};
+    return fmt::format("{}: {}, every {}", probe.type, join(probe.test, " "), time_span(interval));
 }
 
 // "proxy (sidecar): envoy:1.31 envoy -c /etc/envoy.yaml"
-std::string line_of_container(const Json& container) {
-    std::vector<std::string> words{short_image(text_at(container, "image"))};
+std::string line_of_container(const Received<api::JobContainer>& container) {
+    std::vector<std::string> words{short_image(container.image)};
     for (const char* key : {"entrypoint", "command"}) {
-        std::ranges::copy(texts_at(container, key), std::back_inserter(words));
+        std::ranges::copy(texts_at(container.json, key), std::back_inserter(words));
     }
-    return fmt::format("{} ({}): {}", text_at(container, "name"), text_at(container, "role"),
-                       join(words, " "));
+    return fmt::format("{} ({}): {}", container.name, container.role, join(words, " "));
 }
 
 std::string line_of_item(std::string_view list, const Json& item) {
     if (item.is_string()) return item.get<std::string>();
-    if (list == "containers") return line_of_container(item);
+    if (list == "containers") return line_of_container(Received<api::JobContainer>(item));
     const auto container = text_at(item, "container");
     const auto where = container.empty() ? std::string{} : ", in " + container;
-    if (list == "probes") return line_of_probe(item) + where;
-    if (item.contains("source")) return line_of_mount(item) + where;
-    return item.contains("target") ? line_of_file(item) + where : dump(item);
+    if (list == "probes") return line_of_probe(api::read_response<api::JobProbe>(item)) + where;
+    if (item.contains("source"))
+        return line_of_mount(api::read_response<api::JobMount>(item)) + where;
+    if (item.contains("target"))
+        return line_of_file(api::read_response<api::MountedFile>(item)) + where;
+    return dump(item);
 }
 
 // A member of a job as one cell; nothing for what is not set, as 0 cores and 0 bytes are not.
 std::string setting_of(const Json& job, const char* name) {
     const auto& value = member(job, name);
-    if (value.is_number() && number_at(job, name) == 0) return {};
+    if (value == 0) return {};
     if (value.is_number() && std::string_view{name}.starts_with("memory")) {
         return human_size(count_at(job, name));
     }
@@ -233,10 +233,6 @@ std::string expiry_note(const api::JobSummary& job, WallTime now) {
     return "expires in " + time_span(std::chrono::milliseconds{expires->ms - now.ms});
 }
 
-std::string job_path(const std::string& name) {
-    return "/v1/jobs/" + url_escaped(name);
-}
-
 Outcome<View> job_view(Context& context, const std::string& name) {
     const auto job = fetch_named_job(context, job_word(name), "inspect job '" + name + "'");
     if (!job) return failed(job.error());
@@ -290,14 +286,33 @@ Outcome<ScaleWord> parse_scale(const std::string& word) {
 }
 
 Request scale_request(const ScaleWord& word) {
-    return {.wanted = "scale job '" + word.name + "'",
-            .method = "POST",
-            .path = job_path(word.name) + "/scale",
-            .body = Json{{"replicas", word.replicas}}};
+    // A larger number must not wrap around to a number that the agent accepts.
+    const auto replicas =
+        static_cast<std::uint32_t>(std::min<std::uint64_t>(word.replicas, UINT32_MAX));
+    return request_for(
+        api::kScaleJob,
+        {.wanted = "scale job '" + word.name + "'", .name = word.name, .body = {replicas}});
 }
 
 Request removal_request(const std::string& name) {
-    return {.wanted = "delete job '" + name + "'", .method = "DELETE", .path = job_path(name)};
+    return request_for(api::kRemoveJob, {"delete job '" + name + "'", name});
+}
+
+Outcome<JobWrite> send_job_write(Context& context, Request request) {
+    return received<JobWrite>(context.client.call(write_request(context, std::move(request))));
+}
+
+Outcome<JobWrite> create_job(Context& context, const std::string& wanted, Json job,
+                             const std::string& submission) {
+    const auto name = text_at(job, "name");
+    auto request = request_for(api::kPutJob, {.wanted = wanted,
+                                              .name = name,
+                                              .query = {.create = {.if_absent = true}},
+                                              .body = {.job = std::move(job)}});
+    request.query.emplace_back("submission", submission);
+    auto answer = send_job_write(context, std::move(request));
+    if (answer) warn_of(context, {answer->written});
+    return answer;
 }
 
 void add_job_commands(Program& program) {

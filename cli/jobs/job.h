@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/api/endpoints/job_writes.h"
 
 #include <cstdint>
 #include <optional>
@@ -12,9 +13,6 @@ namespace shoal::cli {
 // A service goes by the name it has in its file: "shop/Tide.Chart" is the job "shop/tide-chart". No
 // job has capitals or dots.
 [[nodiscard]] std::string job_word(std::string word);
-
-// "/v1/jobs/web"
-[[nodiscard]] std::string job_path(const std::string& name);
 
 // All about one job, and where its replicas run.
 Outcome<View> job_view(Context& context, const std::string& name);
@@ -51,5 +49,14 @@ Outcome<ScaleWord> parse_scale(const std::string& word);
 
 [[nodiscard]] Request scale_request(const ScaleWord& word);
 [[nodiscard]] Request removal_request(const std::string& name);
+
+// The response to any write of one job. Only a submission has all of its fields.
+using JobWrite = Received<api::JobWrite>;
+
+Outcome<JobWrite> send_job_write(Context& context, Request request);
+
+// Submits a job unless its name is taken, and warns of nodes that do not have it yet.
+Outcome<JobWrite> create_job(Context& context, const std::string& wanted, Json job,
+                             const std::string& submission);
 
 }  // namespace shoal::cli

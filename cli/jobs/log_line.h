@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/api/endpoints/logs.h"
 
 #include <cstdint>
 #include <string>

@@ -20,15 +20,21 @@ constexpr milliseconds kAskAway{5'000};    // how often a node that does not ans
 constexpr std::size_t kSmallCluster = 16;  // so few can all be asked all the time
 constexpr std::size_t kLineMax = 1U << 20U;
 
-Request request_for(const LogWish& wish) {
-    Request out{.wanted = "read the logs of '" + wish.job + "'",
-                .path = "/v1/logs/" + url_escaped(wish.job)};
-    if (wish.slot) out.query.emplace_back("slot", std::to_string(*wish.slot));
-    if (!wish.container.empty()) out.query.emplace_back("container", wish.container);
-    if (wish.epoch) out.query.emplace_back("epoch", std::to_string(*wish.epoch));
-    if (wish.first_epoch) out.query.emplace_back("first_epoch", std::to_string(*wish.first_epoch));
-    if (wish.last_epoch) out.query.emplace_back("last_epoch", std::to_string(*wish.last_epoch));
-    return out;
+std::string log_purpose(const LogWish& wish) {
+    return "read the logs of '" + wish.job + "'";
+}
+
+auto fetch_log_page(Client& client, const std::string& node, const LogWish& wish,
+                    const api::LogRange& range, milliseconds timeout) {
+    const api::LogQuery query{.slot = wish.slot,
+                              .container = wish.container,
+                              .epoch = wish.epoch,
+                              .first_epoch = wish.first_epoch,
+                              .last_epoch = wish.last_epoch,
+                              .range = range};
+    return client.call_at(
+        node, api::kShowLogs,
+        {.wanted = log_purpose(wish), .name = wish.job, .query = query, .timeout = timeout});
 }
 
 std::string last_written(const api::LogPage& page) {
@@ -69,7 +75,7 @@ std::set<std::string> LogNodes::nodes_of_job() const {
 }
 
 Outcome<void> LogNodes::discover() {
-    const auto members = fetch_nodes(context_.client, request_for(wish_).wanted);
+    const auto members = fetch_nodes(context_.client, log_purpose(wish_));
     if (!members) return failed(members.error());
     const auto& all = *members;
     const bool few = all.size() <= kSmallCluster;
@@ -89,23 +95,18 @@ Outcome<void> LogNodes::discover() {
     return {};
 }
 
-Request LogNodes::question(const Node& node, milliseconds wait) const {
-    auto out = request_for(wish_);
-    out.timeout = std::min(kPagePatience, context_.client.settings().timeout) + wait;
-    if (wait > milliseconds{0}) out.query.emplace_back("wait_ms", std::to_string(wait.count()));
-    if (node.cursor) {
-        out.query.emplace_back("cursor", *node.cursor);
-        return out;
-    }
+api::LogRange LogNodes::next_range(const Node& node, milliseconds wait) const {
+    api::LogRange out{.cursor = node.cursor, .wait_ms = wait.count()};
+    if (node.cursor) return out;
     // One that comes along while we follow is asked for what it has said since, unless all was
     // wanted anyway.
     const bool late = begun_ && wish_.tail;
     const auto since = late ? std::optional{started_ms_} : wish_.since_ms;
     if (wish_.tail && !late) {
-        out.query.emplace_back("tail", std::to_string(*wish_.tail));
-        out.query.emplace_back("per_replica", "1");
+        out.tail = wish_.tail;
+        out.per_replica = true;
     }
-    if (since) out.query.emplace_back("since", std::to_string(*since));
+    if (since) out.since = std::to_string(*since);
     return out;
 }
 
@@ -135,9 +136,11 @@ void LogNodes::learn(Node& node, const api::LogPage& page) {
 
 // False: it did not answer.
 bool LogNodes::ask(Node& node, milliseconds wait) {
-    const auto answer = context_.client.call_at(node.id, question(node, wait));
+    const auto timeout = std::min(kPagePatience, context_.client.settings().timeout) + wait;
+    const auto answer =
+        fetch_log_page(context_.client, node.id, wish_, next_range(node, wait), timeout);
     if (answer) {
-        learn(node, api::read_response<api::LogPage>(answer->body));
+        learn(node, *answer);
         return true;
     }
     node.ask_after = context_.world.now() + kAskAway;
@@ -223,12 +226,10 @@ bool LogNodes::anything() const {
 std::vector<LogLine> last_log_lines(Context& context, const LogWish& wish,
                                     const std::string& node) {
     std::vector<LogLine> out;
-    auto request = request_for(wish);
-    request.timeout = kPagePatience;
-    if (wish.tail) request.query.emplace_back("tail", std::to_string(*wish.tail));
-    const auto answer = context.client.call_at(node, request);
+    const auto answer =
+        fetch_log_page(context.client, node, wish, {.tail = wish.tail}, kPagePatience);
     if (!answer) return out;
-    for (const auto& item : api::read_response<api::LogPage>(answer->body).lines) {
+    for (const auto& item : answer->lines) {
         auto line = read_log_line(wish.job, node, item);
         if (!out.empty() && out.back().partial && is_of_same_stream(out.back(), line)) {
             out.back().text += line.text;

@@ -82,7 +82,7 @@ private:
 
     Node& node_of(const api::Node& member);
     [[nodiscard]] std::set<std::string> nodes_of_job() const;
-    [[nodiscard]] Request question(const Node& node, std::chrono::milliseconds wait) const;
+    [[nodiscard]] api::LogRange next_range(const Node& node, std::chrono::milliseconds wait) const;
     bool ask(Node& node, std::chrono::milliseconds wait);
     void complete(Node& node, LogLine& line);
     void learn(Node& node, const api::LogPage& page);

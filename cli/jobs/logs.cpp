@@ -259,10 +259,10 @@ Outcome<void> select_container(Context& context, std::vector<LogTarget>& targets
     for (LogTarget& target : targets) {
         Failure refusal;
         std::erase_if(target.jobs, [&](const std::string& job) {
-            const auto page =
-                context.client.call({.wanted = "read the logs of '" + target.name + "'",
-                                     .path = "/v1/logs/" + url_escaped(job),
-                                     .query = {{"container", container}, {"tail", "0"}}});
+            const auto page = context.client.call(
+                api::kShowLogs, {.wanted = "read the logs of '" + target.name + "'",
+                                 .name = job,
+                                 .query = {.container = container, .range = {.tail = 0}}});
             if (!page) refusal = page.error();
             return !page;
         });

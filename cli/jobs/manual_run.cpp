@@ -195,20 +195,18 @@ Outcome<Exit> start_manual_run(Context& context, const ManualRunOptions& options
         return failed({Exit::Conflict, wanted, "only scheduled and manual jobs have runs",
                        "to start its replicas again: shoal restart " + job->name});
     }
-    Json body = Json::object();
-    if (!options.at.empty()) body["at"] = options.at;
-    if (options.no_deps) body["no_deps"] = true;
-    const auto answer = write(
-        context,
-        {.wanted = wanted, .method = "POST", .path = job_path(job->name) + "/run", .body = body});
+    api::NewRun body{.no_deps = options.no_deps};
+    if (!options.at.empty()) body.at = options.at;
+    const auto answer =
+        write(context, api::kRunJob, {.wanted = wanted, .name = job->name, .body = body});
     if (!answer) return failed(answer.error());
     if (options.detach) {
-        show_written(context, *answer, job->name,
+        show_written(context, answer->json, job->name,
                      fmt::format("run of '{}' requested", printable(job->name)));
         return Exit::Ok;
     }
     if (context.world.heed_interrupt) context.world.heed_interrupt();
-    return ManualRunFollower{context, job->name, count_at(*answer, "generation")}.follow();
+    return ManualRunFollower{context, job->name, answer->written.generation}.follow();
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ bool names_known_job(Context& context, const std::vector<std::string>& jobs,
 // Compose's containers have names such as "web-1" too, but count from 1. So only host names count.
 bool has_pod_names(Context& context, const std::string& name) {
     const auto job = fetch_job(context.client, name);
-    return job && host_name_of(*job).ends_with("-{{.Replica.Index}}");
+    return job && job->process.hostname.ends_with("-{{.Replica.Index}}");
 }
 
 // The error of a command for jobs that was given a replica.
@@ -161,10 +161,6 @@ Outcome<std::string> whole_name(Context& context, const std::string& name, const
     if (meant.empty()) return failed(refusal_of_replica(context, name, why.wanted).value_or(why));
     if (meant.size() != 1 || meant.front() == name) return failed(why);
     return std::move(meant.front());
-}
-
-std::string host_name_of(const Job& job) {
-    return text_at(member(job.json, "process"), "hostname");
 }
 
 }  // namespace shoal::cli

@@ -52,7 +52,4 @@ auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
 // Reads the job that the name means, which may be a service without its project.
 Outcome<Job> fetch_named_job(Context& context, const std::string& name, const std::string& wanted);
 
-// The host name that the job sets, with its templates.
-[[nodiscard]] std::string host_name_of(const Job& job);
-
 }  // namespace shoal::cli

@@ -8,6 +8,7 @@
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/images.h"
 #include "node/api/host_socket.h"
 #include "node/api/stopped.h"
 #include "node/compose/render.h"
@@ -42,26 +43,26 @@ std::string pinned_like(const std::string& wanted, const std::string& existing,
 }
 
 // Applies pinned_like() to the image of each container.
-void pin_images_like(Json& wanted, const Json& existing, const Digests& digests) {
-    const auto pin = [&](Json& one, const Json& there) {
-        one["image"] = pinned_like(text_at(one, "image"), text_at(there, "image"), digests);
+void pin_images_like(Json& wanted, const Job& existing, const Digests& digests) {
+    const auto pin = [&](Json& one, const std::string& there) {
+        one["image"] = pinned_like(text_at(one, "image"), there, digests);
     };
-    pin(wanted, existing);
+    pin(wanted, existing.image);
     if (!wanted.contains("containers")) return;
     for (Json& container : wanted["containers"]) {
-        for (const Json& there : items_at(existing, "containers")) {
-            if (text_at(there, "name") == text_at(container, "name")) pin(container, there);
+        for (const auto& there : existing.containers) {
+            if (there.name == text_at(container, "name")) pin(container, there.image);
         }
     }
 }
 
 // No node tells what is in a file, only a digest, and of a secret each node another one.
-Json as_told(Json files, const Json& there) {
+Json as_told(Json files, const std::vector<api::MountedFile>& there) {
     for (std::size_t i = 0; i < files.size(); ++i) {
         const auto content = api::from_base64(text_at(files[i], "content_base64"));
         files[i].erase("content_base64");
-        if (!there.is_array() || i >= there.size()) continue;
-        const auto told = text_at(there[i], "digest");
+        if (i >= there.size()) continue;
+        const auto& told = there[i].digest;
         if (content && api::is_digest_of(told, *content)) files[i]["digest"] = told;
     }
     return files;
@@ -87,12 +88,12 @@ api::FieldChange release_change(const Job& existing, const std::vector<api::Fiel
 // Compares the jobs after giving `wanted` the notation that a node answers in.
 std::vector<api::FieldChange> differences_of(Json wanted, const Job& existing,
                                              const Digests& digests) {
-    pin_images_like(wanted, existing.json, digests);
+    pin_images_like(wanted, existing, digests);
     for (const char* key : {"ports", "expose"}) {
         if (name_same_ports(items_at(wanted, key), items_at(existing.json, key))) wanted.erase(key);
     }
     if (wanted.contains("files")) {
-        wanted["files"] = as_told(member(wanted, "files"), member(existing.json, "files"));
+        wanted["files"] = as_told(member(wanted, "files"), existing.files);
     }
     wanted.erase("hold");  // Flags can override it, so plan_canaries() applies it to the plan.
     auto out = api::diff_jobs(nlohmann::json(existing.json), nlohmann::json(wanted));
@@ -196,8 +197,8 @@ Outcome<std::vector<Job>> jobs_of_project(Context& context, const std::string& p
     }
     if (!out.empty()) return out;
     // The list omits the projects that an access token does not cover.
-    const auto visible =
-        check_token_may_read(context.client, wanted, "/v1/releases/" + url_escaped(project + "/"));
+    const auto visible = check_token_may_read(
+        context.client, wanted, api::kListReleases.path_for(url_escaped(project + "/")));
     if (!visible) return failed(visible.error());
     return out;
 }
@@ -207,10 +208,10 @@ Outcome<Digests> digests_for(Context& context, const std::vector<Job>& jobs) {
     const bool pinned = std::ranges::any_of(
         jobs, [](const Job& job) { return job.image.find('@') != std::string::npos; });
     if (!pinned) return out;
-    const auto images = context.client.call({.wanted = "list the images", .path = "/v1/images"});
+    const auto images = context.client.call(api::kListImages, {"list the images"});
     if (!images) return failed(images.error());
-    for (const auto& image : images->body) {
-        out[text_at(image, "name")] = text_at(image, "digest");
+    for (const auto& image : *images) {
+        out[image.name] = image.digest;
     }
     return out;
 }
@@ -242,16 +243,15 @@ void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<J
     const auto name = text_at(wanted, "name");
     const auto* there = find_job(existing, name);
     if (there == nullptr || !wanted.contains("mounts")) return;
-    for (const Json& old : items_at(there->json, "mounts")) {
-        if (!api::names_host_docker_socket(text_at(old, "source"))) continue;
+    for (const auto& old : read_list<Received<api::JobMount>>(items_at(there->json, "mounts"))) {
+        if (!api::names_host_docker_socket(old.source)) continue;
         for (Json& mount : wanted["mounts"]) {
-            const bool is_same_place = text_at(mount, "target") == text_at(old, "target") &&
-                                       text_at(mount, "container") == text_at(old, "container");
-            if (!is_same_place || text_at(mount, "type") != "docker-socket") continue;
-            const bool read_only = is_set(mount, "read_only");
-            mount = old;
-            mount["read_only"] = read_only;
-            warn(context, name + " keeps the host's Docker socket at " + text_at(old, "target") +
+            const auto next = api::read_response<api::JobMount>(mount);
+            const bool is_same_place = next.target == old.target && next.container == old.container;
+            if (!is_same_place || next.type != "docker-socket") continue;
+            mount = old.json;
+            mount["read_only"] = next.read_only;
+            warn(context, name + " keeps the host's Docker socket at " + old.target +
                               "; for the read-only one, remove the job and deploy it again");
         }
     }

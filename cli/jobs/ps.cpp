@@ -48,9 +48,10 @@ std::vector<Replica> with_lingering(Context& context, std::vector<Replica> slots
                                     const std::string& word) {
     if (!context.talkative() || names_replica(context, word)) return slots;
     const auto ending = received_list<Replica>(
-        context.client.call({.path = "/v1/slots", .query = {{"ending", "1"}}}));
+        context.client.call(request_for(api::kListSlots, {.query = {.ending = true}})));
     for (const auto& one : ending.value_or(std::vector<Replica>{})) {
-        if (one.detail.code.cause != Cause::Lingering || !is_set(one.json, "reachable")) continue;
+        const auto slot = api::read_response<api::EndingSlot>(one.json);
+        if (slot.detail.code.cause != Cause::Lingering || !slot.reachable) continue;
         const auto last = std::ranges::find(slots.rbegin(), slots.rend(), one.job, &Replica::job);
         if (last != slots.rend() || word.empty() || one.job.starts_with(word + "/"))
             slots.insert(last.base(), one);

@@ -29,7 +29,7 @@ struct ReleaseArguments {
 };
 
 struct ReleaseWrites {
-    std::vector<Json> answers{};
+    std::vector<JobWrite> answers{};
     std::vector<std::string> names{};
     std::string text{};
 };
@@ -66,23 +66,21 @@ Outcome<std::vector<std::string>> releases_to_change(Context& context,
 }
 
 Outcome<ReleaseWrites> write_releases(Context& context, const std::vector<std::string>& names,
-                                      const std::string& verb) {
+                                      const std::string& verb, const api::JobAction& action) {
     ReleaseWrites out;
     for (const auto& name : names) {
-        auto answer = send(context, {.wanted = fmt::format("{} the release of '{}'", verb, name),
-                                     .method = "POST",
-                                     .path = fmt::format("{}/{}", job_path(name), verb),
-                                     .body = Json::object()});
+        const auto wanted = fmt::format("{} the release of '{}'", verb, name);
+        auto answer = send_job_write(context, request_for(action, {wanted, name}));
         if (!answer) {
             context.world.err << out.text;
             return failed(answer.error());
         }
-        out.text +=
-            fmt::format("release of '{}' {}d: {}\n", printable(name), verb, written(*answer));
+        out.text += fmt::format("release of '{}' {}d: {}\n", printable(name), verb,
+                                written(answer->written));
         out.names.push_back(name);
         out.answers.push_back(std::move(*answer));
     }
-    warn_of(context, out.answers);
+    warn_of(context, column(out.answers, &JobWrite::written));
     return out;
 }
 
@@ -96,31 +94,32 @@ Outcome<Exit> pause_releases(Context& context, const ReleaseArguments& arguments
                        "containers",
                        "to stop the replicas: shoal stop " + typed});
     }
-    auto done = write_releases(context, *names, "pause");
+    auto done = write_releases(context, *names, "pause", api::kPauseJob);
     if (!done) return failed(done.error());
     done->text +=
         fmt::format("the replicas keep running; to continue: shoal resume {}\n", printable(typed));
-    print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
+    print(View{json_of(done->answers), done->names, done->text, {}}, context.flags.shape,
           context.world.out);
     return Exit::Ok;
 }
 
 // Resumes or promotes the releases, and waits for them unless `-d` was given.
 Outcome<Exit> continue_releases(Context& context, const ReleaseArguments& arguments,
-                                const std::vector<std::string>& names, const std::string& verb) {
+                                const std::vector<std::string>& names, const std::string& verb,
+                                const api::JobAction& action) {
     const auto current = require_current_hooks(context, verb + " " + join(names, " "), names);
     if (!current) return failed(current.error());
-    const auto done = write_releases(context, names, verb);
+    const auto done = write_releases(context, names, verb, action);
     if (!done) return failed(done.error());
     if (arguments.detach) {
-        print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
+        print(View{json_of(done->answers), done->names, done->text, {}}, context.flags.shape,
               context.world.out);
         return Exit::Ok;
     }
     if (context.talkative()) context.world.err << done->text << std::flush;
     std::vector<Awaited> awaited;
     for (std::size_t i = 0; i < done->names.size(); ++i) {
-        awaited.push_back({done->names[i], count_at(done->answers[i], "generation")});
+        awaited.push_back({done->names[i], done->answers[i].written.generation});
     }
     return wait_until_settled(context, awaited, Ending::List);
 }
@@ -133,7 +132,7 @@ Outcome<Exit> resume_releases(Context& context, const ReleaseArguments& argument
         return failed({Exit::Conflict, "resume " + typed, "no release is paused or has failed",
                        "to start stopped replicas: shoal start " + typed});
     }
-    return continue_releases(context, arguments, *names, "resume");
+    return continue_releases(context, arguments, *names, "resume", api::kResumeJob);
 }
 
 Outcome<Exit> promote_releases(Context& context, const ReleaseArguments& arguments) {
@@ -144,7 +143,7 @@ Outcome<Exit> promote_releases(Context& context, const ReleaseArguments& argumen
                        "no release has canaries to promote",
                        "'shoal ls' shows the state of each release"});
     }
-    return continue_releases(context, arguments, *names, "promote");
+    return continue_releases(context, arguments, *names, "promote", api::kPromoteJob);
 }
 
 }  // namespace
@@ -163,8 +162,7 @@ bool awaits_verdict(const Job& job) {
 }
 
 bool fails_on_crashes(const Job& job) {
-    return awaits_verdict(job) &&
-           text_at(member(job.json, "update"), "failure_action") != "continue";
+    return awaits_verdict(job) && job.update.failure_action != "continue";
 }
 
 bool is_rolling_back(const Job& job) {

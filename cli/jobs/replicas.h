@@ -9,7 +9,7 @@
 
 namespace shoal::cli {
 
-// The slots of one job as /v1/slots lists them, with "job".
+// The slots of one job as api::kListSlots lists them, with "job".
 [[nodiscard]] std::vector<Replica> slots_of(const Job& job);
 
 // A canary has the name of the replica that it runs beside, followed by this suffix.

@@ -6,6 +6,7 @@
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/release_writes.h"
 #include "node/job/spec.h"
 
 #include <fmt/format.h>
@@ -45,7 +46,7 @@ Outcome<Exit> abort_command(Context& context, const std::string& project) {
     if (!recovered || *recovered != Exit::Ok) return recovered;
     const auto rest = ended->rollback ? " and rolled back"
                                       : "; to undo what it has changed: shoal rollback " + project;
-    print(View{Json(api::write_response(*ended)),
+    print(View{Json(api::write_json(*ended)),
                {project},
                fmt::format("release {} of {} is aborted{}\n", ended->number, project, rest),
                {}},
@@ -56,10 +57,10 @@ Outcome<Exit> abort_command(Context& context, const std::string& project) {
 }  // namespace
 
 Outcome<api::Rollout> fetch_rollout(Context& context, const RolloutId& rollout) {
-    Request request{.wanted = "follow the release of '" + rollout.project + "'",
-                    .path = "/v1/rollouts/" + url_escaped(rollout.project + "/")};
-    if (!rollout.id.empty()) request.query.emplace_back("id", rollout.id);
-    const auto answer = context.client.call(request);
+    const auto answer = context.client.call(
+        request_for(api::kShowRollout, {.wanted = "follow the release of '" + rollout.project + "'",
+                                        .name = rollout.project + "/",
+                                        .query = {rollout.id}}));
     if (!answer) return failed(answer.error());
     return api::read_response<api::Rollout>(answer->body);
 }
@@ -96,19 +97,17 @@ Failure rollout_failure(Context& context, const std::string& project, const api:
 Outcome<api::Rollout> end_rollout(Context& context, const RolloutId& rollout) {
     auto found = fetch_rollout(context, rollout);
     if (!found || !is_under_way(*found)) return found;
-    Request request{.wanted = "abort the release of '" + rollout.project + "'",
-                    .method = "POST",
-                    .path = "/v1/releases/" + url_escaped(rollout.project + "/") + "/abort",
-                    .query = {{"id", rollout.id}}};
-    request.body.emplace(Json::object());
-    const auto sent = write(context, request);
+    const auto wanted = "abort the release of '" + rollout.project + "'";
+    const auto sent =
+        write(context, api::kAbortRelease,
+              {.wanted = wanted, .name = rollout.project + "/", .query = {.id = rollout.id}});
     if (!sent && sent.error().exit != Exit::Conflict) return failed(sent.error());
     const auto deadline = context.world.now() + kOutcomeWait;
     while (context.world.now() < deadline && context.world.pause(kOutcomePoll)) {
         found = fetch_rollout(context, rollout);
         if (!found || !is_under_way(*found)) return found;
     }
-    return failed({Exit::TimedOut, request.wanted,
+    return failed({Exit::TimedOut, wanted,
                    "the abort is stored, but the cluster has not confirmed it yet",
                    "shoal history " + rollout.project});
 }

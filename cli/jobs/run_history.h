@@ -1,4 +1,4 @@
-// The runs of a scheduled or manual job. `job` is always the answer to GET /v1/jobs/NAME.
+// The runs of a scheduled or manual job. `job` is always the answer to api::kShowJob.
 #pragma once
 
 #include "cli/frame/context.h"

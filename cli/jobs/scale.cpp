@@ -34,7 +34,7 @@ namespace {
 // Several writes, one after another. One that fails does not keep the others from being tried: each
 // is a wish of its own.
 struct Written {
-    std::vector<Json> answers{};
+    std::vector<JobWrite> answers{};
     std::vector<std::string> names{};
     std::string text{};
     std::optional<Failure> failure{};  // the first; later ones are on standard error already
@@ -54,10 +54,11 @@ void write_one(Context& context, const std::string& word, const std::string& wha
     std::string name;
     auto answer = ask_of_job(context, word, [&](const std::string& job) {
         name = job;
-        return send(context, request(job));
+        return send_job_write(context, request(job));
     });
     if (answer) {
-        out.text += fmt::format("job '{}' {}: {}\n", printable(name), what, written(*answer));
+        out.text +=
+            fmt::format("job '{}' {}: {}\n", printable(name), what, written(answer->written));
         out.names.push_back(name);
         out.answers.push_back(std::move(*answer));
     } else {
@@ -66,7 +67,7 @@ void write_one(Context& context, const std::string& word, const std::string& wha
 }
 
 Outcome<Exit> answered(Context& context, const Written& done) {
-    print(View{Json(done.answers), done.names, done.text, {}}, context.flags.shape,
+    print(View{json_of(done.answers), done.names, done.text, {}}, context.flags.shape,
           context.world.out);
     if (done.failure) return failed(*done.failure);
     return Exit::Ok;
@@ -74,12 +75,12 @@ Outcome<Exit> answered(Context& context, const Written& done) {
 
 // Until all that was written runs as it is wanted.
 Outcome<Exit> await_written(Context& context, const Written& done, bool detach, bool any_version) {
-    warn_of(context, done.answers);
+    warn_of(context, column(done.answers, &JobWrite::written));
     if (detach || done.failure) return answered(context, done);
     if (context.talkative()) context.world.err << done.text << std::flush;
     std::vector<Awaited> awaited;
     for (std::size_t i = 0; i < done.names.size(); ++i) {
-        awaited.push_back({done.names[i], count_at(done.answers[i], "generation"), any_version});
+        awaited.push_back({done.names[i], done.answers[i].written.generation, any_version});
     }
     return wait_until_settled(context, awaited, Ending::List);
 }
@@ -121,16 +122,19 @@ Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
 }
 
 struct Verb {
+    const api::JobAction* endpoint;
     const char* word;
     const char* done;
-    const char* help;
+    const char* help = "";
+
+    [[nodiscard]] Verb reported_as(const char* outcome) const { return {endpoint, word, outcome}; }
 };
 
-constexpr Verb kStop{"stop", "stopped",
+constexpr Verb kStop{&api::kStopJob, "stop", "stopped",
                      "stop all replicas of jobs and keep the jobs; 'start' runs them again"};
-constexpr Verb kStart{"start", "started",
+constexpr Verb kStart{&api::kStartJob, "start", "started",
                       "start jobs that are stopped, or whose replicas have all exited or failed"};
-constexpr Verb kRestart{"restart", "restarting", ""};
+constexpr Verb kRestart{&api::kRestartJob, "restart", "restarting"};
 
 // Returns the jobs that may depend on the job: those of its project, or all if it has no project.
 Outcome<std::vector<Job>> possible_dependents(Context& context, const std::string& name) {
@@ -184,13 +188,13 @@ Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Job
         if (!others) return failed(others.error());
         const bool restarts =
             is_named ? !is_completed_dependency(job, *others) : is_server_job(job, *others);
-        if (restarts) return Verb{kRestart.word, kStart.done, ""};
+        if (restarts) return kRestart.reported_as(kStart.done);
     }
     if (has_exited_replicas(job)) warn(context, rerun_hint(job));
     if (has_batch_replicas(job) && std::ranges::any_of(job.slots, has_exited)) {
         warn(context, "to run all replicas of the batch again: shoal restart " + name);
     }
-    return Verb{kStart.word, "was not stopped", ""};
+    return kStart.reported_as("was not stopped");
 }
 
 // Returns the request to send for the job, and the words that report it.
@@ -204,12 +208,12 @@ Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string
     const bool is_named = is_named_directly(name, words);
     if (const auto refusal = refusal_to_run(verb, name, *answer)) {
         if (is_named) return failed(*refusal);
-        return Verb{verb.word, "was not run", ""};
+        return verb.reported_as("was not run");
     }
     if (!is_start) return verb;
     // Its predecessor has its volumes again.
     if (!is_named && is_stopped_job(*answer) && or_empty(answer->release).retires) {
-        return Verb{kStop.word, "stays stopped, because a rollback has taken it out", ""};
+        return kStop.reported_as("stays stopped, because a rollback has taken it out");
     }
     return verb_to_start(context, name, *answer, is_named);
 }
@@ -225,23 +229,13 @@ void warn_of_canary_restarts(Context& context, const std::vector<std::string>& n
     }
 }
 
-// All jobs get their new images in one release, which one rollback undoes.
-Request refresh_request(const std::string& name, const std::string& release) {
-    return {.wanted = "restart job '" + name + "'",
-            .method = "POST",
-            .path = job_path(name) + "/refresh",
-            .query = {{"release", release}, {"message", "restart --pull"}},
-            .body = Json::object()};
-}
-
-// `release` is set if the jobs are to get new images.
+// If `release` is set, all jobs get new images in that release, which one rollback undoes.
 Request request_of_verb(const Verb& verb, const Verb& action, const std::string& name,
                         const std::string& release) {
-    if (!release.empty()) return refresh_request(name, release);
-    return {.wanted = fmt::format("{} job '{}'", verb.word, name),
-            .method = "POST",
-            .path = job_path(name) + "/" + action.word,
-            .body = Json::object()};
+    const auto wanted = fmt::format("{} job '{}'", verb.word, name);
+    if (release.empty()) return request_for(*action.endpoint, {wanted, name});
+    return request_for(api::kRefreshJob,
+                       {wanted, name, {.release = release, .message = "restart --pull"}});
 }
 
 // The agent refuses such a job too, but the other jobs would then run without its migration.
@@ -273,20 +267,6 @@ std::vector<std::string> dependencies_first(Context& context,
     return out;
 }
 
-// The jobs and all that they come after. A job that cannot be read is left out.
-std::vector<Job> jobs_with_dependencies(Context& context, std::vector<std::string> names) {
-    std::vector<Job> out;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        auto job = fetch_job(context.client, names[i]);
-        if (!job) continue;
-        for (const auto& after : job->after) {
-            if (std::ranges::count(names, after.job) == 0) names.push_back(after.job);
-        }
-        out.push_back(std::move(*job));
-    }
-    return out;
-}
-
 Outcome<Exit> stop_jobs(Context& context, const ScaleArguments& arguments) {
     auto names = jobs_to_change(context, arguments.words, kStop.word);
     if (!names) return failed(names.error());
@@ -306,7 +286,7 @@ Outcome<Exit> stop_jobs(Context& context, const ScaleArguments& arguments) {
         }
         write_one(context, name, kStop.done, request, done);
     }
-    warn_of(context, done.answers);
+    warn_of(context, column(done.answers, &JobWrite::written));
     auto told = answered(context, done);
     if (arguments.detach || !told) return told;
     context.world.out.flush();
@@ -356,7 +336,7 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
     if (const auto hooks = delete_hook_jobs_of(context, done.names); !hooks) {
         note_failure(context, hooks.error(), done);
     }
-    warn_of(context, done.answers);
+    warn_of(context, column(done.answers, &JobWrite::written));
     return answered(context, done);
 }
 
@@ -365,7 +345,7 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas) {
     if (is_global(job) || replicas < 2 || replicas <= job.replicas) return false;
     // Members with their own host names, as in a StatefulSet, are meant to have their own data.
-    if (host_name_of(job).find("{{") != std::string::npos) return false;
+    if (job.process.hostname.find("{{") != std::string::npos) return false;
     std::set<std::string> volumes;
     for (const auto& mount : job.mounts) {
         if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);

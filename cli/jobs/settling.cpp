@@ -2,8 +2,8 @@
 
 #include "cli/jobs/batches.h"
 #include "cli/jobs/release.h"
+#include "node/api/progress.h"
 #include "node/api/replicas.h"
-#include "node/api/responses/progress.h"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "cli/client/responses.h"
-#include "node/api/responses/progress.h"
+#include "node/api/progress.h"
 #include "node/base/time.h"
 
 #include <chrono>

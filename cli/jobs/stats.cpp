@@ -8,6 +8,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/hosts.h"
 #include "node/api/replicas.h"
 
 #include <fmt/format.h>
@@ -28,6 +29,12 @@ using std::chrono::milliseconds;
 constexpr milliseconds kBetween{1'000};
 constexpr milliseconds kStatsPatience{5'000};  // with one node
 
+struct MeasuredReplica : Received<api::ReplicaUsage> {
+    using Received::Received;
+
+    std::optional<double> cores{};
+};
+
 Outcome<std::vector<std::string>> present_nodes(Context& context) {
     const auto members = fetch_nodes(context.client);
     if (!members) return failed(members.error());
@@ -44,104 +51,96 @@ Outcome<std::vector<std::string>> present_nodes(Context& context) {
     return out;
 }
 
-std::optional<Json> stats_of(Context& context, const std::string& node, Request request) {
-    request.wanted = "ask " + node;
-    request.timeout = std::min(kStatsPatience, context.client.settings().timeout);
-    auto answer = context.client.call_at(node, request);
-    if (answer) return std::move(answer->body);
+std::optional<Received<api::Stats>> stats_of(Context& context, const std::string& node,
+                                             const api::StatsQuery& query) {
+    const auto timeout = std::min(kStatsPatience, context.client.settings().timeout);
+    auto answer = context.client.call_at(
+        node, api::kShowStats, {.wanted = "ask " + node, .query = query, .timeout = timeout});
+    if (answer) return std::move(*answer);
     warn(context,
          "a node cannot be queried, so its replicas are missing: " + answer.error().happened);
     return std::nullopt;
 }
 
-bool is_same(const Json& one, const Json& other) {
-    return text_at(one, "job") == text_at(other, "job") &&
-           count_at(one, "index") == count_at(other, "index") &&
-           count_at(one, "epoch") == count_at(other, "epoch");
-}
-
 // In cores. Nothing for what has begun since.
-std::optional<double> cores_between(const Json& before, const Json& after, const Json& container) {
-    const auto& earlier = items_at(before, "containers");
-    const auto same = std::find_if(earlier.begin(), earlier.end(),
-                                   [&](const Json& one) { return is_same(one, container); });
-    const auto from = count_at(before, "at_ns");
-    const auto to = count_at(after, "at_ns");
-    if (same == earlier.end() || to <= from) return std::nullopt;
-    const auto used = count_at(container, "cpu_ns");
-    const auto had = count_at(*same, "cpu_ns");
-    return used < had ? 0.0 : static_cast<double>(used - had) / static_cast<double>(to - from);
+std::optional<double> cores_between(const api::Stats& before, const api::Stats& after,
+                                    const api::ReplicaUsage& container) {
+    const auto same = std::ranges::find_if(before.containers, [&](const api::ReplicaUsage& one) {
+        return one.job == container.job && one.index == container.index &&
+               one.epoch == container.epoch;
+    });
+    if (same == before.containers.end() || after.at_ns <= before.at_ns) return std::nullopt;
+    const auto used = container.cpu_ns - std::min(container.cpu_ns, same->cpu_ns);
+    return static_cast<double>(used) / static_cast<double>(after.at_ns - before.at_ns);
 }
 
 // Empty if the node has no memory controller, and so reports no use.
-std::string memory_text(const Json& container) {
-    if (count_at(container, "memory_bytes") == 0) return "";
-    const auto used = human_size(count_at(container, "memory_bytes"));
-    const auto limit = count_at(container, "memory_limit_bytes");
+std::string memory_text(const api::ReplicaUsage& container) {
+    if (container.memory_bytes == 0) return "";
+    const auto used = human_size(container.memory_bytes);
+    const auto limit = container.memory_limit_bytes;
     return limit == 0 ? used : used + " / " + human_size(limit);
 }
 
 // Empty: an older node does not tell.
-std::string both(const Json& container, const char* in, const char* out) {
-    if (!container.contains(in)) return "";
-    return human_size(count_at(container, in)) + " / " + human_size(count_at(container, out));
+std::string both(std::optional<std::uint64_t> in, std::uint64_t out) {
+    return in ? human_size(*in) + " / " + human_size(out) : "";
 }
 
-View view_of(const Context& context, const std::vector<Json>& containers) {
+View view_of(const Context& context, const std::vector<MeasuredReplica>& containers) {
     Table table{{"NAME", "NODE", "CPU", "MEMORY", "PROCESSES", "NET IN / OUT", "DISK IN / OUT"}};
     std::vector<std::string> names;
     for (const auto& one : containers) {
-        names.push_back(
-            api::replica_name(text_at(one, "job"), count_at(one, "index"), text_at(one, "node")));
-        const auto& cores = member(one, "cores");
-        const auto share =
-            cores.is_number() ? fmt::format("{:.1f} %", cores.get<double>() * 100) : "";
+        names.push_back(api::replica_name(one.job, one.index, one.node));
+        const auto share = one.cores ? fmt::format("{:.1f} %", *one.cores * 100) : "";
         table.row({{names.back()},
-                   {text_at(one, "node")},
+                   {one.node},
                    {share},
                    {memory_text(one)},
-                   {std::to_string(count_at(one, "processes"))},
-                   {both(one, "received_bytes", "sent_bytes")},
-                   {both(one, "read_bytes", "written_bytes")}});
+                   {std::to_string(one.processes)},
+                   {both(one.received_bytes, one.sent_bytes)},
+                   {both(one.read_bytes, one.written_bytes)}});
     }
-    return View{Json(containers), names, context.printed(table), {}};
+    return View{json_of(containers), names, context.printed(table), {}};
 }
 
-// Returns the request for every node, after checking that the job and the container exist.
-Outcome<Request> stats_request(Context& context, const std::string& word,
-                               const std::string& container) {
-    Request out{.wanted = "read the resource usage of '" + word + "'", .path = "/v1/stats"};
-    if (!container.empty()) out.query.emplace_back("container", container);
+// Returns the query for every node, after checking that the job and the container exist.
+Outcome<api::StatsQuery> stats_query(Context& context, const std::string& word,
+                                     const std::string& container, const std::string& wanted) {
+    api::StatsQuery out{.container = container};
     if (word.empty()) return out;
-    const auto job = fetch_named_job(context, job_word(word), out.wanted);
+    const auto job = fetch_named_job(context, job_word(word), wanted);
     if (!job) return failed(job.error());
-    out.query.emplace_back("job", job->name);
+    out.job = job->name;
     if (container.empty()) return out;
-    if (const auto known = context.client.call(out); !known) return failed(known.error());
+    const auto known = context.client.call(api::kShowStats, {.wanted = wanted, .query = out});
+    if (!known) return failed(known.error());
     return out;
 }
 
-std::vector<Json> measure_containers(Context& context, const std::vector<std::string>& nodes,
-                                     const Request& request) {
-    std::vector<std::pair<std::string, Json>> before;
+std::vector<MeasuredReplica> measure_containers(Context& context,
+                                                const std::vector<std::string>& nodes,
+                                                const api::StatsQuery& query) {
+    std::vector<std::pair<std::string, Received<api::Stats>>> before;
     for (const auto& node : nodes) {
-        if (auto stats = stats_of(context, node, request))
+        if (auto stats = stats_of(context, node, query))
             before.emplace_back(node, std::move(*stats));
     }
     (void)context.world.pause(kBetween);
-    std::vector<Json> all;
+    std::vector<MeasuredReplica> all;
     for (const auto& [node, first] : before) {
-        const auto second = stats_of(context, node, request);
+        const auto second = stats_of(context, node, query);
         if (!second) continue;
-        for (auto container : items_at(*second, "containers")) {
-            const auto cores = cores_between(first, *second, container);
-            container["node"] = text_at(*second, "node");
-            container["cores"] = cores ? Json(*cores) : Json(nullptr);
+        for (auto& container : read_list<MeasuredReplica>(items_at(second->json, "containers"))) {
+            container.node = second->node;
+            container.cores = cores_between(first, *second, container);
+            container.json["node"] = container.node;
+            container.json["cores"] = container.cores ? Json(*container.cores) : Json(nullptr);
             all.push_back(std::move(container));
         }
     }
-    std::ranges::sort(all, {}, [](const Json& one) {
-        return std::pair{text_at(one, "job"), count_at(one, "index")};
+    std::ranges::sort(all, {}, [](const MeasuredReplica& one) {
+        return std::pair{one.job, one.index};
     });
     return all;
 }
@@ -151,14 +150,16 @@ Outcome<View> stats_view(Context& context, const std::string& word, const std::s
                              ? replica_or_pod(context, word)
                              : ReplicaWord{};
     const bool is_one = replica.slot && !replica.canary;
-    const auto request = stats_request(context, is_one ? replica.job : word, name);
-    if (!request) return failed(request.error());
+    const auto& job = is_one ? replica.job : word;
+    const auto wanted = "read the resource usage of '" + job + "'";
+    const auto query = stats_query(context, job, name, wanted);
+    if (!query) return failed(query.error());
     const auto nodes = present_nodes(context);
     if (!nodes) return failed(nodes.error());
-    auto all = measure_containers(context, *nodes, *request);
+    auto all = measure_containers(context, *nodes, *query);
     if (is_one) {
-        std::erase_if(all, [&](const Json& one) { return count_at(one, "index") != replica.slot; });
-        if (all.empty()) return failed({Exit::Failed, request->wanted, word + " is not running"});
+        std::erase_if(all, [&](const MeasuredReplica& one) { return one.index != replica.slot; });
+        if (all.empty()) return failed({Exit::Failed, wanted, word + " is not running"});
     }
     return view_of(context, all);
 }

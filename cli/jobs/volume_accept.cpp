@@ -3,6 +3,7 @@
 #include "cli/frame/commands.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/volumes.h"
 
 #include <fmt/format.h>
 
@@ -27,24 +28,22 @@ Outcome<View> accept_directory(Context& context, const std::string& argument,
                       : "it continues with the data that is on " + node +
                             " now, and its jobs restart if that is another directory"));
     if (!sure) return failed(sure.error());
-    const auto done = ask_volume_holder(context, wanted, *volume, "accept");
+    const auto done = ask_volume_holder(context, wanted, *volume, api::kAcceptVolume);
     if (!done) return failed(done.error());
-    for (const auto& job : texts_at(*done, "restarted")) {
+    for (const auto& job : done->restarted) {
         warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
         // The holder has written the restart, which the answering node may not have yet.
-        const auto written = context.client.call_at(
-            node, {.wanted = wanted, .path = "/v1/jobs/" + url_escaped(job)});
+        const auto written = context.client.call_at(node, api::kShowJob, {wanted, job});
         if (!written) return failed(written.error());
-        restarts.push_back({job, count_at(written->body, "generation")});
+        restarts.push_back({job, written->generation});
     }
     const auto shown = await_volume(context, wanted, name, [](const Volume& now) -> Outcome<bool> {
         return now.condition.empty() || now.condition == "sound";
     });
     if (!shown) return failed(shown.error());
-    const auto text =
-        fmt::format("{} continues on {} with {}", name, node,
-                    is_set(*done, "empty") ? "an empty directory" : "the data that is there");
-    return View{*done, {name}, printable(text) + "\n", {}};
+    const auto text = fmt::format("{} continues on {} with {}", name, node,
+                                  done->empty ? "an empty directory" : "the data that is there");
+    return View{done->json, {name}, printable(text) + "\n", {}};
 }
 
 Outcome<Exit> run_volume_accept(Context& context, const std::string& argument) {
@@ -74,9 +73,9 @@ Outcome<View> accept_isolated(Context& context) {
         confirm(context, wanted, effect + "; a standby that has taken over has newer data");
     if (!sure) return failed(sure.error());
     for (const auto& volume : *volumes) {
-        auto done = ask_volume_holder(context, wanted, volume, "accept");
+        auto done = ask_volume_holder(context, wanted, volume, api::kAcceptVolume);
         if (!done) return failed(done.error());
-        out.document.push_back(std::move(*done));
+        out.document.push_back(std::move(done->json));
     }
     out.text = effect + "\n";
     return out;
@@ -84,7 +83,8 @@ Outcome<View> accept_isolated(Context& context) {
 
 }  // namespace
 
-void add_volume_accept_command(Program& program, CLI::App& group) {
+void add_volume_accept_command(Program& program) {
+    auto& group = program.group("volume", "manage volumes");
     auto name = std::make_shared<std::string>();
     auto isolated = std::make_shared<bool>(false);
     auto accept = program.command(

@@ -10,7 +10,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/wait_messages.h"
 #include "cli/text/text.h"
-#include "node/api/responses/progress.h"
+#include "node/api/progress.h"
 #include "node/base/ascii.h"
 #include "node/job/release.h"
 

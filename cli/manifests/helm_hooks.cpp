@@ -1,6 +1,6 @@
 #include "cli/manifests/helm_hooks.h"
 
-#include "node/api/responses/progress.h"
+#include "node/api/progress.h"
 #include "node/api/stopped.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,6 @@
 // `shoal access add`, `ls` and `rm`: the tokens that give clients a role.
+#include "node/api/endpoints/access.h"
+
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/nodes/drain.h"
@@ -28,63 +30,53 @@ struct AccessArguments {
     bool has_lifetime = false;
 };
 
-std::string access_token_path(const std::string& name) {
-    return "/v1/access/" + url_escaped(name);
-}
-
 // The request is not repeated at another node, because each attempt creates another secret.
 Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments) {
-    Request request{.wanted = "add access token '" + arguments.name + "'",
-                    .method = "POST",
-                    .path = access_token_path(arguments.name)};
+    const auto wanted = "add access token '" + arguments.name + "'";
     if (arguments.role == "deploy" && arguments.projects.empty()) {
-        return failed({Exit::Usage, request.wanted, "the role deploy requires a project",
-                       "add --project NAME"});
+        return failed(
+            {Exit::Usage, wanted, "the role deploy requires a project", "add --project NAME"});
     }
-    Json body = Json::object();
-    body["role"] = arguments.role;
-    body["projects"] = arguments.projects;
-    body["kv"] = arguments.prefixes;
+    api::NewAccessToken body{
+        .role = arguments.role, .projects = arguments.projects, .kv = arguments.prefixes};
     if (arguments.has_lifetime) {
         const auto lifetime = api::parse_duration(arguments.lifetime, std::chrono::days{3650});
         if (!lifetime || lifetime->count() == 0) {
             return failed({Exit::Usage,
-                           request.wanted,
+                           wanted,
                            "--for: expected a duration of at most 3650d, such as 12h or 90d",
                            {}});
         }
-        body["lifetime_ms"] = lifetime->count();
+        body.lifetime_ms = lifetime->count();
     }
-    request.body.emplace(std::move(body));
-    if (context.flags.acks) request.query.emplace_back("acks", std::to_string(*context.flags.acks));
-    const auto answer = context.client.call(request);
+    const auto answer = context.client.call(
+        api::kAddAccessToken,
+        {.wanted = wanted, .name = arguments.name, .query = {context.flags.acks}, .body = body});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    warn_of(context, std::vector<Json>(1, answer->body));
+    warn_of(context, {answer->written});
     if (context.talkative()) {
         context.world.err << fmt::format(
             "access token '{}' created; store it now, because it cannot be shown again\n",
             printable(arguments.name));
     }
-    const auto line = printable(text_at(answer->body, "token")) + "\n";
-    print(View{answer->body, {arguments.name}, line, line}, context.flags.shape, context.world.out);
+    const auto line = printable(answer->token) + "\n";
+    print(View{answer->json, {arguments.name}, line, line}, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
 Outcome<View> access_token_list(Context& context) {
-    const auto answer =
-        context.client.call({.wanted = "list the access tokens", .path = "/v1/access"});
+    const auto answer = context.client.call(api::kListAccessTokens, {"list the access tokens"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"}};
-    std::vector<std::string> names;
-    for (const auto& token : answer->body) {
-        names.push_back(text_at(token, "name"));
-        table.row({{names.back()},
-                   {text_at(token, "role")},
-                   {join(texts_at(token, "projects"), ",")},
-                   {join(texts_at(token, "kv"), ",")},
-                   token_expiry_cell(token)});
+    for (const auto& token : *answer) {
+        table.row({{token.name},
+                   {token.role},
+                   {join(token.projects, ",")},
+                   {join(token.kv, ",")},
+                   token_expiry_cell(token.expired, token.expires)});
     }
-    return View{answer->body, std::move(names), context.printed(table), {}};
+    return View{
+        json_of(*answer), column(*answer, &api::AccessToken::name), context.printed(table), {}};
 }
 
 void warn_of_token_services(Context& context, const std::string& name,
@@ -110,12 +102,12 @@ Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
         return failed({Exit::Usage, "remove the access token",
                        "expected the name of a token, not the token itself", "shoal access ls"});
     }
-    const auto answer = write(context, {.wanted = "remove access token '" + name + "'",
-                                        .method = "DELETE",
-                                        .path = access_token_path(name)});
+    const auto answer =
+        write(context, api::kRemoveAccessToken, {"remove access token '" + name + "'", name});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    warn_of_token_services(context, name, texts_at(*answer, "services"));
-    show_written(context, *answer, name, fmt::format("access token '{}' removed", printable(name)));
+    warn_of_token_services(context, name, answer->services);
+    show_written(context, answer->json, name,
+                 fmt::format("access token '{}' removed", printable(name)));
     return Exit::Ok;
 }
 

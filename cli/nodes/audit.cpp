@@ -1,4 +1,6 @@
 // `shoal audit`: the audit logs of all nodes, in the order of time.
+#include "node/api/endpoints/audit.h"
+
 #include "cli/frame/commands.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
@@ -18,6 +20,12 @@ namespace {
 
 constexpr std::chrono::milliseconds kAuditPageTimeout{10'000};
 constexpr int kAuditPagesMax = 256;  // A full log has 128 pages.
+
+struct NodeAuditEntry : Received<api::AuditEntry> {
+    using Received::Received;
+
+    std::string node{};
+};
 
 struct AuditedNode {
     std::string id{};  // empty for the node that the command connects to
@@ -48,80 +56,80 @@ Outcome<std::vector<AuditedNode>> nodes_to_audit(Context& context) {
     return nodes;
 }
 
-void append_audit_entries(const Json& page, std::vector<Json>& entries) {
-    for (auto entry : items_at(page, "entries")) {
-        if (!entry.is_object()) continue;
-        entry["node"] = text_at(page, "node");
+void append_audit_entries(const Received<api::AuditPage>& page,
+                          std::vector<NodeAuditEntry>& entries) {
+    for (auto& entry : read_list<NodeAuditEntry>(items_at(page.json, "entries"))) {
+        entry.node = page.node;
+        entry.json["node"] = page.node;
         entries.push_back(std::move(entry));
     }
 }
 
 Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int64_t since_ms,
-                            std::vector<Json>& entries) {
-    Request request{.wanted = "read the audit log",
-                    .path = "/v1/audit",
-                    .query = {{"since", std::to_string(since_ms)}, {"cursor", ""}},
-                    .timeout = context.flags.timeout.value_or(kAuditPageTimeout)};
+                            std::vector<NodeAuditEntry>& entries) {
+    const std::string wanted = "read the audit log";
+    const auto timeout = context.flags.timeout.value_or(kAuditPageTimeout);
+    api::AuditQuery query{.since = std::to_string(since_ms), .cursor = ""};
     if (!api::is_present(node.status)) {
-        return failed({Exit::Unreachable, request.wanted, "its status is " + node.status, {}});
+        return failed({Exit::Unreachable, wanted, "its status is " + node.status, {}});
     }
     for (int pages = 0; pages < kAuditPagesMax; ++pages) {
-        const auto page = context.client.call_at(node.id, request);
+        const auto page = context.client.call_at(
+            node.id, api::kShowAudit, {.wanted = wanted, .query = query, .timeout = timeout});
         if (!page && page.error().cause == Cause::NoSuchRoute) {
-            return failed({Exit::Failed, request.wanted,
+            return failed({Exit::Failed, wanted,
                            "the node runs an older shoal, which has no audit log",
                            "upgrade shoal on that node"});
         }
         if (!page) return failed(page.error());
-        append_audit_entries(page->body, entries);
-        request.query.back().second = text_at(page->body, "cursor");
-        if (!request.query.back().second.empty()) continue;
-        if (const auto lost = count_at(page->body, "lost"); lost > 0) {
+        append_audit_entries(*page, entries);
+        query.cursor = page->cursor;
+        if (!page->cursor.empty()) continue;
+        if (page->lost > 0) {
             warn(context, fmt::format("node {} could not write {} of its entries since its agent "
                                       "started; see its log",
-                                      text_at(page->body, "node"), lost));
+                                      page->node, page->lost));
         }
         return {};
     }
-    return failed({Exit::Failed, request.wanted, "the log grows faster than it can be read", {}});
+    return failed({Exit::Failed, wanted, "the log grows faster than it can be read", {}});
 }
 
 // Callers choose these texts. Percent-encoding keeps them from imitating a column or a row.
-std::string audit_word(const Json& entry, const char* field) {
-    return url_escaped(text_at(entry, field), "-._~/:@");
+std::string audit_word(const std::string& text) {
+    return url_escaped(text, "-._~/:@");
 }
 
-std::string audit_table(const Context& context, const std::vector<Json>& entries) {
+std::string audit_table(const Context& context, const std::vector<NodeAuditEntry>& entries) {
     std::vector<std::string> header{"TIME", "NODE", "WHO", "ACTION", "OBJECT", "RESULT"};
     if (context.wide()) header.insert(header.end(), {"STATUS", "API", "TARGET", "FROM"});
     Table table{std::move(header)};
     for (const auto& entry : entries) {
-        auto object = audit_word(entry, "object");
-        if (entry.contains("program")) object += fmt::format("({})", audit_word(entry, "program"));
-        const auto result = audit_word(entry, "result");
+        auto object = audit_word(entry.object);
+        if (entry.program) object += fmt::format("({})", audit_word(*entry.program));
+        const auto result = audit_word(entry.result);
         std::vector<Cell> row{
-            {audit_word(entry, "time")}, {printable(text_at(entry, "node"))},
-            {audit_word(entry, "who")},  {audit_word(entry, "action")},
-            {std::move(object)},         {result, result == "denied" ? Tone::Bad : Tone::Plain}};
+            {audit_word(entry.time)}, {printable(entry.node)},
+            {audit_word(entry.who)},  {audit_word(entry.action)},
+            {std::move(object)},      {result, result == "denied" ? Tone::Bad : Tone::Plain}};
         if (context.wide()) {
-            row.push_back({std::to_string(count_at(entry, "status"))});
-            row.push_back({audit_word(entry, "api")});
-            row.push_back({audit_word(entry, "target")});
-            row.push_back({printable(text_at(entry, "from"))});
+            row.push_back({std::to_string(entry.status)});
+            row.push_back({audit_word(entry.api)});
+            row.push_back({audit_word(entry.target)});
+            row.push_back({printable(entry.from)});
         }
         table.row(std::move(row));
     }
     return context.printed(table);
 }
 
-void print_audit(Context& context, std::vector<Json> entries, Json missing) {
-    std::stable_sort(entries.begin(), entries.end(), [](const Json& one, const Json& other) {
-        return member(one, "time") < member(other, "time");
-    });
+void print_audit(Context& context, std::vector<NodeAuditEntry> entries, Json missing) {
+    std::stable_sort(entries.begin(), entries.end(),
+                     [](const auto& one, const auto& other) { return one.time < other.time; });
     View view{.document = Json::object(), .text = audit_table(context, entries)};
-    view.document["entries"] = std::move(entries);
+    view.document["entries"] = json_of(entries);
     view.document["missing"] = std::move(missing);
-    view.names = texts_of(items_at(view.document, "entries"), "object");
+    view.names = column(entries, &api::AuditEntry::object);
     print(view, context.flags.shape, context.world.out);
 }
 
@@ -134,7 +142,7 @@ Outcome<Exit> show_audit_logs(Context& context, const std::string& since) {
     }
     const auto nodes = nodes_to_audit(context);
     if (!nodes) return failed(nodes.error());
-    std::vector<Json> entries;
+    std::vector<NodeAuditEntry> entries;
     auto missing = Json::array();
     std::vector<Failure> failures;
     std::vector<std::string> reasons;

@@ -1,7 +1,7 @@
 #include "cli/nodes/browser_relay.h"
 
 #include "cli/jobs/exec_door.h"
-#include "node/api/ui_protocol.h"
+#include "node/api/endpoints/ui.h"
 
 #include <arpa/inet.h>
 #include <array>
@@ -39,8 +39,7 @@ bool pass_bytes(int from, int to) {
 }
 
 void relay_browser(int browser, const Client::Settings& settings) {
-    const auto line =
-        open_exec_line(settings, {.path = "/v1/ui/connection", .upgrade = api::kUiProtocol});
+    const auto line = open_exec_line(settings, request_for(api::kConnectBrowser, {}));
     if (!line || !send_whole(browser, line->first)) return;
     std::array<pollfd, 2> both{{{browser, POLLIN, 0}, {line->socket, POLLIN, 0}}};
     while (pass_bytes(browser, line->socket) && pass_bytes(line->socket, browser)) {

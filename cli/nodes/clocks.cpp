@@ -1,6 +1,7 @@
 #include "cli/nodes/clocks.h"
 
 #include "cli/text/duration.h"
+#include "node/api/endpoints/services.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
@@ -20,13 +21,12 @@ constexpr std::chrono::milliseconds kClockCheckTimeout{2000};
 
 // A watch without a token is answered at once, and has the node's time since release 0.2.0.
 std::optional<ClockSample> sample_clock(Context& context, const api::Node& node) {
-    Request request{.path = "/v1/watch"};
-    request.timeout = std::min(kClockRequestTimeout, context.client.settings().timeout);
+    const auto timeout = std::min(kClockRequestTimeout, context.client.settings().timeout);
     const auto sent = context.world.now();
-    const auto answer = context.client.call_at(node.id, request);
+    const auto answer = context.client.call_at(node.id, api::kWatch, {.timeout = timeout});
     const std::int64_t half_trip = (context.world.now() - sent).count() / 2;
     if (!answer) return std::nullopt;
-    const auto time = api::parse_time(text_at(answer->body, "as_of"));
+    const auto time = api::parse_time(answer->as_of);
     if (!time) return std::nullopt;
     return ClockSample{node.name, time->ms - sent.count() - half_trip, half_trip};
 }

@@ -7,6 +7,7 @@
 #include "cli/text/duration.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/members.h"
 
 #include <fmt/format.h>
 
@@ -23,23 +24,21 @@ constexpr std::chrono::milliseconds kLookMax{3'000};
 
 Outcome<Exit> init(Context& context, bool secure) {
     const std::string wanted = "create a cluster";
-    Json body = Json::object();
     if (secure) {
         // An older agent would ignore the field, and create a cluster with a shared key.
         if (const auto mode = ask_trust(context, wanted); !mode) return failed(mode.error());
-        body["secure"] = true;
     }
-    const auto answer = context.client.call(
-        {.wanted = wanted, .method = "POST", .path = "/v1/init", .body = std::move(body)});
+    const auto answer =
+        context.client.call(api::kCreateCluster, {.wanted = wanted, .body = {secure}});
     if (!answer) return failed(answer.error());
-    const auto cluster = text_at(answer->body, "cluster");
-    View view{answer->body, {cluster}, {}, {}};
-    view.text = is_set(answer->body, "created")
+    const auto& cluster = answer->cluster;
+    View view{answer->json, {cluster}, {}, {}};
+    view.text = answer->created
                     ? fmt::format("created cluster {}; this node is {}\n", printable(cluster),
-                                  printable(text_at(answer->body, "address")))
+                                  printable(answer->address))
                     : fmt::format("this node is already in cluster {}\n", printable(cluster));
     if (context.talkative()) {
-        if (text_at(answer->body, "trust") == "shared-key") {
+        if (answer->trust == "shared-key") {
             view.text +=
                 "Its join token is a shared key that never expires; 'shoal cluster secure' makes "
                 "nodes and tokens revocable.\n";
@@ -47,7 +46,7 @@ Outcome<Exit> init(Context& context, bool secure) {
         // The token is only told on the node's own socket; elsewhere init is still done.
         if (const auto token = ask_token(context)) {
             view.text += "On the next machine, with its agent running, paste both lines:\n\n" +
-                         join_lines(token->body);
+                         join_lines(*token);
         } else {
             view.text += "On this machine, 'shoal token' prints the line for the next one.\n";
         }
@@ -129,13 +128,13 @@ struct LeaveArguments {
 
 Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
     const std::string wanted = "leave the cluster";
-    Json body = {{"now", arguments.now}};
+    api::LeaveBody body{.now = arguments.now};
     if (!arguments.deadline.empty()) {
         const auto deadline = parse_duration(arguments.deadline);
         if (!deadline) {
             return failed({Exit::Usage, wanted, "--deadline: " + deadline.error().detail, {}});
         }
-        body["deadline_ms"] = deadline->count();
+        body.deadline_ms = deadline->count();
     }
     warn_of_bound(context, !arguments.now);
     const auto sure =
@@ -143,11 +142,10 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
                 "this node moves or stops its replicas and deletes its copy of the cluster "
                 "state, and its agent exits");
     if (!sure) return failed(sure.error());
-    const auto answer = context.client.call(
-        {.wanted = wanted, .method = "POST", .path = "/v1/leave", .body = std::move(body)});
+    const auto answer = context.client.call(api::kLeaveCluster, {.wanted = wanted, .body = body});
     if (!answer) return failed(answer.error());
-    const View view{answer->body,
-                    {text_at(answer->body, "state")},
+    const View view{answer->json,
+                    {answer->state},
                     "leaving; the agent exits when its containers have stopped and the other nodes "
                     "have been notified\n",
                     ""};
@@ -160,8 +158,7 @@ Outcome<Exit> reset(Context& context) {
     const auto sure =
         confirm(context, wanted, "its copy of the cluster key and the cluster state is deleted");
     if (!sure) return failed(sure.error());
-    const auto answer = context.client.call(
-        {.wanted = wanted, .method = "POST", .path = "/v1/reset", .body = Json::object()});
+    const auto answer = context.client.call(api::kResetNode, {wanted});
     if (!answer) {
         auto failure = answer.error();
         const bool is_member = failure.cause != Cause::NodeExcluded;
@@ -170,9 +167,8 @@ Outcome<Exit> reset(Context& context) {
         }
         return failed(std::move(failure));
     }
-    const auto deleted = texts_at(answer->body, "deleted");
-    View view{answer->body, deleted, {}, ""};
-    for (const auto& name : deleted) {
+    View view{answer->json, answer->deleted, {}, ""};
+    for (const auto& name : answer->deleted) {
         view.text += "deleted " + printable(name) + "\n";
     }
     view.text += "this node is idle, with a new identity\n";

@@ -79,14 +79,13 @@ Outcome<std::string> cluster_to_pin(Context& context, const Client::Settings& se
     for (const auto& address : settings.addresses) {
         auto single = settings;
         single.addresses = {address};
-        const auto status =
-            Client{std::move(single)}.call({.wanted = wanted, .path = "/v1/status"});
+        const auto status = Client{std::move(single)}.call(api::kShowStatus, {wanted});
         if (!status) {
             if (status.error().exit == Exit::Failed) return failed(status.error());
             failures.push_back(status.error());
             continue;
         }
-        const auto found = text_at(status->body, "cluster");
+        const auto& found = status->cluster;
         if (found.empty()) {
             return failed({Exit::Failed, wanted, to_string(address) + " is in no cluster",
                            "run shoal init or shoal join on that node first"});

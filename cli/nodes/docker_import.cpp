@@ -37,21 +37,21 @@ Outcome<void> check_docker_image(const compose::Project& project,
 
 Outcome<void> DockerImport::plan(const compose::Project& project, const std::vector<Step>& steps,
                                  const std::vector<HostFolder>& folders) {
-    request_ = {{"name", project_}, {"release", context_.world.draw_id()}};
+    request_ = {.name = project_, .release = context_.world.draw_id()};
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove) continue;
-        request_["jobs"].push_back(step.job.json);
+        request_.jobs.push_back(step.job.json);
     }
-    if (dump(request_).size() > api::kJobBodyMax)
+    if (dump(Json(api::write_json(request_))).size() > api::kJobBodyMax)
         return failed({Exit::Conflict, "import " + project_, "its jobs have more than 12 MiB"});
     // The agent does not need the contents of files, which could exceed the limit of a request.
-    for (auto& job : request_["jobs"]) {
+    for (auto& job : request_.jobs) {
         for (std::size_t i = 0; i < items_at(job, "files").size(); ++i) {
             job["files"][i]["content_base64"] = "";
         }
     }
     for (const auto& folder : folders) {
-        request_["directories"][folder.volume] = folder.path;
+        request_.directories[folder.volume] = folder.path;
     }
     auto done = run("plan");
     for (const auto& container : report_.containers) {
@@ -61,8 +61,8 @@ Outcome<void> DockerImport::plan(const compose::Project& project, const std::vec
 }
 
 Outcome<void> DockerImport::run(const std::string& step) {
-    return run_import_step(context_, request_, step).map([&](const Json& report) {
-        report_ = api::read_response<api::ImportReport>(report);
+    return run_import_step(context_, request_, step).map([&](const api::ImportReport& report) {
+        report_ = report;
     });
 }
 
@@ -109,7 +109,7 @@ void DockerImport::use_images(compose::Project& project) const {
 }
 
 void DockerImport::finish() const {
-    const auto done = run_import_step(context_, {{"name", project_}}, "finish");
+    const auto done = run_import_step(context_, {.name = project_}, "finish");
     if (done) return show_way_back();
     warn(context_,
          "Docker's containers stay stopped; repeat the command to continue, or, if shoal has no "

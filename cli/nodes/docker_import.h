@@ -5,7 +5,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/data/volume_import.h"
 #include "cli/jobs/project_plan.h"
-#include "node/api/responses/imports.h"
+#include "node/api/endpoints/imports.h"
 #include "node/compose/project.h"
 
 namespace shoal::cli {
@@ -38,7 +38,7 @@ private:
 
     Context& context_;
     std::string project_;
-    Json request_;
+    api::NewImportStep request_;
     api::ImportReport report_;
 };
 

@@ -7,12 +7,12 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 #include <variant>
 
 namespace shoal::cli {
 
-Outcome<api::DockerReport> ask_about_docker(Context& context, Json query) {
+Outcome<Received<api::DockerReport>> ask_about_docker(Context& context,
+                                                      const api::DockerCheck& query) {
     const auto& settings = context.client.settings();
     const bool has_socket = std::ranges::any_of(settings.addresses, [&](const Address& address) {
         return !std::holds_alternative<HttpAddress>(address) &&
@@ -25,14 +25,12 @@ Outcome<api::DockerReport> ask_about_docker(Context& context, Json query) {
                        "that needs the node's UNIX socket or ssh://, without a token or --node"});
     }
     // A short --timeout must not disable the check. The agent answers within 20 seconds.
-    auto answer = context.client.call({.wanted = wanted,
-                                       .method = "POST",
-                                       .path = "/v1/docker/check",
-                                       .body = std::move(query),
-                                       .repeatable = true,
-                                       .timeout = std::chrono::seconds{30}});
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return api::read_response<api::DockerReport>(answer->body);
+    return context.client
+        .call(api::kCheckDocker, {.wanted = wanted,
+                                  .body = query,
+                                  .repeatable = true,
+                                  .timeout = std::chrono::seconds{30}})
+        .map_error(naming_older_agent);
 }
 
 std::string describe_docker_writer(const api::DockerWriter& writer) {
@@ -69,7 +67,7 @@ std::string docker_stop_commands(const std::vector<api::DockerWriter>& writers) 
 }
 
 std::vector<Check> docker_writer_checks(Context& context) {
-    const auto report = ask_about_docker(context, {{"replicas", true}});
+    const auto report = ask_about_docker(context, {.replicas = true});
     if (report ? !report->found : report.error().exit == Exit::Conflict) return {};
     std::vector<Check> checks;
     const auto problem = report ? report->problem : report.error().happened;

@@ -3,7 +3,7 @@
 
 #include "cli/frame/context.h"
 #include "cli/nodes/checks.h"
-#include "node/api/responses/imports.h"
+#include "node/api/endpoints/imports.h"
 
 #include <string>
 #include <vector>
@@ -12,7 +12,8 @@ namespace shoal::cli {
 
 // Sends POST /v1/docker/check. Fails with Exit::Conflict if the agent is too old for it, or would
 // not answer this caller.
-Outcome<api::DockerReport> ask_about_docker(Context& context, Json query);
+Outcome<Received<api::DockerReport>> ask_about_docker(Context& context,
+                                                      const api::DockerCheck& query);
 
 [[nodiscard]] std::string describe_docker_writer(const api::DockerWriter& writer);
 

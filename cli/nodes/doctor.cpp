@@ -8,7 +8,7 @@
 #include "cli/nodes/programs.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
-#include "node/api/responses/hosts.h"
+#include "node/api/endpoints/hosts.h"
 
 #include <fmt/format.h>
 
@@ -97,26 +97,25 @@ View view_of(const Context& context, const std::vector<Check>& checks) {
 }
 
 // The status of this machine's agent. What agents of other machines say does not count here.
-Outcome<Answer> local_status(Context& context) {
+Outcome<Status> local_status(Context& context) {
     if (local_socket(context.client).empty()) {
         return failed({Exit::Unreachable,
                        {},
                        "SHOAL_ADDR names no agent of this machine",
                        "unset SHOAL_ADDR, or run the command on that machine"});
     }
-    return context.client.call({.wanted = "read the status",
-                                .path = "/v1/status",
-                                .timeout = context.flags.timeout.value_or(kDoctorPatience)});
+    return context.client.call(
+        api::kShowStatus,
+        {.wanted = "read the status", .timeout = context.flags.timeout.value_or(kDoctorPatience)});
 }
 
 // Volumes and images may have disks of their own, which the agent measures.
 void add_filling_disks(Context& context, std::vector<Check>& checks) {
-    const auto answer =
-        context.client.call({.path = "/v1/stats",
-                             .query = {{"hosts", "true"}},
-                             .timeout = context.flags.timeout.value_or(kDoctorPatience)});
+    const auto answer = context.client.call(
+        api::kShowStats,
+        {.query = {.hosts = true}, .timeout = context.flags.timeout.value_or(kDoctorPatience)});
     if (!answer) return;
-    for (const auto& host : api::read_response<api::HostStats>(answer->body).hosts) {
+    for (const auto& host : answer->hosts) {
         for (const auto& disk : host.disks) {
             if (disk.use == "data" || (!disk.low_space && !disk.low_inodes)) continue;
             checks.push_back({disk.use + "-disk", Check::State::Warning,
@@ -143,7 +142,7 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     Patient patient;
     auto status = local_status(context);
     if (status) {
-        patient.status = Status(std::move(status->body));
+        patient.status = std::move(*status);
     } else {
         patient.silence = status.error();
     }

@@ -7,7 +7,6 @@
 #include "cli/jobs/replicas.h"
 #include "cli/nodes/drain_volumes.h"
 #include "cli/text/text.h"
-#include "node/api/responses/status_json.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
@@ -165,25 +164,23 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
                                status.name)});
 }
 
-// The events of a node after the one numbered `since`; null if the node does not answer.
-Json events_of_node(Context& context, const api::Node& node, std::uint64_t since) {
+// The events of a node after the one numbered `since`; empty if the node does not answer.
+std::vector<api::NodeEvent> events_of_node(Context& context, const api::Node& node,
+                                           std::uint64_t since) {
     if (!api::is_present(node.standing)) return {};
-    Request request{.wanted = "read the events", .path = "/v1/events"};
-    request.query.emplace_back("since", std::to_string(since));
-    request.timeout = kDrainEventsTimeout;
-    auto answer = context.client.call_at(node.id, request);
+    auto answer = context.client.call_at(
+        node.id, api::kListEvents,
+        {.wanted = "read the events", .query = {since}, .timeout = kDrainEventsTimeout});
     if (!answer) return {};
-    return std::move(answer->body);
+    return std::move(answer->events);
 }
 
 // Only the node that ran a hook knows of its failure. `earlier` has its events before the drain.
-void warn_of_failed_stop_hooks(Context& context, const api::Node& node, const Json& earlier) {
-    const auto& known = items_at(earlier, "events");
-    if (known.empty()) return;
-    const auto later = events_of_node(context, node, count_at(known.back(), "sequence"));
-    for (const auto& event : items_at(later, "events")) {
-        const auto text = text_at(event, "text");
-        if (api::status_at(event, "text").code.cause == Cause::PreStopFailed) warn(context, text);
+void warn_of_failed_stop_hooks(Context& context, const api::Node& node,
+                               const std::vector<api::NodeEvent>& earlier) {
+    if (earlier.empty()) return;
+    for (const auto& event : events_of_node(context, node, earlier.back().sequence)) {
+        if (event.text.code.cause == Cause::PreStopFailed) warn(context, event.text.text);
     }
 }
 
@@ -220,7 +217,7 @@ Outcome<std::vector<Volume>> prepare_drain(Context& context, const std::string& 
     const auto projects = partly_protected_projects(node, *volumes);
     if (projects.empty() || node.mode == "drained" || !api::is_present(node.standing))
         return volumes;
-    const auto cordoned = change_node(context, wanted, node.id, "cordon", Json::object());
+    const auto cordoned = change_node(context, api::kCordonNode, {wanted, node.id});
     if (!cordoned) return failed(cordoned.error());
     const auto moved = move_volumes_away(context, wanted, node, projects);
     // The drain tries a failed move again, and reports it.
@@ -232,7 +229,7 @@ Outcome<std::vector<Volume>> prepare_drain(Context& context, const std::string& 
 
 Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) {
     const auto wanted = "drain node '" + arguments.name + "'";
-    Json body = Json::object();
+    api::NewDrain body;
     if (!arguments.deadline.empty()) {
         const auto deadline = api::parse_duration(arguments.deadline);
         if (!deadline) {
@@ -240,18 +237,20 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
                            "--deadline: '" + arguments.deadline + "' is not a duration",
                            "--deadline 10m"});
         }
-        body["deadline_ms"] = deadline->count();
+        body.deadline_ms = deadline->count();
     }
     const auto node = fetch_node(context.client, arguments.name, wanted);
     if (!node) return failed(node.error());
-    const auto events = arguments.detach ? Json{} : events_of_node(context, *node, 0);
+    const auto events =
+        arguments.detach ? std::vector<api::NodeEvent>{} : events_of_node(context, *node, 0);
     const auto volumes = prepare_drain(context, wanted, *node, arguments);
     if (!volumes) return failed(volumes.error());
-    const auto answer = change_node(context, wanted, arguments.name, "drain", std::move(body));
+    const auto answer = change_node(context, api::kDrainNode,
+                                    {.wanted = wanted, .name = arguments.name, .body = body});
     if (!answer) return failed(answer.error());
     if (arguments.detach) {
-        const auto name = text_at(*answer, "name");
-        show_written(context, *answer, name, printable(name) + " is being drained");
+        show_written(context, answer->json, answer->name,
+                     printable(answer->name) + " is being drained");
         return Exit::Ok;
     }
     DrainLog log;
@@ -273,25 +272,14 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
 
 }  // namespace
 
-Outcome<Json> change_node(Context& context, const std::string& wanted, const std::string& node,
-                          const std::string& verb, Json body) {
-    Request request{
-        .wanted = wanted, .method = "POST", .path = "/v1/nodes/" + url_escaped(node) + "/" + verb};
-    request.body.emplace(std::move(body));
-    auto answer = write(context, std::move(request));
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return answer;
-}
-
 Outcome<Drain> await_node(Context& context, const std::string& wanted, const std::string& node,
                           std::optional<milliseconds> limit,
                           const std::function<bool(const Drain&)>& is_over) {
-    const Request request{.wanted = wanted, .path = "/v1/nodes/" + url_escaped(node) + "/drain"};
     const auto began = context.world.now();
     context.world.heed_interrupt();
     auto explain_at = began + kDrainExplainEvery;
     for (;;) {
-        auto status = received<Drain>(context.client.call(request));
+        auto status = context.client.call(api::kShowDrain, {wanted, node});
         if (!status) return failed(status.error());
         if (is_over(*status)) return status;
         explain_slow_drain(context, *status, explain_at);
@@ -352,22 +340,19 @@ Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
     Client::Settings settings{.timeout = kShutdownSlack};
     settings.addresses.emplace_back(UnixAddress{socket});
     Context local{context.world, context.flags, Client{std::move(settings)}};
-    Request request{.wanted = "drain this node",
-                    .method = "POST",
-                    .path = "/v1/shutdown/drain",
-                    .body = Json::object()};
-    if (limit) (*request.body)["drain_ms"] = limit->count();
-    const auto begun = local.client.call(request);
+    const std::string wanted = "drain this node";
+    api::NewShutdownDrain body;
+    if (limit) body.drain_ms = limit->count();
+    const auto begun = local.client.call(api::kDrainForShutdown, {.wanted = wanted, .body = body});
     if (!begun) return failed(naming_older_agent(begun.error()));
-    const auto id = text_at(begun->body, "id");
-    if (id.empty()) {
+    if (begun->id.empty()) {
         print_drain_line(local, "this node is in no cluster, so there is nothing to drain");
         return Exit::Ok;
     }
-    const milliseconds most{static_cast<std::int64_t>(count_at(begun->body, "drain_ms"))};
+    const milliseconds most{begun->drain_ms};
     DrainLog log{.reports_moves = false};
     const auto status =
-        await_node(local, request.wanted, id, most + kShutdownSlack, [&](const Drain& now) {
+        await_node(local, wanted, begun->id, most + kShutdownSlack, [&](const Drain& now) {
             print_drain_changes(local, log, now);
             return now.shutdown == "finished";
         });

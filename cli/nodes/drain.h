@@ -4,6 +4,8 @@
 #include "cli/client/older_agent.h"
 #include "cli/frame/context.h"
 #include "cli/frame/program.h"
+#include "cli/frame/write.h"
+#include "node/api/endpoints/maintenance.h"
 
 #include <chrono>
 #include <functional>
@@ -12,9 +14,11 @@
 
 namespace shoal::cli {
 
-// Sends POST /v1/nodes/NAME/VERB. `wanted` is used in failures.
-Outcome<Json> change_node(Context& context, const std::string& wanted, const std::string& node,
-                          const std::string& verb, Json body);
+// Sends a write that changes the settings of a node.
+template <class Declared>
+auto change_node(Context& context, const Declared& endpoint, CallArguments<Declared> arguments) {
+    return write(context, endpoint, std::move(arguments)).map_error(naming_older_agent);
+}
 
 // Reads the drain status of a node until `is_over` accepts it, and returns that status. Fails after
 // `limit`, if there is one.

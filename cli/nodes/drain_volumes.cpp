@@ -6,6 +6,7 @@
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/volume_copies.h"
 #include "node/base/level.h"
 #include "node/job/spec.h"
 
@@ -38,10 +39,9 @@ bool has_to_leave(const Volume& volume, const api::Node& node) {
 Outcome<api::VolumeMove> begin_or_join_move(Context& context, const std::string& wanted,
                                             const api::Node& node, const Volume& volume) {
     if (volume.node_id != node.id) return volume.move;
-    Json body = Json::object();
-    if (node.level >= kProjectReleaseLevel) body["with_project"] = true;
-    const auto begun = ask_volume_holder(context, wanted, volume, "move", std::move(body));
-    if (begun) return api::read_response<api::VolumeMove>(*begun);
+    const auto begun = ask_volume_holder(context, wanted, volume, api::kMoveVolume,
+                                         {.with_project = node.level >= kProjectReleaseLevel});
+    if (begun) return api::read_response<api::VolumeMove>(begun->json);
     for (const auto& now :
          main_volume_rows(context, wanted, node.id).value_or(std::vector<Volume>{})) {
         if (now.name == volume.name && (now.move.active || now.node_id != node.id)) return now.move;

@@ -1,6 +1,7 @@
 // `shoal events [-f]`: what happened lately, as the answering node saw it.
 #include "cli/frame/commands.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/status.h"
 
 #include <fmt/format.h>
 
@@ -21,34 +22,32 @@ constexpr milliseconds kGrace{10'000};
 constexpr milliseconds kRetryEvery{2'000};
 constexpr std::size_t kEventsRemembered = 3'000;  // An agent keeps 1000.
 
-Outcome<Answer> ask(Context& context, std::uint64_t since, bool wait) {
-    Request request{.wanted = "read the events", .path = "/v1/events"};
-    request.query.emplace_back("since", std::to_string(since));
-    if (wait) {
-        request.query.emplace_back("wait_ms", std::to_string(kEventsWait.count()));
-        request.timeout = kEventsWait + kGrace;
-    }
-    return context.client.call(request);
+using ReceivedEvent = Received<api::NodeEvent>;
+
+Outcome<Received<api::EventPage>> ask(Context& context, std::uint64_t since, bool wait) {
+    return context.client.call(
+        api::kListEvents, {.wanted = "read the events",
+                           .query = {.since = since, .wait_ms = wait ? kEventsWait.count() : 0},
+                           .timeout = wait ? std::optional{kEventsWait + kGrace} : std::nullopt});
 }
 
 // One event as one line, so that followers can be read line by line in every format.
-void print_line(Context& context, const Json& event) {
+void print_line(Context& context, const ReceivedEvent& event) {
     auto& out = context.world.out;
     switch (context.flags.shape.format) {
         case Format::JsonText:
-            out << dump(event) << '\n';
+            out << dump(event.json) << '\n';
             return;
         case Format::YamlText:
-            out << "---\n" << to_yaml(event) << '\n';
+            out << "---\n" << to_yaml(event.json) << '\n';
             return;
         case Format::Names:
-            out << printable(text_at(event, "subject")) << '\n';
+            out << printable(event.subject) << '\n';
             return;
         case Format::Columns:
         case Format::WideColumns:
-            out << fmt::format("{}  {:<7} {}\n", printable(text_at(event, "at")),
-                               printable(text_at(event, "kind")),
-                               printable(text_at(event, "text")));
+            out << fmt::format("{}  {:<7} {}\n", printable(event.at), printable(event.kind),
+                               printable(event.text.text));
             return;
     }
 }
@@ -56,16 +55,13 @@ void print_line(Context& context, const Json& event) {
 Outcome<View> events_view(Context& context) {
     auto answer = ask(context, 0, false);
     if (!answer) return failed(answer.error());
-    const auto& events = items_at(answer->body, "events");
+    const auto& events = answer->events;
     Table table{{"AT", "KIND", "SUBJECT", "WHAT"}};
     table.wrap_last_column(context.width());
     for (const auto& event : events) {
-        table.row({{text_at(event, "at")},
-                   {text_at(event, "kind")},
-                   {text_at(event, "subject")},
-                   {text_at(event, "text")}});
+        table.row({{event.at}, {event.kind}, {event.subject}, {event.text.text}});
     }
-    return View{answer->body, texts_of(events, "subject"), context.printed(table), {}};
+    return View{answer->json, column(events, &api::NodeEvent::subject), context.printed(table), {}};
 }
 
 // Each agent numbers its own events, from 1 after each start, and any request may be answered by
@@ -89,15 +85,15 @@ public:
 
 private:
     Outcome<void> wait_and_show() {
-        const auto news = ask(context_, count_at(last_, "sequence"), true);
+        const auto news = ask(context_, last_.sequence, true);
         if (!news) return failed(news.error());
         return show_new();
     }
 
     Outcome<void> show_new() {
-        const auto sequence = count_at(last_, "sequence");
+        const auto sequence = last_.sequence;
         auto answer = ask(context_, sequence == 0 ? 0 : sequence - 1, false);
-        if (answer && sequence > 0 && !begins_with_last(answer->body)) {
+        if (answer && sequence > 0 && !begins_with_last(answer->json)) {
             if (sequence > 1) answer = ask(context_, 0, false);
             if (answer) {
                 warn(context_,
@@ -107,11 +103,11 @@ private:
             }
         }
         if (!answer) return failed(answer.error());
-        for (const auto& event : items_at(answer->body, "events")) {
+        for (const auto& event : read_list<ReceivedEvent>(items_at(answer->json, "events"))) {
             last_ = event;
-            if (std::find(shown_.begin(), shown_.end(), event) != shown_.end()) continue;
+            if (std::find(shown_.begin(), shown_.end(), event.json) != shown_.end()) continue;
             print_line(context_, event);
-            shown_.push_back(event);
+            shown_.push_back(event.json);
             if (shown_.size() > kEventsRemembered) shown_.pop_front();
         }
         context_.world.out.flush();
@@ -120,11 +116,11 @@ private:
 
     [[nodiscard]] bool begins_with_last(const Json& answer) const {
         const auto& events = items_at(answer, "events");
-        return !events.empty() && events.front() == last_;
+        return !events.empty() && events.front() == last_.json;
     }
 
     Context& context_;
-    Json last_{};
+    ReceivedEvent last_{};
     std::deque<Json> shown_{};  // so that a return to an earlier node repeats nothing
 };
 

@@ -2,7 +2,7 @@
 
 #include "cli/client/older_agent.h"
 #include "cli/text/text.h"
-#include "node/api/responses/failover.h"
+#include "node/api/endpoints/failover.h"
 #include "node/base/ascii.h"
 
 #include <fmt/format.h>
@@ -14,12 +14,11 @@
 namespace shoal::cli {
 namespace {
 
-Outcome<api::Failover> fetch_forecast(Client& client, const std::string& node) {
-    Request request{.wanted = "forecast a failover", .path = "/v1/failover"};
-    if (!node.empty()) request.query.emplace_back("of", node);
-    const auto answer = client.call(request);
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return api::read_response<api::Failover>(answer->body);
+Outcome<Received<api::Failover>> fetch_forecast(Client& client, const std::string& node) {
+    api::FailoverQuery query;
+    if (!node.empty()) query.of = node;
+    return client.call(api::kShowFailover, {.wanted = "forecast a failover", .query = query})
+        .map_error(naming_older_agent);
 }
 
 Cell failover_cell(const std::string& outcome) {
@@ -77,7 +76,9 @@ Outcome<Exit> forecast_failover(Context& context, const std::string& node) {
         if (!more) return failed(more.error());
         std::ranges::copy(more->nodes, std::back_inserter(forecast->nodes));
     }
-    View view{Json(api::write_response(*forecast)), {}, forecast_table(context, *forecast)};
+    View view{Json(api::table_of<api::Failover>(*forecast).write()),
+              {},
+              forecast_table(context, *forecast)};
     std::vector<api::Weakness> weaknesses;
     for (const auto& one : forecast->nodes) {
         std::ranges::copy(one.weaknesses, std::back_inserter(weaknesses));

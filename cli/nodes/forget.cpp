@@ -49,9 +49,7 @@ void warn_of_lost_volumes(Context& context, const std::string& wanted, const std
 }
 
 Outcome<Exit> forget(Context& context, const std::string& name) {
-    Request request{.wanted = "forget node '" + name + "'",
-                    .method = "DELETE",
-                    .path = "/v1/nodes/" + url_escaped(name)};
+    auto request = request_for(api::kForgetNode, {"forget node '" + name + "'", name});
     warn_of_lost_volumes(context, request.wanted, name);
     const auto sure = confirm(
         context, request.wanted,

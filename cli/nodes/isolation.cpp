@@ -1,4 +1,6 @@
 // `shoal isolation ls`, `allow`, `rm` and `enforce`: who may reach the replicas of other projects.
+#include "node/api/endpoints/isolation.h"
+
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
@@ -22,22 +24,23 @@ struct ExemptionArguments {
 };
 
 Outcome<View> exemption_list(Context& context) {
-    const auto answer = context.client.call(
-        {.wanted = "list the exemptions from isolation", .path = "/v1/isolation"});
+    const auto answer =
+        context.client.call(api::kListExemptions, {"list the exemptions from isolation"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "KIND", "ACCESS", "HAS REACHED"}};
     std::vector<std::string> names;
-    for (const auto& [list, kind] : {std::pair{"projects", "project"}, std::pair{"jobs", "job"}}) {
-        for (const auto& name : texts_at(answer->body, list)) {
+    for (const auto& [list, kind] :
+         {std::pair{answer->projects, "project"}, std::pair{answer->jobs, "job"}}) {
+        for (const auto& name : list) {
             names.push_back(name);
             table.row({{name}, {kind}, {"allowed"}, {""}});
         }
     }
-    for (const auto& job : member(answer->body, "legacy")) {
-        names.push_back(text_at(job, "job"));
-        table.row({{names.back()}, {"job"}, {"legacy"}, {text_at(job, "reached")}});
+    for (const auto& job : answer->legacy) {
+        names.push_back(job.job);
+        table.row({{names.back()}, {"job"}, {"legacy"}, {job.reached}});
     }
-    return View{answer->body, names, context.printed(table), {}};
+    return View{answer->json, names, context.printed(table), {}};
 }
 
 // The setting may precede the deployment, so an unknown name is no error.
@@ -49,13 +52,17 @@ bool matches_no_job(Context& context, const ExemptionArguments& arguments) {
            });
 }
 
+Request exemption_request(const std::string& wanted, const ExemptionArguments& arguments,
+                          bool allows) {
+    const auto& [name, is_job] = arguments;
+    if (allows) return request_for(is_job ? api::kExemptJob : api::kExemptProject, {wanted, name});
+    return request_for(is_job ? api::kIsolateJob : api::kIsolateProject, {wanted, name});
+}
+
 Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& arguments, bool allows) {
     const char* kind = arguments.is_job ? "job" : "project";
     const auto subject = fmt::format("{} '{}'", kind, printable(arguments.name));
-    Request request{.wanted = "change the isolation of " + subject,
-                    .method = allows ? "PUT" : "DELETE",
-                    .path = fmt::format("/v1/isolation/{}s/{}", kind, url_escaped(arguments.name))};
-    if (allows) request.body.emplace(Json::object());
+    auto request = exemption_request("change the isolation of " + subject, arguments, allows);
     const auto result =
         allows ? subject + " may reach all replicas" : "the setting for " + subject + " is removed";
     auto done = send_write(context, std::move(request), arguments.name, result);
@@ -69,13 +76,10 @@ Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& argum
 }
 
 Outcome<Exit> run_isolation_enforce(Context& context) {
-    Request request{
-        .wanted = "end legacy access", .method = "POST", .path = "/v1/isolation/enforce"};
-    request.body.emplace(Json::object());
-    const auto answer = write(context, std::move(request));
+    const auto answer = write(context, api::kEnforceIsolation, {"end legacy access"});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    const auto jobs = printable(join(texts_at(*answer, "cut_off"), ", "));
-    show_written(context, *answer, "enforced",
+    const auto jobs = printable(join(answer->cut_off, ", "));
+    show_written(context, answer->json, "enforced",
                  "legacy access has ended" + (jobs.empty() ? "" : ", which cuts off " + jobs));
     return Exit::Ok;
 }

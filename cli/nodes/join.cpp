@@ -7,6 +7,7 @@
 #include "cli/text/files.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/members.h"
 
 #include <fmt/format.h>
 
@@ -122,10 +123,10 @@ std::vector<ClusterNode> members_to_ask(Context& context, const std::vector<std:
 
 // The address from which `node` was called by the node `id`; empty if it does not say.
 std::string seen_by(Context& context, const api::Node& node, const std::string& id) {
-    const auto links = context.client.call_at(
-        node.id, {.wanted = "ask a member", .path = "/v1/links", .timeout = kSeedPatience});
+    const auto links = context.client.call_at(node.id, api::kListLinks,
+                                              {.wanted = "ask a member", .timeout = kSeedPatience});
     if (!links) return {};
-    for (const auto& link : api::read_response<api::NodeLinks>(links->body).links) {
+    for (const auto& link : links->links) {
         if (link.id == id) return link.calls_from;
     }
     return {};
@@ -153,10 +154,9 @@ void warn_of_disabled_takeover(Context& context, const std::vector<std::string>&
     const auto members = members_to_ask(context, seeds);
     if (members.empty()) return;
     const auto answer = context.client.call_at(
-        members.front().id,
-        {.wanted = "ask a member", .path = "/v1/status", .timeout = kSeedPatience});
+        members.front().id, api::kShowStatus, {.wanted = "ask a member", .timeout = kSeedPatience});
     if (!answer) return;
-    for (const auto& warning : Status(answer->body).warning_details) {
+    for (const auto& warning : answer->warning_details) {
         if (warning.kind == "takeover-off") warn(context, printable(warning.text));
     }
 }
@@ -185,7 +185,7 @@ bool has_met_member(const Status& status) {
 }
 
 Failure join_timeout(const std::vector<std::string>& seeds, const Status& status, milliseconds wait,
-                     const Outcome<Answer>& last) {
+                     const Outcome<Status>& last) {
     if (has_met_member(status)) return join_without_state(status);
     return {Exit::TimedOut,
             fmt::format("confirm that this node joined: no member answered within {}s",
@@ -207,12 +207,12 @@ Outcome<Status> wait_for_membership(Context& context, const std::vector<std::str
     for (;;) {
         const auto left = std::max(deadline - context.world.now(), kJoinPoll);
         const auto status = context.client.call(
-            {.wanted = "check whether this node joined", .path = "/v1/status", .timeout = left});
+            api::kShowStatus, {.wanted = "check whether this node joined", .timeout = left});
         // The last question has very little time. If it runs out, the status before says more.
         const bool too_late =
             !status && status.error().exit == Exit::TimedOut && !body.json.is_null();
         if (!status && !too_late) return failed(status.error());
-        if (status) body = Status(status->body);
+        if (status) body = *status;
         if (is_join_complete(context, body, force)) return body;
         if (auto refusal = join_refusal(seeds, body)) return failed(std::move(*refusal));
         if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
@@ -233,8 +233,6 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
     for (const auto& word : arguments.seeds) {
         seeds.push_back(seed_of(word));
     }
-    Json body{{"seeds", seeds}, {"token", token}};
-    if (arguments.force) body["force"] = true;
     if (arguments.again) {
         if (!token.starts_with("shoal2-")) {
             return failed({Exit::Usage, kWanted,
@@ -246,16 +244,16 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
                                   "deleted on this node while it was cut off is also created, "
                                   "changed or deleted in the cluster");
         if (!sure) return failed(sure.error());
-        body["again"] = true;
     }
-    const auto answer = context.client.call(
-        {.wanted = kWanted, .method = "POST", .path = "/v1/join", .body = std::move(body)});
+    const api::JoinBody body{
+        .seeds = seeds, .token = token, .again = arguments.again, .force = arguments.force};
+    const auto answer = context.client.call(api::kJoinCluster, {.wanted = kWanted, .body = body});
     if (!answer) return failed(answer.error());
-    if (const auto previous = text_at(answer->body, "previous_id"); !previous.empty()) {
+    if (!answer->previous_id.empty()) {
         warn(context,
              fmt::format("the key of this node was revoked, so it has a new ID; run 'shoal "
                          "node forget {}', because replicas with a volume can wait for the old ID",
-                         previous.substr(0, 8)));
+                         answer->previous_id.substr(0, 8)));
     }
     const auto status = wait_for_membership(context, seeds, arguments.force);
     if (!status) return failed(status.error());

@@ -25,26 +25,29 @@ constexpr std::chrono::milliseconds kMovePatience{20'000};
 struct NodeChange {
     std::string node{};
     std::string wanted{};
-    std::string route{};
     std::string result{};  // follows the name of the node
-    Json body = Json::object();
 };
 
 // Returns once the node has applied the change, so that the next command can rely on it.
-Outcome<Exit> apply_node_change(Context& context, const NodeChange& change) {
+template <class Declared>
+Outcome<Exit> apply_node_change(Context& context, const NodeChange& change,
+                                const Declared& endpoint,
+                                const typename Declared::Body& body = {}) {
     const auto wanted = fmt::format("{} node '{}'", change.wanted, change.node);
-    const auto answer = change_node(context, wanted, change.node, change.route, change.body);
+    const auto answer =
+        change_node(context, endpoint, {.wanted = wanted, .name = change.node, .body = body});
     if (!answer) return failed(answer.error());
     const auto status =
         await_node(context, wanted, change.node, context.flags.timeout.value_or(kApplyTimeout),
                    [](const Drain& now) { return now.applied || is_node_absent(now); });
     if (!status) return failed(status.error());
     warn_if_absent(context, *status);
-    if (change.route == "uncordon" && status->shutdown != "none") {
+    const bool is_uncordon = std::string_view{endpoint.path} == api::kUncordonNode.path;
+    if (is_uncordon && status->shutdown != "none") {
         warn(context,
              status->name + " is shutting down, and accepts no replicas until its agent restarts");
     }
-    print(View{*answer,
+    print(View{answer->json,
                {status->name},
                fmt::format("{} {}\n", printable(status->name), change.result),
                {}},
@@ -58,15 +61,15 @@ struct LabelArguments {
 };
 
 Outcome<Exit> run_node_label(Context& context, const LabelArguments& arguments) {
-    NodeChange change{arguments.node, "label", "labels"};
+    api::LabelChange body;
     std::vector<std::string> added;
     for (const auto& label : arguments.labels) {
         const auto equals = label.find('=');
         if (equals != std::string::npos && equals > 0) {
-            change.body["set"][label.substr(0, equals)] = label.substr(equals + 1);
+            body.set[label.substr(0, equals)] = label.substr(equals + 1);
             added.push_back(label);
         } else if (equals == std::string::npos && label.size() > 1 && label.ends_with('-')) {
-            change.body["remove"].push_back(label.substr(0, label.size() - 1));
+            body.remove.push_back(label.substr(0, label.size() - 1));
         } else {
             return failed({Exit::Usage, fmt::format("label node '{}'", arguments.node),
                            fmt::format("'{}' is neither KEY=VALUE nor KEY-", label),
@@ -75,35 +78,37 @@ Outcome<Exit> run_node_label(Context& context, const LabelArguments& arguments) 
     }
     std::vector<std::string> results;
     if (!added.empty()) results.push_back("is labeled " + join(added, ", "));
-    if (const auto removed = texts_at(change.body, "remove"); !removed.empty()) {
-        results.push_back("is no longer labeled " + join(removed, ", "));
+    if (!body.remove.empty()) {
+        results.push_back("is no longer labeled " + join(body.remove, ", "));
     }
-    change.result = printable(join(results, " and "));
-    return apply_node_change(context, change);
+    const NodeChange change{arguments.node, "label", printable(join(results, " and "))};
+    return apply_node_change(context, change, api::kLabelNode, body);
 }
 
-Outcome<void> carry_out_move(Context& context, const Json& move) {
-    const auto moved = api::read_response<api::RemainingReplica>(move);
+api::RemainingReplica replica_to_move(const api::PlannedMove& move) {
+    return {{move.job, move.index, move.epoch}};
+}
+
+Outcome<void> carry_out_move(Context& context, const api::PlannedMove& move) {
+    const auto moved = replica_to_move(move);
     const auto label = replica_label(moved);
-    const auto to = text_at(move, "to");
-    Request request{.wanted = fmt::format("move {} to {}", label, to),
-                    .method = "POST",
-                    .path = "/v1/rebalance/moves"};
-    request.body.emplace(move);
-    if (const auto answer = write(context, request); !answer) return failed(answer.error());
+    const auto& to = move.to;
+    const auto wanted = fmt::format("move {} to {}", label, to);
+    const api::NewReplicaMove body{move.job, move.index, move.epoch, to, move.from};
+    const auto answer = write(context, api::kMoveReplica, {.wanted = wanted, .body = body});
+    if (!answer) return failed(answer.error());
     auto last_progress = context.world.now();
     const auto status =
-        await_node(context, request.wanted, text_at(move, "from"), context.flags.timeout,
-                   [&](const Drain& now) {
-                       const api::RemainingReplica* replica = find_remaining(now, moved);
-                       if (replica == nullptr || is_node_absent(now)) return true;
-                       if (replica->state == "moving" || replica->state == "stopping")
-                           last_progress = context.world.now();
-                       return context.world.now() - last_progress >= kMovePatience;
-                   });
+        await_node(context, wanted, move.from, context.flags.timeout, [&](const Drain& now) {
+            const api::RemainingReplica* replica = find_remaining(now, moved);
+            if (replica == nullptr || is_node_absent(now)) return true;
+            if (replica->state == "moving" || replica->state == "stopping")
+                last_progress = context.world.now();
+            return context.world.now() - last_progress >= kMovePatience;
+        });
     if (!status) return failed(status.error());
     if (current_node_of(context, moved) != to) {
-        return failed({Exit::NotPlaced, request.wanted,
+        return failed({Exit::NotPlaced, wanted,
                        to + " has not started it; the remaining moves were not made",
                        "shoal explain " + moved.job});
     }
@@ -113,15 +118,15 @@ Outcome<void> carry_out_move(Context& context, const Json& move) {
     return {};
 }
 
-View rebalance_plan_view(const Json& plan) {
-    View view{plan, {}, {}, {}};
-    for (const auto& line : texts_at(plan, "skipped")) {
+View rebalance_plan_view(const Received<api::RebalancePlan>& plan) {
+    View view{plan.json, {}, {}, {}};
+    for (const auto& line : plan.skipped) {
         view.text.append(printable(line)).append("\n");
     }
-    for (const auto& move : items_at(plan, "moves")) {
-        view.names.push_back(replica_label(api::read_response<api::RemainingReplica>(move)));
+    for (const auto& move : plan.moves) {
+        view.names.push_back(replica_label(replica_to_move(move)));
         view.text += fmt::format("move {} from {} to {}\n", printable(view.names.back()),
-                                 printable(text_at(move, "from")), printable(text_at(move, "to")));
+                                 printable(move.from), printable(move.to));
     }
     if (view.names.empty()) view.text += "nothing to move\n";
     return view;
@@ -133,22 +138,24 @@ struct RebalanceArguments {
 };
 
 Outcome<Exit> run_rebalance(Context& context, const RebalanceArguments& arguments) {
-    Request request{.wanted = "rebalance the replicas", .path = "/v1/rebalance"};
+    const std::string wanted = "rebalance the replicas";
+    api::RebalanceQuery query;
     if (!arguments.jobs.empty()) {
         const auto jobs = jobs_to_change(context, arguments.jobs, "rebalance");
         if (!jobs) return failed(jobs.error());
-        request.query.emplace_back("jobs", join(*jobs, ","));
+        query.jobs = join(*jobs, ",");
     }
-    const auto plan = context.client.call(request);
+    const auto plan =
+        context.client.call(api::kShowRebalancePlan, {.wanted = wanted, .query = query});
     if (!plan) return failed(naming_older_agent(plan.error()));
-    print(rebalance_plan_view(plan->body), context.flags.shape, context.world.out);
+    print(rebalance_plan_view(*plan), context.flags.shape, context.world.out);
     context.world.out.flush();
-    if (is_set(plan->body, "truncated")) {
+    if (plan->truncated) {
         warn(context, "the plan has reached its size limit; run the command again afterwards");
     }
-    const auto& moves = items_at(plan->body, "moves");
+    const auto& moves = plan->moves;
     if (arguments.dry_run || moves.empty()) return Exit::Ok;
-    const auto sure = confirm(context, request.wanted,
+    const auto sure = confirm(context, wanted,
                               counted(moves.size(), "replica") + " will be moved, one at a time");
     if (!sure) return failed(sure.error());
     for (const auto& move : moves) {
@@ -161,21 +168,24 @@ Outcome<Exit> run_rebalance(Context& context, const RebalanceArguments& argument
 
 void add_maintenance_commands(Program& program, CLI::App& group) {
     const Traits traits{.acks = true, .objects = Objects::Nodes};
-    const auto add = [&](const std::string& name, const std::string& help, const std::string& route,
+    const auto add = [&](const std::string& name, const std::string& help, const auto& endpoint,
                          const std::string& result) {
-        auto change = std::make_shared<NodeChange>(NodeChange{{}, name, route, result});
+        auto change = std::make_shared<NodeChange>(NodeChange{{}, name, result});
         program
             .command(
                 group, name, help,
-                [change](Context& context) { return apply_node_change(context, *change); }, traits)
+                [change, endpoint](Context& context) {
+                    return apply_node_change(context, *change, endpoint);
+                },
+                traits)
             .add_option("NAME", change->node, "node name, ID or ID prefix")
             .required();
     };
-    add("cordon", "stop placing new replicas on a node", "cordon", "is cordoned");
+    add("cordon", "stop placing new replicas on a node", api::kCordonNode, "is cordoned");
     add_drain_command(program, group);
-    add("uncordon", "allow new replicas on a cordoned or drained node", "uncordon",
+    add("uncordon", "allow new replicas on a cordoned or drained node", api::kUncordonNode,
         "is uncordoned");
-    add("undrain", "the same as uncordon", "uncordon", "is uncordoned");
+    add("undrain", "the same as uncordon", api::kUncordonNode, "is uncordoned");
 
     auto arguments = std::make_shared<LabelArguments>();
     auto label = program.command(

@@ -7,6 +7,7 @@
 #include "cli/text/duration.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/members.h"
 #include "node/job/secrets.h"
 
 #include <fmt/format.h>
@@ -27,30 +28,29 @@ struct RevokeArguments {
 };
 
 // "n1, n2 (first seen 41d ago), n4 (first seen 3d ago, dead)"
-std::string staying_nodes(const Context& context, const Json& plan) {
+std::string staying_nodes(const Context& context, const api::MemberPlan& plan) {
     std::vector<std::string> out;
-    for (const auto& node : items_at(plan, "members")) {
+    for (const auto& node : plan.members) {
         std::vector<std::string> remarks;
-        if (const auto seen = text_at(node, "first_seen"); !seen.empty()) {
-            remarks.push_back(fmt::format("first seen {} ago", age_of(seen, context.world.wall())));
+        if (!node.first_seen.empty()) {
+            remarks.push_back(
+                fmt::format("first seen {} ago", age_of(node.first_seen, context.world.wall())));
         }
-        if (text_at(node, "standing") != "alive") remarks.push_back(text_at(node, "standing"));
-        out.push_back(text_at(node, "name"));
+        if (node.standing != "alive") remarks.push_back(node.standing);
+        out.push_back(node.name);
         if (!remarks.empty()) out.back() += fmt::format(" ({})", join(remarks, ", "));
     }
     return join(out, ", ");
 }
 
-// Appends "LABEL a, b" if the plan has such names.
-void add_named_list(std::vector<std::string>& out, const Json& plan, const char* field,
+// Appends "LABEL a, b" if there are names.
+void add_named_list(std::vector<std::string>& out, const std::vector<std::string>& names,
                     const char* label) {
-    const auto names = texts_at(plan, field);
     if (!names.empty()) out.push_back(fmt::format("{} {}", label, join(names, ", ")));
 }
 
 // Users cannot write the cluster's own secrets. The cluster replaces those of the gateway itself.
-void add_secrets(std::vector<std::string>& out, const Json& plan) {
-    auto names = texts_at(plan, "secrets");
+void add_secrets(std::vector<std::string>& out, std::vector<std::string> names) {
     const bool has_backups = std::ranges::count(names, "shoal/backup") != 0;
     std::erase_if(names,
                   [](const auto& one) { return one.starts_with(job::kReservedSecretPrefix); });
@@ -58,92 +58,92 @@ void add_secrets(std::vector<std::string>& out, const Json& plan) {
     if (has_backups) out.emplace_back("the credentials of the backup target");
 }
 
-// Shows the plan, and signs exactly the members that the operator has seen.
-Outcome<Json> sign_confirmed_plan(Context& context, Request request, const Json& plan,
-                                  const std::string& effect) {
+// Shows the plan, and returns the IDs of exactly the members that the operator has seen.
+Outcome<std::vector<std::string>> confirm_members(Context& context, const std::string& wanted,
+                                                  const api::MemberPlan& plan,
+                                                  const std::string& effect) {
     std::vector<std::string> parts;
     parts.push_back("these nodes stay: " + staying_nodes(context, plan));
-    add_named_list(parts, plan, "left_out", "these are gone, and would have to join again:");
-    add_named_list(parts, plan, "volumes", "these volumes become unavailable:");
+    add_named_list(parts, plan.left_out, "these are gone, and would have to join again:");
+    add_named_list(parts, plan.volumes, "these volumes become unavailable:");
     parts.push_back(effect);
-    const auto sure = confirm(context, printable(request.wanted), printable(join(parts, "; ")));
+    const auto sure = confirm(context, printable(wanted), printable(join(parts, "; ")));
     if (!sure) return failed(sure.error());
-    Json body = Json::object();
-    body["members"] = texts_of(items_at(plan, "members"), "id");
-    const auto revoked = texts_of(items_at(plan, "revoked"), "id");
-    if (!revoked.empty()) body["nodes"] = revoked;
-    request.body.emplace(std::move(body));
-    const auto answer = context.client.call(request);
-    if (!answer) return failed(answer.error());
-    return answer->body;
+    return column(plan.members, &api::ListedNode::id);
 }
 
 Outcome<Exit> run_cluster_secure(Context& context) {
     const std::string wanted = "secure the cluster";
     const auto mode = ask_trust(context, wanted);
     if (!mode) return failed(mode.error());
-    const auto plan = context.client.call({.wanted = wanted, .path = "/v1/cluster/plan"});
+    const auto plan = context.client.call(api::kShowMemberPlan, {wanted});
     if (!plan) return failed(plan.error());
-    const auto names = texts_of(items_at(plan->body, "members"), "name");
+    const auto names = column(plan->members, &api::ListedNode::name);
     if (*mode == "members") {
-        print(View{plan->body, names, "the cluster already has a member list\n", ""},
+        print(View{plan->json, names, "the cluster already has a member list\n", ""},
               context.flags.shape, context.world.out);
         return Exit::Ok;
     }
-    const auto done = sign_confirmed_plan(
-        context, {.wanted = wanted, .method = "POST", .path = "/v1/cluster/secure"}, plan->body,
+    const auto members = confirm_members(
+        context, wanted, *plan,
         "the present join token ends, and no node can be downgraded to 0.2.0 or earlier");
+    if (!members) return failed(members.error());
+    const auto done =
+        context.client.call(api::kSecureCluster, {.wanted = wanted, .body = {*members}});
     if (!done) return failed(done.error());
     const auto text = fmt::format(
         "the cluster has a member list: {}\n'shoal token' prints a new "
         "join token\n",
         printable(join(names, ", ")));
-    print(View{*done, names, text, ""}, context.flags.shape, context.world.out);
-    for (const auto& name : texts_at(*done, "unconfirmed")) {
+    print(View{done->json, names, text, ""}, context.flags.shape, context.world.out);
+    for (const auto& name : done->unconfirmed) {
         warn(context,
              name + " has not confirmed the list, and accepts the old token until it does");
     }
     return Exit::Ok;
 }
 
-Outcome<Json> ask_revocation_plan(Context& context, const RevokeArguments& arguments) {
-    Request request{.wanted = "revoke nodes", .path = "/v1/cluster/plan"};
+Outcome<Received<api::MemberPlan>> ask_revocation_plan(Context& context,
+                                                       const RevokeArguments& arguments) {
+    const std::string wanted = "revoke nodes";
     if (arguments.names.empty() && !arguments.has_joined_since) {
-        return failed({Exit::Usage, request.wanted, "no node is named",
+        return failed({Exit::Usage, wanted, "no node is named",
                        "shoal node revoke NAME, or shoal node revoke --joined-since 2d"});
     }
-    if (!arguments.names.empty()) request.query.emplace_back("revoke", join(arguments.names, ","));
+    api::MemberPlanQuery query;
+    if (!arguments.names.empty()) query.revoke = join(arguments.names, ",");
     if (arguments.has_joined_since) {
         const auto since = parse_duration(arguments.joined_since);
         if (!since) {
-            return failed(
-                {Exit::Usage, request.wanted, "--joined-since: " + since.error().detail, {}});
+            return failed({Exit::Usage, wanted, "--joined-since: " + since.error().detail, {}});
         }
-        request.query.emplace_back("joined_since_ms", std::to_string(since->count()));
+        query.joined_since_ms = static_cast<std::uint64_t>(since->count());
     }
-    const auto plan = context.client.call(request);
-    if (!plan) return failed(naming_older_agent(plan.error()));
-    return plan->body;
+    return context.client.call(api::kShowMemberPlan, {.wanted = wanted, .query = query})
+        .map_error(naming_older_agent);
 }
 
 Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments) {
     const auto plan = ask_revocation_plan(context, arguments);
     if (!plan) return failed(plan.error());
-    const auto names = texts_of(items_at(*plan, "revoked"), "name");
+    const auto names = column(plan->revoked, &api::ListedNode::name);
     const auto revoked = join(names, ", ");
-    const auto done = sign_confirmed_plan(
-        context, {.wanted = "revoke " + revoked, .method = "POST", .path = "/v1/cluster/revoke"},
-        *plan, "all join tokens and access tokens end");
+    const auto wanted = "revoke " + revoked;
+    const auto members =
+        confirm_members(context, wanted, *plan, "all join tokens and access tokens end");
+    if (!members) return failed(members.error());
+    const api::Revocation body{column(plan->revoked, &api::ListedNode::id), *members};
+    const auto done = context.client.call(api::kRevokeNodes, {.wanted = wanted, .body = body});
     if (!done) return failed(done.error());
     std::vector<std::string> known;
-    add_secrets(known, *done);
-    add_named_list(known, *done, "logins", "the registry logins at");
-    add_named_list(known, *done, "webhooks", "the URLs of the webhooks");
+    add_secrets(known, done->plan.secrets);
+    add_named_list(known, done->plan.logins, "the registry logins at");
+    add_named_list(known, done->plan.webhooks, "the URLs of the webhooks");
     known.emplace_back("passwords in jobs and in the key-value store");
     const auto text = fmt::format("revoked {0}\nchange what {0} could read: {1}\n",
                                   printable(revoked), printable(join(known, "; ")));
-    print(View{*done, names, text, {}}, context.flags.shape, context.world.out);
-    for (const auto& name : texts_at(*done, "unconfirmed")) {
+    print(View{done->json, names, text, {}}, context.flags.shape, context.world.out);
+    for (const auto& name : done->unconfirmed) {
         warn(context,
              fmt::format("{} has not confirmed it, and may trust {} until it does", name, revoked));
     }
@@ -157,10 +157,7 @@ Outcome<Exit> run_cluster_recover(Context& context) {
                               "this node becomes the only member, all tokens end, and every other "
                               "node must join again");
     if (!sure) return failed(sure.error());
-    const auto done = context.client.call({.wanted = wanted,
-                                           .method = "POST",
-                                           .path = "/v1/cluster/recover",
-                                           .body = Json::object()});
+    const auto done = context.client.call(api::kRecoverCluster, {wanted});
     if (!done) return failed(done.error());
     const auto token = ask_token(context);
     if (!token) {
@@ -170,9 +167,8 @@ Outcome<Exit> run_cluster_recover(Context& context) {
     }
     const auto text =
         "this node is the only member now\nOn each node that you trust, paste both lines:\n\n" +
-        join_lines(token->body, "join --again");
-    print(View{token->body, {text_at(token->body, "token")}, text, {}}, context.flags.shape,
-          context.world.out);
+        join_lines(*token, "join --again");
+    print(View{token->json, {token->token}, text, {}}, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 

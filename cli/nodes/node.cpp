@@ -6,7 +6,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
-#include "node/api/responses/hosts.h"
+#include "node/api/endpoints/hosts.h"
 
 #include <fmt/format.h>
 
@@ -120,17 +120,15 @@ Outcome<View> node_list(Context& context) {
 }
 
 // Only the node itself has these figures. An absent or older node reports none.
-Outcome<api::HostStats> fetch_host_stats(Client& client, const api::Node& node) {
-    if (!api::is_present(node.standing)) return api::HostStats{};
-    Request request{
-        .wanted = "ask " + node.name, .path = "/v1/stats", .query = {{"hosts", "true"}}};
-    request.timeout = std::min(std::chrono::milliseconds{2000}, client.settings().timeout);
-    const auto stats = client.call_at(node.id, request);
-    if (!stats) return failed(stats.error());
-    return api::read_response<api::HostStats>(stats->body);
+Outcome<Received<api::Stats>> fetch_host_stats(Client& client, const api::Node& node) {
+    if (!api::is_present(node.standing)) return {};
+    const auto timeout = std::min(std::chrono::milliseconds{2000}, client.settings().timeout);
+    return client.call_at(
+        node.id, api::kShowStats,
+        {.wanted = "ask " + node.name, .query = {.hosts = true}, .timeout = timeout});
 }
 
-void add_host_rows(const Outcome<api::HostStats>& stats, Table& table) {
+void add_host_rows(const Outcome<Received<api::Stats>>& stats, Table& table) {
     if (!stats) table.row({{"host"}, {"not measured: " + stats.error().happened, Tone::Warning}});
     if (!stats || stats->hosts.empty()) return;
     const auto& usage = stats->hosts.front();
@@ -152,7 +150,7 @@ void add_host_rows(const Outcome<api::HostStats>& stats, Table& table) {
 }
 
 std::string detail(const Context& context, const api::NodeDetails& node,
-                   const Outcome<api::HostStats>& stats) {
+                   const Outcome<Received<api::Stats>>& stats) {
     Table table;
     table.row({{"name"}, {node.name}});
     table.row({{"id"}, {node.id}});
@@ -214,7 +212,7 @@ Outcome<View> node_view(Context& context, const std::string& name) {
     const auto stats = fetch_host_stats(context.client, *node);
     View view{node->json, {node->name}, detail(context, *node, stats), {}};
     if (stats && !stats->hosts.empty())
-        view.document.emplace("host", api::write_response(stats->hosts.front()));
+        view.document.emplace("host", api::write_json(stats->hosts.front()));
     return view;
 }
 

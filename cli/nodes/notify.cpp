@@ -5,6 +5,7 @@
 #include "cli/text/duration.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/alerts.h"
 #include "node/base/alert_names.h"
 
 #include <fmt/format.h>
@@ -28,10 +29,6 @@ struct WebhookArguments {
     std::string heartbeat{};
     bool replace = false;
 };
-
-std::string webhook_path(const std::string& name) {
-    return "/v1/notify/" + url_escaped(name);
-}
 
 // The URL is never an argument, which other users of this machine could read.
 Outcome<std::string> read_webhook_url(Context& context, const std::string& wanted,
@@ -64,83 +61,73 @@ Outcome<Exit> write_webhook_change(Context& context, Request request, const std:
 }
 
 Outcome<Exit> run_notify_add(Context& context, const WebhookArguments& arguments) {
-    Request request{.wanted = "add webhook '" + arguments.name + "'",
-                    .method = "PUT",
-                    .path = webhook_path(arguments.name)};
-    Json body = {{"format", arguments.format}, {"project", arguments.project}};
+    const auto wanted = "add webhook '" + arguments.name + "'";
+    api::NewWebhook body{.format = arguments.format, .project = arguments.project};
     for (const auto& list : arguments.kinds) {
         for (const auto kind : split(list, ',')) {
-            body["on"].push_back(std::string{kind});
+            body.on.emplace_back(kind);
         }
     }
     if (!arguments.heartbeat.empty()) {
         const auto interval = parse_duration(arguments.heartbeat);
         if (!interval) {
-            return failed(
-                {Exit::Usage, request.wanted, "--heartbeat: " + interval.error().detail, {}});
+            return failed({Exit::Usage, wanted, "--heartbeat: " + interval.error().detail, {}});
         }
-        body["heartbeat_ms"] = static_cast<std::uint64_t>(interval->count());
+        body.heartbeat_ms = interval->count();
     }
-    const auto url = read_webhook_url(context, request.wanted, arguments.url_file);
+    const auto url = read_webhook_url(context, wanted, arguments.url_file);
     if (!url) return failed(url.error());
-    body["url"] = *url;
-    request.body.emplace(std::move(body));
-    if (!arguments.replace) request.query.emplace_back("if_absent", "1");
+    body.url = *url;
+    auto request = request_for(api::kPutWebhook,
+                               {wanted, arguments.name, {.if_absent = !arguments.replace}, body});
     return write_webhook_change(context, std::move(request), arguments.name, "saved");
 }
 
-Cell webhook_status_cell(const Json& webhook) {
-    const Json& failure = member(webhook, "failure");
-    if (!failure.is_object()) return {"ok", Tone::Good};
-    return {
-        fmt::format("failing since {}: {}", text_at(failure, "since"), text_at(failure, "error")),
-        Tone::Bad};
+Cell webhook_status_cell(const api::Webhook& webhook) {
+    const auto& failure = webhook.failure;
+    if (!failure) return {"ok", Tone::Good};
+    return {fmt::format("failing since {}: {}", failure->since, failure->error), Tone::Bad};
 }
 
 Outcome<View> webhook_list(Context& context) {
-    const auto answer = context.client.call({.wanted = "list the webhooks", .path = "/v1/notify"});
+    const auto answer = context.client.call(api::kListWebhooks, {"list the webhooks"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
     table.wrap_last_column(context.width());
-    for (const auto& webhook : answer->body) {
-        auto kinds = texts_at(webhook, "on");
+    for (const auto& webhook : *answer) {
+        auto kinds = webhook.on;
         std::erase(kinds, "heartbeat");
-        const std::chrono::milliseconds heartbeat{
-            static_cast<std::int64_t>(count_at(webhook, "heartbeat_ms"))};
-        table.row({{text_at(webhook, "name")},
-                   {text_at(webhook, "format")},
-                   {text_at(webhook, "project")},
+        const std::chrono::milliseconds heartbeat{static_cast<std::int64_t>(webhook.heartbeat_ms)};
+        table.row({{webhook.name},
+                   {webhook.format},
+                   {webhook.project},
                    {kinds == default_alert_kinds() ? "all" : join(kinds, ",")},
                    {heartbeat.count() == 0 ? "" : time_span(heartbeat)},
                    webhook_status_cell(webhook)});
     }
-    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+    return View{json_of(*answer), column(*answer, &api::Webhook::name), context.printed(table), {}};
 }
 
 Outcome<Exit> run_notify_test(Context& context, const std::string& name) {
-    Request request{.wanted = "test webhook '" + name + "'",
-                    .method = "POST",
-                    .path = webhook_path(name) + "/test"};
-    request.body.emplace(Json::object());
-    const auto answer = context.client.call(request);
+    const auto wanted = "test webhook '" + name + "'";
+    const auto answer = context.client.call(api::kTestWebhook, {wanted, name});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    const auto node = text_at(answer->body, "node");
-    if (!is_set(answer->body, "delivered")) {
-        return failed({Exit::Failed, request.wanted,
-                       "the request from " + node + " failed: " + text_at(answer->body, "error"),
+    const auto& node = answer->node;
+    if (!answer->delivered) {
+        return failed({Exit::Failed, wanted,
+                       "the request from " + node + " failed: " + answer->error,
                        "to change the URL: shoal notify add " + name + " --replace --url-file -"});
     }
     const auto text = fmt::format("webhook '{}' accepted a test alert from {}\n", printable(name),
                                   printable(node));
-    print(View{answer->body, {name}, text, {}}, context.flags.shape, context.world.out);
+    print(View{answer->json, {name}, text, {}}, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
 Outcome<Exit> run_notify_rm(Context& context, const std::string& name) {
     return write_webhook_change(
-        context,
-        {.wanted = "remove webhook '" + name + "'", .method = "DELETE", .path = webhook_path(name)},
-        name, "removed");
+        context, request_for(api::kRemoveWebhook, {"remove webhook '" + name + "'", name}), name,
+        "removed");
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
-#include "cli/nodes/offers.h"
+// `shoal offers` and `shoal offers accept`.
+#include "node/api/endpoints/offers.h"
 
 #include "cli/client/older_agent.h"
+#include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
@@ -26,26 +28,26 @@ struct OfferArguments {
 };
 
 Outcome<View> offer_list(Context& context, const OfferArguments& arguments) {
-    Request request{.wanted = "list the offers", .path = "/v1/offers"};
-    if (!arguments.cpus.empty()) request.query.emplace_back("cpus", arguments.cpus);
-    if (!arguments.memory.empty()) request.query.emplace_back("memory", arguments.memory);
-    const auto answer = context.client.call(request);
+    api::OfferQuery query;
+    if (!arguments.cpus.empty()) query.cpus = arguments.cpus;
+    if (!arguments.memory.empty()) query.memory = arguments.memory;
+    const auto answer =
+        context.client.call(api::kListOffers, {.wanted = "list the offers", .query = query});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NODE", "ZONE", "CPUS", "MEMORY", "LABELS"}};
-    for (const auto& offer : answer->body) {
-        const Json& labels = member(offer, "labels");
+    for (const auto& offer : *answer) {
         std::vector<std::string> pairs;
-        for (const auto& label : labels.items()) {
-            pairs.push_back(
-                fmt::format("{}={}", label.key(), text_at(labels, label.key().c_str())));
+        pairs.reserve(offer.labels.size());
+        for (const auto& [key, value] : offer.labels) {
+            pairs.push_back(fmt::format("{}={}", key, value));
         }
-        table.row({{text_at(offer, "node")},
-                   {text_at(offer, "zone")},
-                   {human_cpus(number_at(member(offer, "free"), "cpus"))},
-                   {human_size(count_at(member(offer, "free"), "memory"))},
+        table.row({{offer.node},
+                   {offer.zone},
+                   {human_cpus(offer.free.cpus)},
+                   {human_size(offer.free.memory)},
                    {join(pairs, ",")}});
     }
-    return View{answer->body, texts_of(answer->body, "node"), context.printed(table), {}};
+    return View{json_of(*answer), column(*answer, &api::Offer::node), context.printed(table), {}};
 }
 
 Outcome<Exit> run_offer_accept(Context& context, const OfferArguments& arguments) {
@@ -63,15 +65,13 @@ Outcome<Exit> run_offer_accept(Context& context, const OfferArguments& arguments
         const auto why = json_syntax_error(is_piped ? "standard input" : arguments.file, text);
         return failed({Exit::Failed, wanted, why, "see docs/guides/offers.md"});
     }
-    const auto done =
-        write(context, {.wanted = wanted,
-                        .method = "POST",
-                        .path = "/v1/offers/" + url_escaped(arguments.node) + "/accept",
-                        .body = std::move(task)});
+    auto request = write_request(context, request_for(api::kAcceptOffer, {wanted, arguments.node}));
+    request.body = std::move(task);  // The agent refuses JSON that is not an object.
+    const auto done = response_of(api::kAcceptOffer, context.client.call(request));
     if (!done) return failed(naming_older_agent(done.error()));
-    const auto name = text_at(*done, "name");
-    show_written(context, *done, name,
-                 printable(fmt::format("job '{}' placed on {}", name, text_at(*done, "node"))));
+    warn_of(context, {done->written});
+    show_written(context, done->json, done->name,
+                 printable(fmt::format("job '{}' placed on {}", done->name, done->node)));
     return Exit::Ok;
 }
 

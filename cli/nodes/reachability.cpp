@@ -108,11 +108,11 @@ Outcome<Links> fetch_all_links(Context& context) {
             out.silent(node, "it is " + node.standing + (age.empty() ? "" : " for " + age));
             continue;
         }
-        Request request{.wanted = "ask " + node.name, .path = "/v1/links"};
-        request.timeout = std::min(kReachPatience, context.client.settings().timeout);
-        const auto links = context.client.call_at(node.id, request);
+        const auto timeout = std::min(kReachPatience, context.client.settings().timeout);
+        const auto links = context.client.call_at(
+            node.id, api::kListLinks, {.wanted = "ask " + node.name, .timeout = timeout});
         if (links) {
-            out.answered(node, links->body);
+            out.answered(node, links->json);
         } else {
             out.silent(node, links.error().happened);
         }

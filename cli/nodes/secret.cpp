@@ -7,6 +7,8 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/release_writes.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/base/ascii.h"
 #include "node/job/provider_name.h"
 #include "node/job/secrets.h"
@@ -34,10 +36,11 @@ struct SecretArguments {
 };
 
 // An empty --project, as from an unset variable, must not store a secret for all projects.
-Outcome<void> check_secret_project(const SecretArguments& arguments, const std::string& wanted) {
+Outcome<std::optional<std::string>> secret_project(const SecretArguments& arguments,
+                                                   const std::string& wanted) {
     const auto& project = arguments.project;
     if (!arguments.has_project) return {};
-    if (job::is_name(project) && project.find('/') == std::string::npos) return {};
+    if (job::is_name(project) && project.find('/') == std::string::npos) return project;
     return failed({Exit::Usage,
                    wanted,
                    "--project: expected lower-case letters, digits, '-' and '_', such as shop",
@@ -53,13 +56,6 @@ std::vector<std::string> without_triggered_jobs(Context& context, std::vector<st
         if (!one.trigger.empty()) std::erase(names, one.name);
     }
     return names;
-}
-
-Request secret_request(const SecretArguments& arguments, std::string wanted, const char* method) {
-    Request out{.wanted = std::move(wanted), .method = method, .path = "/v1/secrets"};
-    if (out.method != "GET") out.path += "/" + url_escaped(arguments.name);
-    if (!arguments.project.empty()) out.query.emplace_back("project", arguments.project);
-    return out;
 }
 
 // The value is never an argument, which other users of this machine could read.
@@ -86,14 +82,21 @@ Outcome<std::string> read_secret_input(Context& context, const std::string& want
 }
 
 // An older agent refuses `only_outdated`. Without it, all services that mount the secret restart.
-Outcome<Json> send_secret_release(Context& context, Request request, Json body) {
-    body["only_outdated"] = true;
-    request.body.emplace(body);
-    auto answer = write(context, request);
+Outcome<Received<api::WrittenRelease>> send_secret_release(Context& context, const RolloutId& id,
+                                                           const api::ReleaseSecret& secret) {
+    CallArguments<std::remove_const_t<decltype(api::kReleaseProject)>> call{
+        .wanted = "release secret '" + secret.name + "'",
+        .name = id.project + "/",
+        .query = {.write = {.submission = id.id}, .message = "secret " + secret.name},
+        .body = {.secrets = {secret},
+                 .restart_users = true,
+                 .only_outdated = true,
+                 .rollback = true,
+                 .deadline_ms = default_deadline_ms(context)}};
+    auto answer = write(context, api::kReleaseProject, call);
     if (answer || answer.error().code != "malformed") return answer;
-    body.erase("only_outdated");
-    request.body.emplace(std::move(body));
-    return write(context, std::move(request));
+    call.body.only_outdated = false;
+    return write(context, api::kReleaseProject, call);
 }
 
 std::string secret_rollback_text(const Outcome<bool>& is_complete) {
@@ -103,22 +106,15 @@ std::string secret_rollback_text(const Outcome<bool>& is_complete) {
 }
 
 // Stores the secret, and restarts its users in one project as a release that rolls back.
-Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments, Json secret) {
+Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
+                             const std::string& value_base64) {
     const RolloutId id{arguments.release, context.world.draw_id()};
-    Request request{.wanted = "release secret '" + arguments.name + "'",
-                    .method = "POST",
-                    .path = "/v1/releases/" + url_escaped(id.project + "/"),
-                    .query = {{"submission", id.id}, {"message", "secret " + arguments.name}}};
-    secret["name"] = arguments.name;
-    secret["project"] = arguments.project;
-    const auto answer = send_secret_release(context, std::move(request),
-                                            Json{{"secrets", Json::array({secret})},
-                                                 {"restart_users", true},
-                                                 {"rollback", true},
-                                                 {"deadline_ms", default_deadline_ms(context)}});
+    const auto answer = send_secret_release(
+        context, id,
+        {.name = arguments.name, .value_base64 = value_base64, .project = arguments.project});
     if (!answer) return failed(answer.error());
     std::vector<Awaited> awaited;
-    for (auto& name : texts_of(items_at(*answer, "jobs"), "name")) {
+    for (auto& name : column(answer->jobs, &api::JobWrite::name)) {
         awaited.push_back({std::move(name)});
     }
     if (awaited.empty()) {
@@ -139,32 +135,31 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
 }
 
 Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments) {
-    auto request = secret_request(arguments, "store secret '" + arguments.name + "'", "PUT");
+    const auto wanted = "store secret '" + arguments.name + "'";
     if (auto why = job::secret_name_error(arguments.name);
         !why.empty() && !job::is_provider_secret(arguments.name)) {
-        return failed({Exit::Usage, request.wanted, std::move(why), {}});
+        return failed({Exit::Usage, wanted, std::move(why), {}});
     }
-    const auto checked = check_secret_project(arguments, request.wanted);
-    if (!checked) return failed(checked.error());
-    const auto value = read_secret_input(context, request.wanted, arguments.file);
+    const auto project = secret_project(arguments, wanted);
+    if (!project) return failed(project.error());
+    const auto value = read_secret_input(context, wanted, arguments.file);
     if (!value) return failed(value.error());
-    Json body = Json::object();
-    body["value_base64"] = api::to_base64(*value);
-    if (arguments.has_release) return release_secret(context, arguments, std::move(body));
+    api::SecretBody body{.value_base64 = api::to_base64(*value)};
+    if (arguments.has_release) return release_secret(context, arguments, body.value_base64);
     if (arguments.all_nodes || !arguments.constraints.empty()) {
-        body["constraints"] = arguments.constraints;
+        body.constraints = arguments.constraints;
     }
-    request.body.emplace(std::move(body));
-    const auto answer = write(context, std::move(request));
+    const auto answer =
+        write(context, api::kPutSecret, {wanted, arguments.name, {.project = *project}, body});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    const auto nodes = texts_at(*answer, "nodes");
+    const auto& nodes = answer->nodes;
     show_written(
-        context, *answer, arguments.name,
+        context, answer->json, arguments.name,
         printable(fmt::format("secret '{}' saved{}{}", arguments.name,
                               nodes.empty() ? "" : ", readable only by ", join(nodes, ", "))));
-    if (!is_set(*answer, "replaced")) return Exit::Ok;
-    const auto users = without_triggered_jobs(
-        context, texts_at(*answer, answer->contains("mounted_by") ? "mounted_by" : "used_by"));
+    if (!answer->replaced) return Exit::Ok;
+    const auto users =
+        without_triggered_jobs(context, answer->mounted_by.value_or(answer->used_by));
     if (!users.empty()) {
         // One command for all of them would also run a migration among them again.
         warn(context,
@@ -177,27 +172,30 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
 }
 
 Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
-    const auto request = secret_request(arguments, "list the secrets", "GET");
-    const auto checked = check_secret_project(arguments, request.wanted);
-    if (!checked) return failed(checked.error());
-    const auto answer = context.client.call(request);
+    const std::string wanted = "list the secrets";
+    const auto project = secret_project(arguments, wanted);
+    if (!project) return failed(project.error());
+    const auto answer =
+        context.client.call(api::kListSecrets, {.wanted = wanted, .query = {*project}});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "PROJECT", "NODES", "USED-BY", "AGE"}};
-    for (const auto& secret : answer->body) {
-        const auto nodes = texts_at(secret, "nodes");
-        table.row({{text_at(secret, "name")},
-                   {text_at(secret, "project")},
+    for (const auto& secret : *answer) {
+        const auto& nodes = secret.nodes;
+        table.row({{secret.name},
+                   {secret.project},
                    {nodes.empty() ? "all" : join(nodes, ",")},
-                   {join(texts_at(secret, "used_by"), ",")},
-                   {age_of(text_at(secret, "updated"), context.world.wall())}});
+                   {join(secret.used_by, ",")},
+                   {age_of(secret.updated, context.world.wall())}});
     }
-    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+    return View{
+        json_of(*answer), column(*answer, &api::ListedSecret::name), context.printed(table), {}};
 }
 
 Outcome<Exit> run_secret_rm(Context& context, const SecretArguments& arguments) {
-    auto request = secret_request(arguments, "remove secret '" + arguments.name + "'", "DELETE");
-    const auto checked = check_secret_project(arguments, request.wanted);
-    if (!checked) return failed(checked.error());
+    const auto wanted = "remove secret '" + arguments.name + "'";
+    const auto project = secret_project(arguments, wanted);
+    if (!project) return failed(project.error());
+    auto request = request_for(api::kRemoveSecret, {wanted, arguments.name, {.project = *project}});
     const auto done = send_write(context, std::move(request), arguments.name,
                                  fmt::format("secret '{}' removed", printable(arguments.name)));
     if (!done) return failed(naming_older_agent(done.error()));

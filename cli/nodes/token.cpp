@@ -13,7 +13,6 @@
 #include <cstdint>
 #include <memory>
 #include <utility>
-#include <vector>
 
 namespace shoal::cli {
 namespace {
@@ -27,9 +26,10 @@ struct JoinTokenArguments {
 };
 
 // The request is not repeated at another node, because each attempt creates another token.
-Outcome<Answer> create_join_token(Context& context, const JoinTokenArguments& arguments) {
+Outcome<Received<api::JoinSecret>> create_join_token(Context& context,
+                                                     const JoinTokenArguments& arguments) {
     const std::string wanted = "create a join token";
-    Json body = Json::object();
+    api::NewJoinToken body;
     if (arguments.has_lifetime) {
         const auto lifetime = api::parse_duration(arguments.lifetime, std::chrono::days{3650});
         if (!lifetime || lifetime->count() == 0) {
@@ -38,45 +38,40 @@ Outcome<Answer> create_join_token(Context& context, const JoinTokenArguments& ar
                            "--for: expected a duration of at most 3650d, such as 1h or 7d",
                            {}});
         }
-        body["lifetime_ms"] = lifetime->count();
+        body.lifetime_ms = lifetime->count();
     }
     if (arguments.has_uses) {
         const std::uint32_t uses = parse_number<std::uint32_t>(arguments.uses).value_or(0);
         if (uses == 0 || uses > 10'000) {
             return failed({Exit::Usage, wanted, "--uses: expected a number from 1 to 10000", {}});
         }
-        body["uses"] = uses;
+        body.uses = uses;
     }
-    auto answer = context.client.call(
-        {.wanted = wanted, .method = "POST", .path = "/v1/tokens", .body = std::move(body)});
+    const auto answer = context.client.call(api::kAddJoinToken, {.wanted = wanted, .body = body});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    return answer;
+    return Received<api::JoinSecret>(answer->json);
 }
 
 Outcome<Exit> print_join_token(Context& context, const JoinTokenArguments& arguments) {
     const bool is_limited = arguments.has_lifetime || arguments.has_uses;
     const auto answer = is_limited ? create_join_token(context, arguments) : ask_token(context);
     if (!answer) return failed(answer.error());
-    const auto secret = text_at(answer->body, "token");
-    print(View{answer->body, {secret}, join_lines(answer->body), {}}, context.flags.shape,
+    print(View{answer->json, {answer->token}, join_lines(*answer), {}}, context.flags.shape,
           context.world.out);
     return Exit::Ok;
 }
 
 Outcome<View> join_token_list(Context& context) {
-    const auto answer =
-        context.client.call({.wanted = "list the join tokens", .path = "/v1/tokens"});
+    const auto answer = context.client.call(api::kListJoinTokens, {"list the join tokens"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"ID", "EXPIRES", "USES", "MADE-ON"}};
-    for (const auto& token : answer->body) {
-        auto uses = std::to_string(count_at(token, "used"));
-        if (const auto most = count_at(token, "uses"); most != 0) uses += fmt::format("/{}", most);
-        table.row({{text_at(token, "id")},
-                   token_expiry_cell(token),
-                   {uses},
-                   {text_at(token, "made_on")}});
+    for (const auto& token : *answer) {
+        auto uses = std::to_string(token.used);
+        if (token.uses > 0U) uses += fmt::format("/{}", *token.uses);
+        table.row(
+            {{token.id}, token_expiry_cell(token.expired, token.expires), {uses}, {token.made_on}});
     }
-    return View{answer->body, texts_of(answer->body, "id"), context.printed(table), {}};
+    return View{json_of(*answer), column(*answer, &api::JoinToken::id), context.printed(table), {}};
 }
 
 Outcome<Exit> run_join_token_rm(Context& context, const std::string& id) {
@@ -86,11 +81,10 @@ Outcome<Exit> run_join_token_rm(Context& context, const std::string& id) {
         return failed({Exit::Usage, wanted, "expected the ID of a token, not the token itself",
                        "shoal token ls"});
     }
-    const auto answer = context.client.call(
-        {.wanted = wanted, .method = "DELETE", .path = "/v1/tokens/" + url_escaped(id)});
+    const auto answer = context.client.call(api::kRemoveJoinToken, {wanted, id});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    warn_of(context, std::vector<Json>(1, answer->body));
-    show_written(context, answer->body, id, fmt::format("join token '{}' removed", printable(id)));
+    warn_of(context, {answer->written});
+    show_written(context, answer->json, id, fmt::format("join token '{}' removed", printable(id)));
     return Exit::Ok;
 }
 
@@ -104,19 +98,18 @@ Action without_token_limits(std::shared_ptr<JoinTokenArguments> arguments, Actio
 
 }  // namespace
 
-Cell token_expiry_cell(const Json& token) {
-    if (is_set(token, "expired")) return {"expired", Tone::Bad};
-    const auto time = text_at(token, "expires");
+Cell token_expiry_cell(bool has_expired, const std::string& time) {
+    if (has_expired) return {"expired", Tone::Bad};
     return {time.empty() ? std::string{"never"} : time.substr(0, time.find('.')) + "Z"};
 }
 
-Outcome<Answer> ask_token(Context& context) {
-    return context.client.call({.wanted = "read the join token", .path = "/v1/token"});
+Outcome<Received<api::JoinSecret>> ask_token(Context& context) {
+    return context.client.call(api::kShowJoinToken, {"read the join token"});
 }
 
-std::string join_lines(const Json& token, const std::string& command) {
+std::string join_lines(const api::JoinSecret& token, const std::string& command) {
     return fmt::format("    sudo shoal {} {} --token-file -\n    {}\n", command,
-                       printable(text_at(token, "address")), printable(text_at(token, "token")));
+                       printable(token.address), printable(token.token));
 }
 
 Outcome<std::string> ask_trust(Context& context, const std::string& wanted) {

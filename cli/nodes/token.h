@@ -2,23 +2,25 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/api/endpoints/members.h"
 
 #include <string>
 
 namespace shoal::cli {
 
 // Asks for the default join token.
-Outcome<Answer> ask_token(Context& context);
+Outcome<Received<api::JoinSecret>> ask_token(Context& context);
 
 // Two lines to paste into the next machine's terminal as they are: the second answers the prompt of
 // the first, so the token is in no argument list and in no shell history.
-[[nodiscard]] std::string join_lines(const Json& token, const std::string& command = "join");
+[[nodiscard]] std::string join_lines(const api::JoinSecret& token,
+                                     const std::string& command = "join");
 
 // Returns "members", "shared-key", or an empty string for a node in no cluster. It fails if the
 // agent is too old for a member list.
 Outcome<std::string> ask_trust(Context& context, const std::string& wanted);
 
 // The column EXPIRES of a join token or an access token.
-[[nodiscard]] Cell token_expiry_cell(const Json& token);
+[[nodiscard]] Cell token_expiry_cell(bool has_expired, const std::string& time);
 
 }  // namespace shoal::cli

@@ -1,4 +1,6 @@
 // `shoal ui`: prints a one-time link to the web page, and passes the browser's requests on.
+#include "node/api/endpoints/ui.h"
+
 #include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/nodes/browser_relay.h"
@@ -23,25 +25,24 @@ struct UiArguments {
 
 constexpr const char* kOpenPage = "open the web page";
 
-Outcome<Json> create_ui_session(Context& context, const UiArguments& arguments) {
+Outcome<Received<api::SessionCode>> create_ui_session(Context& context,
+                                                      const UiArguments& arguments) {
     const auto lifetime = parse_duration(arguments.lifetime);
     if (!lifetime) return failed({Exit::Usage, kOpenPage, "--for: " + lifetime.error().detail, {}});
     if (lifetime->count() == 0 || *lifetime > std::chrono::days{49})
         return failed({Exit::Usage, kOpenPage, "--for: expected more than 0, and at most 49d", {}});
-    Request request{.wanted = kOpenPage, .method = "POST", .path = "/v1/sessions/codes"};
-    request.body.emplace(Json{{"role", arguments.role},
-                              {"lifetime_ms", static_cast<std::uint64_t>(lifetime->count())}});
-    auto answer = context.client.call(request);
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    return std::move(answer->body);
+    const api::NewSession body{.role = arguments.role, .lifetime_ms = lifetime->count()};
+    return context.client.call(api::kCreateSession, {.wanted = kOpenPage, .body = body})
+        .map_error(naming_older_agent);
 }
 
-void print_ui_link(Context& context, Json session, const std::string& origin) {
-    auto link = origin + "/ui/#login=" + url_escaped(text_at(session, "code"));
+void print_ui_link(Context& context, Received<api::SessionCode> session,
+                   const std::string& origin) {
+    auto link = origin + "/ui/#login=" + url_escaped(session.code);
     const auto& name = context.client.settings().context;
     if (!name.empty()) link += "&cluster=" + url_escaped(name);
-    session["url"] = link;
-    print(View{session, {link}, link + "\n", {}}, context.flags.shape, context.world.out);
+    session.json["url"] = link;
+    print(View{session.json, {link}, link + "\n", {}}, context.flags.shape, context.world.out);
     context.world.out.flush();
 }
 
@@ -49,8 +50,8 @@ Outcome<Exit> print_direct_link(Context& context, const UiArguments& arguments) 
     const auto session = create_ui_session(context, arguments);
     if (!session) return failed(session.error());
     const Address& address = context.client.settings().addresses.front();
-    const auto origin = std::holds_alternative<HttpAddress>(address) ? to_string(address)
-                                                                     : text_at(*session, "url");
+    const auto origin =
+        std::holds_alternative<HttpAddress>(address) ? to_string(address) : session->url;
     if (origin.empty()) {
         return failed({Exit::Failed, kOpenPage, "no node serves the API to browsers",
                        "leave out --link, or run: shoal gateway set ui=HOST"});

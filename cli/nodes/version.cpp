@@ -4,26 +4,26 @@
 
 #include "cli/frame/commands.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/status.h"
 
 #include <fmt/format.h>
 
 namespace shoal::cli {
 namespace {
 
-std::string agent_line(const Json& agent) {
-    return fmt::format("agent  {}, protocol {} to {}\n", printable(text_at(agent, "version")),
-                       count_at(agent, "proto_min"), count_at(agent, "proto_max"));
+std::string agent_line(const api::AgentVersion& agent) {
+    return fmt::format("agent  {}, protocol {} to {}\n", printable(agent.version), agent.proto_min,
+                       agent.proto_max);
 }
 
 Outcome<Exit> version(Context& context) {
-    const auto agent =
-        context.client.call({.wanted = "get the agent's version", .path = "/v1/version"});
+    const auto agent = context.client.call(api::kShowVersion, {"get the agent's version"});
     const Json own = {{"version", build_version()}};
-    View view{{{"shoal", own}, {"agent", agent ? agent->body : Json{}}},
+    View view{{{"shoal", own}, {"agent", agent ? agent->json : Json{}}},
               {build_version()},
               fmt::format("shoal  {}\n", build_version()),
               {}};
-    if (agent) view.text += agent_line(agent->body);
+    if (agent) view.text += agent_line(*agent);
     print(view, context.flags.shape, context.world.out);
     if (!agent) return failed(agent.error());
     return Exit::Ok;

@@ -161,17 +161,13 @@ Outcome<Exit> submit_one_off(Context& context, const OneOffArguments& arguments,
     const bool is_exact = !arguments.detach && wants_exact_output(context, job);
     if (is_exact) job["labels"][api::kAttachedLabel] = id;
     if (!arguments.detach) catch_end_signals(context.world);
-    const auto answer = write(context, {.wanted = arguments.wanted(),
-                                        .method = "PUT",
-                                        .path = job_path(name),
-                                        .query = {{"if_absent", "1"}, {"submission", id}},
-                                        .body = std::move(job)});
+    const auto answer = create_job(context, arguments.wanted(), std::move(job), id);
     if (!answer) return failed(answer.error());
     if (!arguments.detach) {
         return run_to_its_end(context, name, is_exact ? id : std::string{}, arguments.input);
     }
     warn_of_waiting_input(context);
-    show_written(context, *answer, name, fmt::format("job '{}' accepted", name));
+    show_written(context, answer->json, name, fmt::format("job '{}' accepted", name));
     return Exit::Ok;
 }
 

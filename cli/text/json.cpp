@@ -33,13 +33,4 @@ std::vector<std::string> texts_at(const Json& object, const char* name) {
     return out;
 }
 
-std::vector<std::string> texts_of(const Json& array, const char* name) {
-    std::vector<std::string> out;
-    if (!array.is_array()) return out;
-    for (const auto& item : array) {
-        out.push_back(text_at(item, name));
-    }
-    return out;
-}
-
 }  // namespace shoal::cli

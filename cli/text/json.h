@@ -33,7 +33,4 @@ using api::text_at;
 // The texts of an array, one text as a list of one, everything else as nothing.
 [[nodiscard]] std::vector<std::string> texts_at(const Json& object, const char* name);
 
-// `name` of every item of an array.
-[[nodiscard]] std::vector<std::string> texts_of(const Json& array, const char* name);
-
 }  // namespace shoal::cli

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/text/json.h"
-#include "node/api/responses/replicas.h"
+#include "node/api/endpoints/replicas.h"
 
 #include <cstdint>
 #include <optional>

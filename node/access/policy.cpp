@@ -1,28 +1,10 @@
 #include "node/access/policy.h"
 
 #include <array>
-#include <cstdint>
 #include <span>
 
 namespace shoal::access {
 namespace {
-
-// The role admin has every permission. The comments name the other roles that have it.
-enum class Permission : std::uint8_t {
-    Administer,
-    MountHostPath,  // no other role
-    ViewState,      // deploy and read
-    ViewProject,    // deploy and read, for a job or a project of theirs
-    ViewCatalog,    // all roles
-    Register,       // service
-    Deploy,         // deploy; the operation checks the ownership of names
-    ManageJob,      // deploy, for a job of its projects that has no access to the host
-    ManageProject,  // the same for a job, or for all jobs of a project
-    ManageVolume,   // deploy, for a volume of its projects
-    ManageSecret,   // deploy, if the query names one of its projects
-    ListKeys,       // deploy and service
-    UseKey,         // deploy and service, below their prefixes
-};
 
 struct PolicyRow {
     std::string_view method;  // "*" fits any
@@ -33,181 +15,8 @@ struct PolicyRow {
 // clang-format off
 
 // Within a method, a pattern must precede the patterns that would also fit its paths.
-constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
-    {"GET", "/v1/kv", Permission::ListKeys},
-    {"GET", "/v1/kv/{key}", Permission::UseKey},
-    {"PUT", "/v1/kv/{key}", Permission::UseKey},
-    {"DELETE", "/v1/kv/{key}", Permission::UseKey},
-    {"GET", "/v1/history/{key}", Permission::UseKey},
 
-    {"GET", "/v1/services", Permission::ViewState},
-    {"POST", "/v1/services/{id}/health", Permission::Register},
-    {"POST", "/v1/services/{id}/eureka", Permission::Register},
-    {"POST", "/v1/services/{id}/nacos", Permission::Register},
-    {"PUT", "/v1/services/{id}", Permission::Register},
-    {"DELETE", "/v1/services/{id}", Permission::Register},
-    {"DELETE", "/v1/absent-services/{id}", Permission::Register},
-    {"GET", "/v1/watch", Permission::ViewState},
-
-    {"GET", "/v1/openapi.json", Permission::ViewState},
-    {"GET", "/v1/version", Permission::ViewState},
-    {"GET", "/v1/status", Permission::ViewState},
-    {"GET", "/v1/ready", Permission::ViewState},
-    {"GET", "/v1/events", Permission::ViewState},
-    {"GET", "/v1/token", Permission::Administer},
-    {"GET", "/v1/tokens", Permission::Administer},
-    {"POST", "/v1/tokens", Permission::Administer},
-    {"DELETE", "/v1/tokens/{id}", Permission::Administer},
-    {"GET", "/v1/cluster/plan", Permission::Administer},
-    {"POST", "/v1/cluster/secure", Permission::Administer},
-    {"POST", "/v1/cluster/revoke", Permission::Administer},
-    {"POST", "/v1/cluster/recover", Permission::Administer},
-    {"POST", "/v1/init", Permission::Administer},
-    {"POST", "/v1/join", Permission::Administer},
-    {"POST", "/v1/leave", Permission::Administer},
-    {"POST", "/v1/reset", Permission::Administer},
-    {"POST", "/v1/shutdown/drain", Permission::Administer},
-    {"GET", "/v1/nodes", Permission::ViewState},
-    {"GET", "/v1/nodes/{name}/drain", Permission::ViewState},
-    {"POST", "/v1/nodes/{name}/drain", Permission::Administer},
-    {"POST", "/v1/nodes/{name}/cordon", Permission::Administer},
-    {"POST", "/v1/nodes/{name}/uncordon", Permission::Administer},
-    {"POST", "/v1/nodes/{name}/labels", Permission::Administer},
-    {"GET", "/v1/nodes/{name}", Permission::ViewState},
-    {"DELETE", "/v1/nodes/{name}", Permission::Administer},
-    {"GET", "/v1/links", Permission::ViewState},
-    {"GET", "/v1/failover", Permission::ViewState},
-    {"GET", "/v1/rebalance", Permission::Administer},
-    {"POST", "/v1/rebalance/moves", Permission::Administer},
-    {"GET", "/v1/offers", Permission::ViewState},
-    {"POST", "/v1/offers/{node}/accept", Permission::Deploy},
-
-    {"GET", "/v1/jobs", Permission::ViewState},
-    {"GET", "/v1/jobs/{name}/explain", Permission::ViewState},
-    {"GET", "/v1/jobs/{name}", Permission::ViewState},
-    {"PUT", "/v1/jobs/{name}", Permission::ManageJob},
-    {"DELETE", "/v1/jobs/{name}", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/scale", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/stop", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/start", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/restart", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/refresh", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/run", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/renew", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/pause", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/resume", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/promote", Permission::ManageJob},
-    {"POST", "/v1/jobs/{name}/weights", Permission::ManageJob},
-    {"GET", "/v1/releases/{name}", Permission::ViewProject},
-    {"GET", "/v1/diffs/{name}", Permission::ManageProject},
-    {"POST", "/v1/releases/{name}/abort", Permission::Deploy},
-    {"POST", "/v1/releases/{name}", Permission::Deploy},
-    {"GET", "/v1/rollouts/{name}", Permission::ViewProject},
-    {"GET", "/v1/rollbacks/{name}", Permission::ManageProject},
-    {"POST", "/v1/rollbacks/{name}", Permission::ManageProject},
-    {"GET", "/v1/timezones/{name}", Permission::ViewState},
-
-    {"GET", "/v1/slots", Permission::ViewState},
-    {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
-    {"POST", "/v1/slots/{name}/input", Permission::ManageJob},
-    {"POST", "/v1/slots/{name}/restart", Permission::ManageJob},
-    {"POST", "/v1/slots/{name}/empty", Permission::ManageJob},
-    {"GET", "/v1/stats", Permission::ViewState},
-    {"GET", "/v1/logs", Permission::Deploy},
-    {"GET", "/v1/logs/{name}", Permission::ManageJob},
-
-    {"GET", "/v1/volumes", Permission::ViewState},
-    {"PUT", "/v1/volumes/{name}", Permission::MountHostPath},
-    {"DELETE", "/v1/volumes/{name}", Permission::ManageVolume},
-    {"POST", "/v1/volumes/{name}/move", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/cancel-move", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/sync", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/use", Permission::Deploy},
-    {"POST", "/v1/volumes/{name}/accept", Permission::Administer},
-    {"POST", "/v1/volumes/{name}/restore", Permission::Deploy},
-    {"POST", "/v1/volumes/{name}/patch", Permission::Administer},
-    {"GET", "/v1/originals/{name}", Permission::Administer},
-    {"POST", "/v1/originals/{name}/export", Permission::MountHostPath},
-    {"POST", "/v1/originals/{name}/dismiss", Permission::Administer},
-    {"GET", "/v1/deleted-volumes", Permission::ViewState},
-    {"GET", "/v1/rounds/{id}", Permission::Administer},
-    {"DELETE", "/v1/copies/{id}", Permission::Deploy},
-
-    {"POST", "/v1/docker/check", Permission::Administer},
-    {"POST", "/v1/imports", Permission::Administer},
-    {"GET", "/v1/imports/{id}", Permission::Administer},
-
-    {"GET", "/v1/images", Permission::ViewState},
-    {"GET", "/v1/images/disk", Permission::ViewState},
-    {"GET", "/v1/images/outdated", Permission::ViewState},
-    {"POST", "/v1/images/prune", Permission::Administer},
-    {"DELETE", "/v1/images/{name}", Permission::Administer},
-    {"POST", "/v1/pulls", Permission::Deploy},
-    {"GET", "/v1/pulls/{id}", Permission::Deploy},
-    {"PUT", "/v1/logins/{registry}", Permission::Administer},
-    {"DELETE", "/v1/logins/{registry}", Permission::Administer},
-    {"POST", "/v1/uploads", Permission::Deploy},
-    {"PUT", "/v1/uploads/{id}", Permission::Deploy},
-    {"POST", "/v1/uploads/{id}/load", Permission::Deploy},
-    {"GET", "/v1/uploads/{id}", Permission::Deploy},
-    {"DELETE", "/v1/uploads/{id}", Permission::Deploy},
-    {"GET", "/v1/blobs/{digest}", Permission::Administer},
-
-    {"GET", "/v1/backup", Permission::ViewState},
-    {"POST", "/v1/backup/init", Permission::Administer},
-    {"POST", "/v1/backup/now", Permission::Administer},
-    {"POST", "/v1/backup/list", Permission::Administer},
-    {"POST", "/v1/backup/try", Permission::Administer},
-    {"POST", "/v1/backup/restore", Permission::Deploy},
-    {"POST", "/v1/backup/restore-all", Permission::Administer},
-    {"GET", "/v1/backup/tasks/{id}", Permission::Deploy},
-    {"GET", "/v1/isolation", Permission::Administer},
-    {"POST", "/v1/isolation/enforce", Permission::Administer},
-    {"PUT", "/v1/isolation/projects/{name}", Permission::Administer},
-    {"DELETE", "/v1/isolation/projects/{name}", Permission::Administer},
-    {"PUT", "/v1/isolation/jobs/{name}", Permission::Administer},
-    {"DELETE", "/v1/isolation/jobs/{name}", Permission::Administer},
-    {"GET", "/v1/addresses", Permission::Administer},
-    {"POST", "/v1/addresses/{name}/take", Permission::Administer},
-    {"PUT", "/v1/addresses/{name}", Permission::Administer},
-    {"DELETE", "/v1/addresses/{name}", Permission::Administer},
-    {"GET", "/v1/notify", Permission::Administer},
-    {"POST", "/v1/notify/{name}/test", Permission::Administer},
-    {"PUT", "/v1/notify/{name}", Permission::Administer},
-    {"DELETE", "/v1/notify/{name}", Permission::Administer},
-
-    {"GET", "/v1/routes", Permission::ViewState},
-    {"GET", "/v1/routes/logs", Permission::Deploy},
-    {"PUT", "/v1/routes/{host}/maintenance", Permission::Deploy},
-    {"DELETE", "/v1/routes/{host}/maintenance", Permission::Deploy},
-    {"GET", "/v1/blocks", Permission::ViewState},
-    {"PUT", "/v1/blocks/{range}", Permission::Administer},
-    {"DELETE", "/v1/blocks/{range}", Permission::Administer},
-    {"GET", "/v1/certificates", Permission::ViewState},
-    {"GET", "/v1/certificates/ca", Permission::ViewState},
-    {"POST", "/v1/certificates/{host}/renew", Permission::Administer},
-    {"GET", "/v1/gateway", Permission::ViewState},
-    {"PUT", "/v1/gateway", Permission::Administer},
-
-    {"GET", "/v1/secrets", Permission::Deploy},
-    {"PUT", "/v1/secrets/{name}", Permission::ManageSecret},
-    {"DELETE", "/v1/secrets/{name}", Permission::ManageSecret},
-
-    {"POST", "/v1/sessions/codes", Permission::ViewState},
-    {"POST", "/v1/sessions", Permission::ViewState},
-    {"GET", "/v1/sessions/current", Permission::ViewState},
-    {"DELETE", "/v1/sessions/current", Permission::ViewState},
-    {"GET", "/v1/ui/connection", Permission::ViewState},
-    {"GET", "/v1/apis", Permission::ViewState},
-    {"GET", "/v1/apis/{name}", Permission::ViewState},
-
-    {"GET", "/v1/access", Permission::Administer},
-    {"POST", "/v1/access/{name}", Permission::Administer},
-    {"DELETE", "/v1/access/{name}", Permission::Administer},
-    {"GET", "/v1/audit", Permission::Administer},
-});
-
-// A key or a registration is checked again when it is known, by its path in shoal's own API. Old
+// A key or a registration is checked again when it is known, as an endpoint of shoal's own API. Old
 // clients of Consul also write with GET.
 constexpr auto kConsulPolicy = std::to_array<PolicyRow>({
     {"*", "/v1/kv/{key}", Permission::ListKeys},
@@ -265,7 +74,6 @@ constexpr auto kDockerPolicy = std::to_array<PolicyRow>({
 // clang-format on
 
 std::span<const PolicyRow> policy_of(std::string_view api) {
-    if (api.empty()) return kOwnApiPolicy;
     if (api == "spring-config") return kSpringConfigPolicy;
     if (api == "consul") return kConsulPolicy;
     if (api == "docker") return kDockerPolicy;
@@ -342,7 +150,7 @@ bool has_permission(const Grant& grant, Permission permission, const Request& re
 tl::unexpected<Error> deny_permission(const Grant& grant, Permission permission,
                                       const Request& request, const std::string& name) {
     if (permission == Permission::MountHostPath) return deny(grant, "mount a host directory");
-    if (permission == Permission::Administer && request.route != kUnknownRoute) {
+    if (permission == Permission::Administer) {
         return deny_request(grant, request, "; an administrator is needed");
     }
     if (permission == Permission::ViewProject) {
@@ -383,13 +191,13 @@ Result<void> allow(const Grant& grant, const Request& request) {
     if (grant.role == Role::Service && request.listener.empty()) {
         return deny(grant, "use this API, only the compatible APIs");
     }
-    if (request.route == kUnknownRoute) {
-        return check_permission(grant, Permission::Administer, request, {});
+    if (request.permission) {
+        return check_permission(grant, *request.permission, request, std::string{request.name});
     }
+    if (request.is_unknown_route && grant.is_admin()) return {};
     const std::string_view method = request.method == "HEAD" ? "GET" : request.method;
     for (const PolicyRow& row : policy_of(request.api)) {
         if (row.method != method && row.method != "*") continue;
-        if (!request.route.empty() && row.path != request.route) continue;
         const auto name = match_path(request.path, row.path);
         if (name) return check_permission(grant, row.permission, request, *name);
     }

@@ -1,9 +1,10 @@
-// The one table that says which role may make which request, for shoal's own API and for the
-// compatible APIs.
+// Decides which role may make which request. An endpoint of shoal's own API declares the permission
+// that it requires, and the compatible APIs have tables here.
 #pragma once
 
 #include "node/access/grant.h"
 #include "node/access/ownership.h"
+#include "node/base/permission.h"
 
 #include <optional>
 #include <string>
@@ -11,15 +12,13 @@
 
 namespace shoal::access {
 
-// The route of a request for which this node has none. It is answered with an error, or relayed.
-inline constexpr std::string_view kUnknownRoute = "{unknown}";
-
 struct Request {
     std::string_view method{};
     std::string_view path{};
-    // The pattern that the router has matched, which the table must list exactly. If it is empty,
-    // the first row that fits the path counts.
-    std::string_view route{};
+    std::optional<Permission> permission{};  // declared by the endpoint, in shoal's own API
+    std::string_view name{};                 // the parameter of that endpoint's path
+    // This node has no such endpoint. It answers with an error, or relays the request.
+    bool is_unknown_route = false;
     std::string_view api{};       // the compatible API that `path` is of; empty for shoal's own
     std::string_view listener{};  // the compatible API at which the caller is; likewise
     std::string_view project{};   // the query parameter of that name
@@ -27,7 +26,7 @@ struct Request {
     const Inventory* inventory = nullptr;
 };
 
-// Denied: the grant lacks the permission that the table requires, or the table has no such request.
+// Denied: the grant lacks the required permission, or no permission is known for the request.
 [[nodiscard]] Result<void> allow(const Grant& grant, const Request& request);
 
 // Returns what `path` has in place of the parameter of a pattern such as "/v1/jobs/{name}", or

@@ -1,5 +1,5 @@
 // Reads fields of untrusted JSON by name, without exceptions. A field that is missing or of another
-// type reads as empty. Prefer the structs in responses/, where a misspelt name does not compile.
+// type reads as empty. Prefer the structs in endpoints/, where a misspelt name does not compile.
 #pragma once
 
 #include <concepts>

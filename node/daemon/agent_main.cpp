@@ -1,4 +1,5 @@
 // `shoal agent`: the process around a node. Signals, logging, the API's doors, and the loop.
+#include "node/api/endpoints/members.h"
 #include "node/api/limits.h"
 #include "node/base/version.h"
 #include "node/daemon/daemon.h"
@@ -115,7 +116,9 @@ private:
         const auto which = request.method + " " + request.path;
         const Turn turn{"a request", which};
         routes_->handle(request, respond);
-        if (which == "POST /v1/reset") renew_api_token();
+        if (request.method == api::kResetNode.method && request.path == api::kResetNode.path) {
+            renew_api_token();
+        }
     }
 
     std::unique_ptr<http::HttpServer> make_server() {

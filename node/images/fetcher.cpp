@@ -1,5 +1,6 @@
 #include "node/images/fetcher.h"
 
+#include "node/api/endpoints/image_transfers.h"
 #include "node/runtime/oci/blob_file.h"
 
 #include <asio/post.hpp>
@@ -105,7 +106,7 @@ private:
         if (sources_.empty()) return end_later(fail(Errc::NotFound, nobody()));
         const auto source = sources_.front();
         const auto wanted = std::min(shared->piece, limit() - file_->size());
-        http::Request request{.method = "GET", .path = "/v1/blobs/" + blob_.digest};
+        http::Request request{.method = "GET", .path = api::kReadBlob.path_for(blob_.digest)};
         request.query["offset"] = std::to_string(file_->size());
         request.query["length"] = std::to_string(wanted);
         if (source.pulls) request.query["image"] = image_;

@@ -159,14 +159,15 @@ bool Uploads::is_loading() const {
                        [](const auto& one) { return one.second.state == State::Loading; });
 }
 
-void Uploads::loaded(const std::string& id, Result<std::string> answer, Moment now) {
+void Uploads::loaded(const std::string& id, Result<std::vector<api::LoadedImage>> answer,
+                     Moment now) {
     auto* upload = find(id);
     if (upload == nullptr) return;
     remove(upload->path);
     upload->touched = now;
     upload->state = answer ? State::Done : State::Failed;
     if (answer) {
-        upload->answer = std::move(*answer);
+        upload->images = std::move(*answer);
     } else {
         upload->error = answer.error();
     }

@@ -2,6 +2,7 @@
 // no request is large and a broken connection costs one piece.
 #pragma once
 
+#include "node/api/endpoints/image_transfers.h"
 #include "node/base/result.h"
 #include "node/platform/sys/disks.h"
 
@@ -12,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace shoal::host::images {
 
@@ -31,8 +33,8 @@ public:
         std::uint64_t size = 0;  // of what is written
         bool writing = false;    // a piece is on its way to the disk
         State state = State::Receiving;
-        Error error{};         // of Failed
-        std::string answer{};  // of Done: what the client is told
+        Error error{};                           // of Failed
+        std::vector<api::LoadedImage> images{};  // of Done
         Moment touched{};
     };
 
@@ -55,7 +57,7 @@ public:
     // Some archive is being taken in: its image may not have its name yet.
     [[nodiscard]] bool is_loading() const;
     // The archive is not needed any more; how it went is told a while longer.
-    void loaded(const std::string& id, Result<std::string> answer, Moment now);
+    void loaded(const std::string& id, Result<std::vector<api::LoadedImage>> answer, Moment now);
     void drop(const std::string& id);
     // Gives up those whose clients have fallen silent.
     void expire(Moment now);

@@ -2,8 +2,7 @@
 //
 // From these tables follow the JSON of the API in both directions (node/api/job_json.h), what
 // `shoal inspect` shows, the flags of `shoal run` (cli/deploy/job_flags.h) and the tables of
-// docs/reference/api.md. A new member is written in four places: its field in the struct, its row
-// here, what it does, and its key in Compose files.
+// docs/reference/api.md. node/job/README.md has the steps for adding a member.
 #pragma once
 
 #include "node/base/level.h"

@@ -2,6 +2,16 @@
 #include "node/access/policy.h"
 
 #include "node/access/shared_names.h"
+#include "node/api/endpoints/job_writes.h"
+#include "node/api/endpoints/logs.h"
+#include "node/api/endpoints/maintenance.h"
+#include "node/api/endpoints/release_writes.h"
+#include "node/api/endpoints/releases.h"
+#include "node/api/endpoints/replicas.h"
+#include "node/api/endpoints/secrets.h"
+#include "node/api/endpoints/status.h"
+#include "node/api/endpoints/values.h"
+#include "node/api/endpoints/volumes.h"
 #include "placement/rules/registered_names.h"
 #include "tests/support/codec.h"
 
@@ -45,6 +55,16 @@ protected:
         return out;
     }
 
+    [[nodiscard]] std::string roles_for(const api::Operation& endpoint, std::string_view name,
+                                        Request request = {}) const {
+        const auto path = endpoint.path_for(name);
+        request.method = endpoint.method;
+        request.path = path;
+        request.permission = endpoint.permission;
+        request.name = name;
+        return roles_for(request);
+    }
+
     [[nodiscard]] bool may_write(const job::Spec& spec) const {
         return check_job(deploy_, inventory_, spec).has_value();
     }
@@ -59,42 +79,43 @@ protected:
 };
 
 TEST_F(Policy, GivesEachRoleItsRoutes) {
-    EXPECT_EQ(roles_for({"GET", "/v1/status"}), "adr");
-    EXPECT_EQ(roles_for({"POST", "/v1/nodes/a/drain"}), "a");
-    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/web.0/exec"}), "ad");
-    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/web.0/input"}), "ad");
-    EXPECT_EQ(roles_for({"POST", "/v1/slots/blog/web.0/input"}), "a");
-    EXPECT_EQ(roles_for({"GET", "/v1/logs/blog/web"}), "a");
-    EXPECT_EQ(roles_for({"GET", "/v1/logs/shop/../blog/web"}), "a");
-    EXPECT_EQ(roles_for({"PUT", "/v1/jobs/shopping/web"}), "a");
-    EXPECT_EQ(roles_for({"POST", "/v1/jobs/shop/scale"}), "a");
-    EXPECT_EQ(roles_for({"GET", "/v1/kv/shop/a"}), "ad");
-    EXPECT_EQ(roles_for({"GET", "/v1/kv/app/a"}), "a");
-    EXPECT_EQ(roles_for({.method = "GET", .path = "/v1/kv/app/a", .listener = "consul"}), "as");
-    EXPECT_EQ(roles_for({"PUT", "/v1/secrets/key"}), "a");
-    EXPECT_EQ(roles_for({.method = "PUT", .path = "/v1/secrets/key", .project = "shop"}), "ad");
+    EXPECT_EQ(roles_for(api::kShowStatus, ""), "adr");
+    EXPECT_EQ(roles_for(api::kDrainNode, "a"), "a");
+    EXPECT_EQ(roles_for(api::kRunCommand, "shop/web.0"), "ad");
+    EXPECT_EQ(roles_for(api::kAttachInput, "shop/web.0"), "ad");
+    EXPECT_EQ(roles_for(api::kAttachInput, "blog/web.0"), "a");
+    EXPECT_EQ(roles_for(api::kShowLogs, "blog/web"), "a");
+    EXPECT_EQ(roles_for(api::kShowLogs, "shop/../blog/web"), "a");
+    EXPECT_EQ(roles_for(api::kPutJob, "shopping/web"), "a");
+    EXPECT_EQ(roles_for(api::kScaleJob, "shop"), "a");
+    EXPECT_EQ(roles_for(api::kShowValue, "shop/a"), "ad");
+    EXPECT_EQ(roles_for(api::kShowValue, "app/a"), "a");
+    EXPECT_EQ(roles_for(api::kShowValue, "app/a", {.listener = "consul"}), "as");
+    EXPECT_EQ(roles_for(api::kPutSecret, "key"), "a");
+    EXPECT_EQ(roles_for(api::kPutSecret, "key", {.project = "shop"}), "ad");
 }
 
 TEST_F(Policy, KeepsAReleaseInItsProject) {
-    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop"}), "ad");  // The route checks the project.
-    EXPECT_EQ(roles_for({"POST", "/v1/releases/shop/abort"}), "ad");
-    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/shop"}), "adr");
-    EXPECT_EQ(roles_for({"GET", "/v1/rollouts/blog"}), "ar");
+    EXPECT_EQ(roles_for(api::kReleaseProject, "shop"), "ad");  // The route checks the project.
+    EXPECT_EQ(roles_for(api::kAbortRelease, "shop"), "ad");
+    EXPECT_EQ(roles_for(api::kShowRollout, "shop"), "adr");
+    EXPECT_EQ(roles_for(api::kShowRollout, "blog"), "ar");
 }
 
 TEST_F(Policy, RefusesWhatItDoesNotList) {
     EXPECT_EQ(roles_for({"GET", "/v1/new"}), "");
-    EXPECT_EQ(roles_for({"GET", "/v1/jobs/shop/web/new", "/v1/jobs/{name}/new"}), "");
-    EXPECT_EQ(roles_for({"GET", "/v1/new", "", "consul", "consul"}), "");
-    EXPECT_EQ(roles_for({"GET", "/v1/new", kUnknownRoute}), "a");
+    EXPECT_EQ(roles_for({"GET", "/v1/jobs/shop/web/new"}), "");
+    EXPECT_EQ(
+        roles_for({.method = "GET", .path = "/v1/new", .api = "consul", .listener = "consul"}), "");
+    EXPECT_EQ(roles_for({.method = "GET", .path = "/v1/new", .is_unknown_route = true}), "a");
 }
 
 TEST_F(Policy, TellsAProjectFromAJobOfTheSameName) {
-    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop"}), "ad");
+    EXPECT_EQ(roles_for(api::kDiffReleases, "shop"), "ad");
     store_job(named("shop"));
-    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop"}), "a");
-    EXPECT_EQ(roles_for({"GET", "/v1/releases/shop"}), "ar");
-    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop/"}), "ad");
+    EXPECT_EQ(roles_for(api::kDiffReleases, "shop"), "a");
+    EXPECT_EQ(roles_for(api::kListReleases, "shop"), "ar");
+    EXPECT_EQ(roles_for(api::kDiffReleases, "shop/"), "ad");
     auto hook = named("shop/verify");
     hook.hooks.kind = job::HookKind::Verify;
     EXPECT_FALSE(may_write(hook));
@@ -132,12 +153,12 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     owners_["shop.data"] = "shop";
     store_volume("shop.data").path = "/srv/data";
     EXPECT_FALSE(may_write(mounting("shop/web", "shop.data")));
-    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/shop.data.0"}), "a");
+    EXPECT_EQ(roles_for(api::kDeleteVolume, "shop.data.0"), "a");
 
     store_job(privileged);
     EXPECT_FALSE(may_write(named("shop/agent")));
-    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/agent.0/exec"}), "a");
-    EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
+    EXPECT_EQ(roles_for(api::kRunCommand, "shop/agent.0"), "a");
+    EXPECT_EQ(roles_for(api::kRollBack, "shop"), "a");
 }
 
 TEST_F(Policy, GivesAJobOnlyTheSecretsOfItsProject) {
@@ -191,10 +212,10 @@ TEST_F(Policy, GivesAVolumeToTheProjectThatFirstUsedIt) {
     EXPECT_FALSE(may_write(mounting("shop/db", "blog_uploads")));
     store_volume("left");
     EXPECT_FALSE(may_write(mounting("shop/db", "left")));
-    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/left.0"}), "a");
+    EXPECT_EQ(roles_for(api::kDeleteVolume, "left.0"), "a");
     owners_["left"] = "shop";
     EXPECT_TRUE(may_write(mounting("shop/db", "left")));
-    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/left.0"}), "ad");
+    EXPECT_EQ(roles_for(api::kDeleteVolume, "left.0"), "ad");
 }
 
 TEST_F(Policy, KeepsAJobOutOfTheNetworksAndNamesOfOthers) {

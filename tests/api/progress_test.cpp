@@ -1,5 +1,5 @@
 // The progress of a release, the state of a job and the end of a drain.
-#include "node/api/responses/progress.h"
+#include "node/api/progress.h"
 
 #include <gtest/gtest.h>
 

@@ -7,11 +7,12 @@ import os
 import re
 
 import classes
+from endpoints import complete_tables, path_literals, routed_endpoints, write_permissions
 from layers import DAEMON_PARTS, PURE, agent_users, floors, folder_sizes, impure_by_design, layers, writers
 from sources import SOURCES, files, within
 
 LINES_MAX = 500
-READS_BY_NAME_MAX = 600
+READS_BY_NAME_MAX = 100
 _READ_BY_NAME = re.compile(r"\b(?:(?:texts?|count|items|number)_at|member|is_set|texts_of)\(")
 # Words of others, kept as they wrote them.
 STRANGERS = ("tests/fixtures/", "node/compose/specification/")
@@ -139,11 +140,11 @@ def sizes(root):
 
 
 def reads_by_name(root):
-    """A misspelt name reads as empty, so the command line reads responses as the structs of node/api/responses."""
+    """A misspelt name reads as empty, so the command line reads responses as the structs of node/api/endpoints."""
     count = sum(len(_READ_BY_NAME.findall(line))
                 for path, lines in files(root, SOURCES) if path.startswith("cli/") for line in lines)
     if count > READS_BY_NAME_MAX:
-        yield f"cli/: reads JSON by name {count} times (at most {READS_BY_NAME_MAX}): use node/api/responses"
+        yield f"cli/: reads JSON by name {count} times (at most {READS_BY_NAME_MAX}): use node/api/endpoints"
 
 
 def class_sizes(root):
@@ -225,4 +226,5 @@ def links(root):
 
 
 ALL = (layers, floors, agent_users, writers, folder_sizes, determinism, disks, sizes, class_sizes, headers, words,
-       sentences, readmes, references, links, reads_by_name)
+       sentences, readmes, references, links, reads_by_name, path_literals, routed_endpoints, write_permissions,
+       complete_tables)

@@ -4,6 +4,7 @@ import tempfile
 import unittest
 
 import classes
+import endpoints
 import rules
 
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
@@ -19,6 +20,7 @@ class Tree(unittest.TestCase):
         seen = [path for path, _ in rules.files(ROOT, rules.SOURCES)]
         for folder in ("node/base/", "membership/", "store/", "placement/", "node/agent/", "chaos/", "tests/"):
             self.assertTrue(any(path.startswith(folder) for path in seen), folder)
+        self.assertGreater(len(list(endpoints.declared(ROOT))), 150)
 
 
 class Planted(unittest.TestCase):
@@ -146,6 +148,31 @@ class Planted(unittest.TestCase):
     def test_reads_by_name(self):
         read = 'text_at(job, "name");\n'
         self.expect(rules.reads_by_name, "cli/jobs/a.cpp", read * (rules.READS_BY_NAME_MAX + 1), read)
+
+    def test_the_command_line_spells_no_path(self):
+        for bad in ('call({.path = "/v1/jobs"});', 'format("http://{}/v1/status", host);'):
+            self.expect(rules.path_literals, "cli/jobs/a.cpp", bad, 'call(api::kListJobs, {"a"});  // "/v1/jobs"')
+
+    def test_each_endpoint_has_one_route(self):
+        for count, wrong in ((0, 1), (1, 0), (2, 1)):
+            texts = {"node/api/endpoints/a.h": 'inline constexpr Action kA{\n"GET", "/v1/a", Permission::Deploy, ""};',
+                     "node/host/features/a/feature.cpp": "// route<api::kA, a>()\n" + "route<api::kA, a>()," * count}
+            self.assertEqual(wrong, len(self.complaints_of_tree(rules.routed_endpoints, texts)), count)
+
+    def test_a_write_needs_more_than_the_permission_to_view(self):
+        text = 'inline constexpr Endpoint<A> kA{"%s", "/v1/a", Permission::ViewState, ""};'
+        self.expect(rules.write_permissions, "node/api/endpoints/a.h", text % "PUT", text % "GET")
+
+    def test_each_member_has_a_row(self):
+        struct = ("struct A : B {\n    std::map<std::string, int> a{};  // a; b\n    bool b = false;\n    C c;\n"
+                  "    bool f() const { return b; }\n    bool operator==(const A&) const = default;\n};\n")
+        table = 'SHOAL_SCHEMA("Name", A, BASE(B), ROW(a).when(value.b).expects("a; b"),\n    ROW(b), FLAT(c));\n'
+        for row in ("BASE(B)", "ROW(a)", "ROW(b)", "FLAT(c)"):
+            self.expect(rules.complete_tables, "node/api/endpoints/a.h", struct + table.replace(row, ""),
+                        struct + table)
+        derived = "struct B {\n    int a = 0;\n    int b = 0;\n};\nstruct A : B {};\nSHOAL_FIELDS(A, ROW(a)%s);\n"
+        for text in (derived, derived + "SHOAL_FIELDS(B, ROW(a), ROW(b));\n"):
+            self.expect(rules.complete_tables, "node/api/endpoints/a.h", text % "", text % ", ROW(b)")
 
     def test_class_sizes(self):
         def text(functions, members):

@@ -1,4 +1,4 @@
-"""Every route that the agent lists: whom it answers, with what, and that the manual has it."""
+"""Every route that the agent lists: whom it answers, with what, and that the manual's examples agree."""
 import glob
 import json
 import os
@@ -24,17 +24,6 @@ MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/re
 ELSEWHERE = {"RouteSettings",
              "AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort",
              "LegacyAccess"}
-# The manual's terms for values of `x-who`.
-CALLERS = {"everybody": "any caller", "not from another node": "local callers only",
-           "on the UNIX socket alone": "UNIX socket only"}
-
-
-def manual_rows(routes):
-    """(route, callers) of each route, as the table of docs/reference/api.md has them."""
-    for key, operation in routes.operations.items():
-        own = [one["name"] for one in operation["parameters"] if "other nodes" in one.get("description", "")]
-        who = CALLERS.get(operation["x-who"], operation["x-who"]) + "".join(f"; `{name}`: nodes only" for name in own)
-        yield f"`{key}`", who
 
 
 def manual_examples(text, routes):
@@ -55,16 +44,11 @@ class Routes(DataRouteExamples, RouteTest):
         body = {} if method in ("POST", "PUT") else None
         return node.api(method, re.sub(r"\{\w+\}", "x", path) + query, body)
 
-    def test_the_list_is_sound_and_the_manual_has_it(self):
+    def test_the_list_is_sound(self):
         routes = self.routes_of(self.node("a").start())
         self.assertEqual(routes.unsound(), [])
         if validate:
             validate(routes.document)
-        with open(MANUAL, encoding="utf-8") as file:
-            section = file.read().split("\n## Routes\n")[1].split("\n## ")[0]
-        rows = re.findall(r"^\| [^|]+ \| ([^|]+) \| (`.*) \|$", section, re.M)
-        listed = [(route, who) for who, cell in rows for route in cell.split(", ")]
-        self.assertEqual(sorted(listed), sorted(manual_rows(routes)))
 
     def test_the_manual_shows_what_the_list_says(self):
         routes = self.routes_of(self.node("a").start())

@@ -28,6 +28,9 @@ class TeamData(VolumeTest):
         file.write_text("later")
         self.team("shop", "backup now rows", "an administrator is needed")
         self.team("shop", "backup restore -y rows", "without --as")
+        for spelling in ("cluster", "Cluster"):
+            body = {"volume": "rows", "as": "shop_other", spelling: "1" * 32}
+            self.assert_refused("shop", "POST /v1/backup/restore", body)
         self.team("shop", "backup restore rows --as blog_before", "PROJECT_NAME")
         self.team("blog", "backup restore rows --as blog_before", "an administrator is needed")
         self.team("shop", "backup restore rows --as shop_before")

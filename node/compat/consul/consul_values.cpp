@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/values.h"
 #include "node/compat/consul/consul_parameters.h"
 #include "node/compat/consul/consul_words.h"
 #include "node/host/features/values/operations.h"
@@ -95,9 +96,9 @@ std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
 }
 
 // Answers the call, and returns true, if the caller may not use that key, or all keys below it.
-bool refuses_key(const FaceCall& call, const char* verb, const std::string& key) {
+bool refuses_key(const FaceCall& call, const api::Operation& operation, const std::string& key) {
     if (call.caller.grant.covers_key(key)) return false;
-    const auto allowed = allow(call.caller, verb, {"/v1/kv/" + key});
+    const auto allowed = allow(call.caller, operation, key);
     if (!allowed) call.respond(plain(403, "Permission denied: " + allowed.error().detail));
     return !allowed;
 }
@@ -112,7 +113,7 @@ void read(const FaceCall& call, const std::string& sent) {
         key = single_slashes(key);
     }
     if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
-    if (!all && refuses_key(call, "GET", key)) return;
+    if (!all && refuses_key(call, api::kShowValue, key)) return;
     const auto make = [&node = call.node, grant = call.caller.grant, key, all, names,
                        raw = !all && is_on(call, "raw"),
                        separator = call.word("separator")]() -> http::Response {
@@ -178,7 +179,7 @@ void erase_values(const FaceCall& call, const std::string& sent) {
     const auto key = key_meant(call, sent, all);
     // "//" comes of a variable that is empty, and must not delete everything.
     if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
-    if (refuses_key(call, "DELETE", key)) return;
+    if (refuses_key(call, api::kDeleteValue, key)) return;
     const auto found = values_of(call.cluster(), key, all);
     if (found.empty()) return call.respond(to_response(true));
     const auto done = answering_after(call, found.size());

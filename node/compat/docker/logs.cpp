@@ -1,4 +1,6 @@
 // The logs of a container or of a service, read page by page from the nodes of the replicas.
+#include "node/api/endpoints/logs.h"
+
 #include "node/api/content.h"
 #include "node/api/json.h"
 #include "node/api/values.h"
@@ -172,7 +174,7 @@ private:
         source->id = container.id;
         source->node = container.node->id;
         source->job = container.spec().name;
-        source->path = "/v1/logs/" + container.spec().name;
+        source->path = api::kShowLogs.path_for(container.spec().name);
         source->query = {{"slot", std::to_string(container.claim.slot.index)},
                          {"epoch", std::to_string(container.claim.epoch)}};
         if (!container.is_task()) source->query["container"] = container.workload->key;

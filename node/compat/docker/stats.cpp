@@ -1,4 +1,5 @@
 // The resource usage of containers, from one poll for each node.
+#include "node/api/endpoints/hosts.h"
 #include "node/api/json.h"
 #include "node/compat/docker/feeds.h"
 #include "node/compat/docker/routes.h"
@@ -52,7 +53,7 @@ private:
         const auto next = std::chrono::steady_clock::now() + std::chrono::seconds{1};
         http::Fields query;
         if (!key_.second.empty()) query["container"] = key_.second;
-        feeds_.ask(key_.first, "/v1/stats", std::move(query),
+        feeds_.ask(key_.first, api::kShowStats.path, std::move(query),
                    [weak = weak_from_this(), next](const Result<json>& body) {
                        const auto self = weak.lock();
                        if (!self) return;

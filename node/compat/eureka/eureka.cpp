@@ -7,7 +7,6 @@
 #include "node/compat/eureka/eureka_writes.h"
 #include "node/host/features/services/service_routes.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/platform/http/text.h"
 
 #include <algorithm>
@@ -109,24 +108,19 @@ Face::Variables eureka_variables(const std::string& address) {
             {"EUREKA_CLIENT_DISABLEDELTA", "true"}};
 }
 
-void change_eureka_instance(const Call& call) {
-    std::string wrong;
-    FieldReader from{call.body, wrong};
-    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void change_eureka_instance(const CallOf<api::kChangeEurekaInstance>& call) {
+    const auto body = call.read_body({.ignores_unknown = true});
+    if (!body) return call.respond(error(body.error()));
+    const eureka::InstanceChange change{body->change, body->parameters};
     const auto id = service_id(call);
     const auto changed = eureka::apply_change(leases_of(call), call.caller, id, change);
     if (!changed) return call.respond(error(changed.error()));
     confirm_service(call, id);
 }
 
-// clang-format off
-
-constexpr auto kEurekaRoutes = std::to_array<Route>({
-    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that another node received from a Eureka client", change_eureka_instance, true},
-});
-
-// clang-format on
+constexpr std::array kEurekaRoutes{
+    route<api::kChangeEurekaInstance, change_eureka_instance>(),
+};
 
 }  // namespace
 

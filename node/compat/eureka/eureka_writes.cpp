@@ -1,5 +1,6 @@
 #include "node/compat/eureka/eureka_writes.h"
 
+#include "node/api/endpoints/services.h"
 #include "node/base/ascii.h"
 #include "node/catalog/revocations.h"
 #include "node/compat/callers.h"
@@ -73,16 +74,15 @@ http::Response holder_unavailable(const InstanceChange& change, const std::strin
 }
 
 void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceChange& change) {
-    http::Request request{.method = "DELETE", .path = "/v1/services/" + lease.what.id};
+    const api::Operation* operation = &api::kChangeEurekaInstance;
+    if (change.kind.empty()) operation = &api::kDeregisterService;
+    http::Request request{.method = operation->method, .path = operation->path_for(lease.what.id)};
     if (!change.kind.empty()) {
-        request.method = "POST";
-        request.path += "/eureka";
         request.headers["content-type"] = "application/json";
-        request.body =
-            nlohmann::json{{"change", change.kind}, {"parameters", change.parameters}}.dump();
+        request.body = api::write_json(api::EurekaChange{change.kind, change.parameters}).dump();
     }
-    const auto allowed = allow(call.caller, request.method,
-                               {.path = request.path, .is_heartbeat = change.kind == "heartbeat"});
+    const auto allowed =
+        allow(call.caller, *operation, lease.what.id, {.is_heartbeat = change.kind == "heartbeat"});
     if (!allowed) return call.respond(error(allowed.error()));
     call.node.member()->peers().ask(
         lease.node, request,

@@ -82,11 +82,9 @@ constexpr auto kOperations = std::to_array<Operation>({
     {"POST", "auth/users/login", false, "", log_in},
 });
 
-constexpr auto kNacosRoutes = std::to_array<Route>({
-    {"POST", "/v1/services/{id}/nacos", Who::Member, "", "parameters:{text}", "id:text", "applies an update that another node received from a Nacos client", apply_relayed_update},
-});
-
 // clang-format on
+
+constexpr std::array kNacosRoutes{route<api::kUpdateNacosInstance, apply_relayed_update>()};
 
 const Operation* find_operation(const http::Request& request) {
     constexpr std::string_view kRoot = "/nacos/v1/";

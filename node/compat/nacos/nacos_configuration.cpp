@@ -1,6 +1,7 @@
 #include "node/compat/nacos/nacos_configuration.h"
 
 #include "node/agent/facts.h"
+#include "node/api/endpoints/values.h"
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/compat/nacos/nacos_instance.h"
@@ -157,7 +158,7 @@ OperationResult<std::string> permitted_key(const Caller& caller, std::string_vie
                                            std::to_string(values::kKeyMax) + " bytes");
     }
     if (caller.grant.covers_key(key)) return key;
-    return allow(caller, "GET", {"/v1/kv/" + key}).map([&key] { return key; });
+    return allow(caller, api::kShowValue, key).map([&key] { return key; });
 }
 
 std::optional<std::string> content_of(const ClusterView& cluster, const std::string& key) {

@@ -9,7 +9,6 @@
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/operations.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 
 #include <algorithm>
 #include <chrono>
@@ -80,18 +79,16 @@ OperationResult<std::string> update_in_place(Leases& leases, const Caller& calle
     return store_instance(leases, caller, what);
 }
 
-// Posts the body to a path below the instance, at the node that holds it. Without a path, it
-// deregisters the instance.
-void relay(const FaceCall& call, const catalog::Lease& lease, const std::string& path,
+// Calls the endpoint for the instance at the node that holds it. The body may be null.
+void relay(const FaceCall& call, const catalog::Lease& lease, const api::Operation& operation,
            const json& body, http::Forwarded done) {
-    const std::string method = path.empty() ? "DELETE" : "POST";
-    http::Request request{.method = method, .path = "/v1/services/" + lease.what.id + path};
-    const bool is_beat = path == "/health";
-    if (!path.empty()) {
+    http::Request request{.method = operation.method, .path = operation.path_for(lease.what.id)};
+    if (!body.is_null()) {
         request.headers["content-type"] = "application/json";
         request.body = body.dump();
     }
-    auto allowed = allow(call.caller, method, {.path = request.path, .is_heartbeat = is_beat});
+    auto allowed = allow(call.caller, operation, lease.what.id,
+                         {.is_heartbeat = operation.options.is_heartbeat});
     if (allowed) allowed = services::check_owner(call.caller, lease.what);
     if (!allowed) return call.respond(error(allowed.error()));
     call.node.member()->peers().ask(lease.node, request, std::move(done));
@@ -109,7 +106,7 @@ void beat_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
         return continue_here(call, what);
     }
-    relay(call, lease, "/health", {{"health", "passing"}},
+    relay(call, lease, api::kReportHealth, api::write_json(api::HealthReport{"passing"}),
           [what, request = call.request, &node = call.node, &features = call.features,
            caller = call.caller, respond = call.respond](const Result<http::Response>& got) {
               if (got && got->status == 200) return respond(beat_response(what));
@@ -139,7 +136,7 @@ void deregister_elsewhere(const FaceCall& call, const catalog::Lease& lease) {
         const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
         return answer_when_kept(call.node, key, ok_response(), call.respond);
     }
-    relay(call, lease, "", {}, passing_on(call, lease, 404));
+    relay(call, lease, api::kDeregisterService, nullptr, passing_on(call, lease, 404));
 }
 
 json hosts_in(const Listing& listing, const HostQuery& query) {
@@ -234,14 +231,13 @@ void remove_instance(const FaceCall& call, const catalog::Lease& lease) {
     answer_when_kept(call.node, lease.what.id, ok_response(), call.respond);
 }
 
-void apply_relayed_update(const Call& call) {
-    std::string wrong;
-    const auto parameters = FieldReader{call.body, wrong}.text_map("parameters");
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void apply_relayed_update(const CallOf<api::kUpdateNacosInstance>& call) {
+    const auto body = call.read_body({.ignores_unknown = true});
+    if (!body) return call.respond(error(body.error()));
     const auto id = update_in_place(call.features.get<ServicesFeature>().leases(), call.caller,
-                                    call.name, parameters);
+                                    call.name, body->parameters);
     if (!id) return call.respond(error(id.error()));
-    answer_when_kept(call.node, *id, answer({{"id", *id}}), call.respond);
+    answer_when_kept(call.node, *id, answer(api::write_json(api::Identifier{*id})), call.respond);
 }
 
 void register_instance(const FaceCall& call) {
@@ -265,8 +261,8 @@ void update_instance(const FaceCall& call) {
         auto parameters = call.request.query;
         parameters.erase("accessToken");
         parameters.erase("password");
-        return relay(call, *lease, "/nacos", {{"parameters", parameters}},
-                     passing_on(call, *lease));
+        return relay(call, *lease, api::kUpdateNacosInstance,
+                     api::write_json(api::NacosUpdate{parameters}), passing_on(call, *lease));
     }
     const auto id = update_in_place(call.leases(), call.caller, lease->what.id, call.request.query);
     if (!id) return call.respond(error(id.error()));

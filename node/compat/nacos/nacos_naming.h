@@ -2,8 +2,10 @@
 // deregistration is relayed to the node that holds the instance.
 #pragma once
 
+#include "node/api/endpoints/services.h"
 #include "node/compat/face.h"
 #include "node/compat/nacos/nacos_instance.h"
+#include "node/host/router/typed_call.h"
 
 #include <optional>
 #include <set>
@@ -34,7 +36,7 @@ struct HostQuery {
 [[nodiscard]] OperationResult<std::string> add_instance(const FaceCall& call,
                                                         catalog::Registration what);
 void remove_instance(const FaceCall& call, const catalog::Lease& lease);
-void apply_relayed_update(const Call& call);
+void apply_relayed_update(const CallOf<api::kUpdateNacosInstance>& call);
 
 void register_instance(const FaceCall& call);
 void update_instance(const FaceCall& call);

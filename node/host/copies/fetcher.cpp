@@ -1,5 +1,6 @@
 #include "node/host/copies/fetcher.h"
 
+#include "node/api/endpoints/volume_copies.h"
 #include "node/job/pod.h"
 #include "node/platform/http/upgrade.h"
 #include "node/runtime/images.h"
@@ -80,10 +81,10 @@ void Fetcher::connect_after(std::set<std::string> images, const placement::CopyT
     if (!is_waiting(worker)) return;
     if (images.empty()) {
         const http::Request request{.method = "GET",
-                                    .path = "/v1/rounds/" + std::to_string(task.round),
+                                    .path = api::kServeRound.path_for(std::to_string(task.round)),
                                     .query = {{"history", placement::show_copy_id(task.history)},
                                               {"copy", placement::show_copy_id(task.copy)}},
-                                    .headers = {{"upgrade", http::kRoundProtocol}}};
+                                    .headers = {{"upgrade", api::kRoundProtocol}}};
         return dependencies_.ask(task.holder, request, [this, task, worker](const auto& response) {
             if (is_waiting(worker)) receive(task, response, *worker.lock());
         });

@@ -29,13 +29,10 @@ bool is_agent_owner(const Caller& caller) {
     return user != nullptr && caller.is_trusted() && (user->uid == 0 || user->uid == ::geteuid());
 }
 
-Result<void> apply_policy(const Caller& caller, std::string_view verb, const AccessObject& object) {
-    access::Request request{.method = verb,
-                            .path = object.path,
-                            .route = object.route,
-                            .api = object.is_face_path ? caller.face : std::string_view{},
-                            .listener = caller.face,
-                            .project = object.project};
+Result<void> apply_policy(const Caller& caller, access::Request request,
+                          const AccessObject& object) {
+    request.listener = caller.face;
+    request.project = object.project;
     if (object.cluster == nullptr) return access::allow(caller.grant, request);
     const auto inventory = inventory_of(*object.cluster);
     request.inventory = &inventory;
@@ -58,9 +55,10 @@ bool is_renewal(const Caller& caller, std::string_view verb, const AccessObject&
     return verb == "PUT" && !instance.ends_with("/status") && !instance.ends_with("/metadata");
 }
 
-OperationResult<void> apply_access_rules(const Caller& caller, std::string_view verb,
+OperationResult<void> apply_access_rules(const Caller& caller, const access::Request& request,
                                          const AccessObject& object) {
-    if (const auto allowed = apply_policy(caller, verb, object); !allowed) {
+    const std::string_view verb = request.method;
+    if (const auto allowed = apply_policy(caller, request, object); !allowed) {
         return reject(allowed.error());
     }
     if (caller.renews_only && !is_renewal(caller, verb, object)) {
@@ -88,11 +86,10 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
     return {};
 }
 
-}  // namespace
-
-OperationResult<void> allow(const Caller& caller, std::string_view verb,
-                            const AccessObject& object) {
-    auto allowed = apply_access_rules(caller, verb, object);
+OperationResult<void> decide_and_log(const Caller& caller, const access::Request& request,
+                                     const AccessObject& object) {
+    const std::string_view verb = request.method;
+    auto allowed = apply_access_rules(caller, request, object);
     // Refusals and reads of tokens are recorded with the response, even if nothing is noted here.
     if (caller.audit && !object.is_heartbeat && !object.is_face_path) {
         caller.audit->note(verb, object.path);
@@ -111,6 +108,24 @@ OperationResult<void> allow(const Caller& caller, std::string_view verb,
     spdlog::log(level, "{}", line);
     caller.logged = std::move(line);
     return allowed;
+}
+
+}  // namespace
+
+OperationResult<void> allow(const Caller& caller, const api::Operation& operation,
+                            std::string_view name, AccessObject object) {
+    object.path = operation.path_for(name);
+    return decide_and_log(caller, {operation.method, object.path, operation.permission, name},
+                          object);
+}
+
+OperationResult<void> allow(const Caller& caller, std::string_view verb,
+                            const AccessObject& object) {
+    const access::Request request{.method = verb,
+                                  .path = object.path,
+                                  .is_unknown_route = object.is_unknown_route,
+                                  .api = object.is_face_path ? caller.face : std::string_view{}};
+    return decide_and_log(caller, request, object);
 }
 
 std::string volume_owner_key(const std::string& volume) {

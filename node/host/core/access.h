@@ -1,10 +1,11 @@
 // Who may do what. Every request of every API passes allow(), and each operation calls it again for
-// the object that it changes. It applies the table of node/access/policy.h and the rules of the
+// the object that it changes. It applies the policy of node/access/policy.h and the rules of the
 // listener, and logs writes and refusals.
 #pragma once
 
 #include "node/access/grant.h"
 #include "node/access/ownership.h"
+#include "node/api/endpoint.h"
 #include "node/host/core/operation.h"
 #include "node/platform/http/message.h"
 
@@ -52,16 +53,20 @@ struct AccessObject {
     Audience audience = Audience::Anybody;
     // The request is a heartbeat that is not known to change anything. It is logged at debug level.
     bool is_heartbeat = false;
-    std::string_view route{};    // the pattern that the router has matched
-    std::string_view project{};  // the project that the request names, if it is not in the path
-    bool is_face_path = false;   // `path` is instead the one that a compatible API has received
+    bool is_unknown_route = false;  // this node has no endpoint for the request
+    std::string_view project{};     // the project that the request names, if it is not in the path
+    bool is_face_path = false;      // `path` is instead the one that a compatible API has received
     // Without the cluster, only admin may use jobs and volumes.
     const ClusterView* cluster = nullptr;
     const job::Spec* spec = nullptr;  // the job that is to be written
 };
 
-// Decides whether the caller may do that, and logs it. `verb` is the method that does it in shoal's
-// own API. Denied: the caller may not.
+// Decides whether the caller may do the work of that endpoint, and logs it. `name` is the parameter
+// of its path, and `object` needs no path. Denied: the caller may not.
+[[nodiscard]] OperationResult<void> allow(const Caller& caller, const api::Operation& operation,
+                                          std::string_view name, AccessObject object = {});
+
+// The same for the path of a compatible API, or an unknown route. Any other path is denied.
 [[nodiscard]] OperationResult<void> allow(const Caller& caller, std::string_view verb,
                                           const AccessObject& object);
 

@@ -1,7 +1,7 @@
 // The disks, memory and load of this node's host.
 #pragma once
 
-#include "node/api/responses/hosts.h"
+#include "node/api/endpoints/hosts.h"
 #include "node/host/core/member.h"
 
 namespace shoal::host {

@@ -1,7 +1,7 @@
 // The network of containers, as the API shows it.
 #pragma once
 
-#include "node/api/responses/nodes.h"
+#include "node/api/endpoints/status.h"
 #include "node/api/warning.h"
 #include "node/host/core/sight.h"
 

@@ -1,5 +1,7 @@
 #include "node/host/core/request_audit.h"
 
+#include "node/access/policy.h"
+#include "node/api/endpoints/replicas.h"
 #include "node/platform/sys/contain.h"
 
 #include <nlohmann/json.hpp>
@@ -45,8 +47,8 @@ AuditEntry audit_entry_of(const Caller& caller, const http::Request& request) {
     if (const auto node = request.query.find("node"); node != request.query.end()) {
         entry.target = node->second;
     }
-    if (request.method == "POST" && request.path.starts_with("/v1/slots/") &&
-        request.path.ends_with("/exec")) {
+    if (request.method == api::kRunCommand.method &&
+        access::match_path(request.path, api::kRunCommand.path)) {
         entry.action = "EXEC";
         entry.program = audited_program(request.body);
     }

@@ -2,7 +2,7 @@
 // an essential one is full or does not answer, the node takes no further work.
 #pragma once
 
-#include "node/api/responses/hosts.h"
+#include "node/api/endpoints/hosts.h"
 #include "node/platform/sys/alarm.h"
 #include "node/platform/sys/disks.h"
 

@@ -13,6 +13,24 @@ http::Response answer(const json& body, int status) {
             .body = body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n"};
 }
 
+api::Written written_of(const WriteReceipt& receipt) {
+    return {.generation = receipt.generation,
+            .acked = receipt.acked,
+            .wanted = receipt.wanted,
+            .missing = receipt.missing,
+            .submission = to_hex(receipt.submission)};
+}
+
+WriteCallback answering_write(std::function<void(http::Response)> respond, json body) {
+    return [respond = std::move(respond),
+            body = std::move(body)](const OperationResult<WriteReceipt>& written) {
+        if (!written) return respond(error(written.error()));
+        auto out = body;
+        out.update(api::write_json(written_of(*written)));
+        respond(answer(out));
+    };
+}
+
 http::Response error(Errc code, const std::string& message, const std::string& hint, Cause cause) {
     const http::ErrorCodes more{cause, field_and_problem({code, message}).first};
     switch (code) {

@@ -1,7 +1,7 @@
 // Builds the responses of the API: JSON bodies, errors, and the list of ignored parameters.
 #pragma once
 
-#include "node/api/responses/codec.h"
+#include "node/api/endpoints/common.h"
 #include "node/base/result.h"
 #include "node/host/core/operation.h"
 #include "node/platform/http/message.h"
@@ -14,10 +14,11 @@ namespace shoal::host {
 
 [[nodiscard]] http::Response answer(const nlohmann::json& body, int status = 200);
 
-// Answers with a struct of node/api/responses, or with a list of them.
-[[nodiscard]] http::Response typed_answer(auto body) {
-    return answer(api::write_response(std::move(body)));
-}
+[[nodiscard]] api::Written written_of(const WriteReceipt& receipt);
+
+// Returns a callback that sends the error of a write, or `body` with the fields of its receipt.
+[[nodiscard]] WriteCallback answering_write(std::function<void(http::Response)> respond,
+                                            nlohmann::json body);
 
 [[nodiscard]] http::Response error(Errc code, const std::string& message,
                                    const std::string& hint = "", Cause cause = {});

@@ -8,7 +8,7 @@ namespace shoal::host {
 Features::Features(Node& node, std::vector<std::unique_ptr<Feature>> all)
     : node_(node), all_(std::move(all)) {
     for (const auto& feature : all_) {
-        table_.add(feature->routes(), feature->shapes());
+        table_.add(feature->routes());
     }
     const auto begin_all = [this](Member& member) {
         for (const auto& feature : all_) {

@@ -28,17 +28,14 @@ using LimitUses = std::vector<LimitUse>;
 
 class Feature {
 public:
-    // The tables must outlive the feature.
-    explicit Feature(std::span<const Route> routes, std::span<const Shape> shapes = {})
-        : routes_(routes), shapes_(shapes) {}
+    // The routes must outlive the feature.
+    explicit Feature(std::span<const Route> routes) : routes_(routes) {}
 
     virtual ~Feature() = default;
     Feature(const Feature&) = delete;
     Feature& operator=(const Feature&) = delete;
 
     [[nodiscard]] std::span<const Route> routes() const { return routes_; }
-
-    [[nodiscard]] std::span<const Shape> shapes() const { return shapes_; }
 
     // The node has entered a cluster, or has started in one.
     virtual void begin(Member& /*member*/) {}
@@ -56,7 +53,6 @@ public:
 
 private:
     std::span<const Route> routes_;
-    std::span<const Shape> shapes_;
 };
 
 // All features of a node. Tells them when the node enters and leaves a cluster.

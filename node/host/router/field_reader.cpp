@@ -1,31 +1,15 @@
 #include "node/host/router/field_reader.h"
 
-#include "node/api/values.h"
-#include "node/base/ascii.h"
-#include "node/platform/http/text.h"
+#include "node/api/fields/request.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::host {
-namespace {
 
+using api::canonical_field;
+using api::is_zero_value;
 using nlohmann::json;
-
-std::string canonical_field(std::string_view name) {
-    auto out = lower(name);
-    std::erase(out, '_');
-    return out;
-}
-
-// What clients send for a field that their user has not set.
-bool is_zero_value(const json& value) {
-    if (value.is_structured()) return std::all_of(value.begin(), value.end(), is_zero_value);
-    if (value.is_string()) return value.get_ref<const std::string&>().empty();
-    return value.is_null() || value == false || value == 0;
-}
-
-}  // namespace
 
 FieldReader::FieldReader(const json& object, std::string& error, std::string path)
     : object_(object), error_(error), path_(std::move(path)) {
@@ -65,15 +49,6 @@ std::uint32_t FieldReader::number(std::string_view name, std::uint32_t max,
     if (found.is_number_unsigned() && found <= max) return found.get<std::uint32_t>();
     if (!found.is_null()) refuse(name, "expected a number from 0 to " + std::to_string(max));
     return otherwise;
-}
-
-std::uint32_t FieldReader::milliseconds(std::string_view name, std::uint32_t otherwise) {
-    const auto& found = value(name);
-    const auto out = milliseconds_in(found);
-    if (!out && !found.is_null()) {
-        refuse(name, R"(expected milliseconds, or a duration of at most 49 days, as "1m30s")");
-    }
-    return out.value_or(otherwise);
 }
 
 std::vector<std::string> FieldReader::texts(std::string_view name) {
@@ -135,16 +110,6 @@ void FieldReader::refuse_unread() {
     for (const auto& name : unread()) {
         refuse(name, "unknown field");
     }
-}
-
-std::optional<std::uint32_t> milliseconds_in(const json& value) {
-    if (value.is_number_unsigned() && value.get<std::uint64_t>() <= UINT32_MAX) {
-        return value.get<std::uint32_t>();
-    }
-    if (!value.is_string()) return std::nullopt;
-    const auto duration = api::parse_duration(value.get<std::string>());
-    if (!duration || !std::in_range<std::uint32_t>(duration->count())) return std::nullopt;
-    return static_cast<std::uint32_t>(duration->count());
 }
 
 json stored_fields(const std::string& text) {

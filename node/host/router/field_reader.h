@@ -6,7 +6,6 @@
 #include <initializer_list>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,7 +24,6 @@ public:
     [[nodiscard]] bool flag(std::string_view name);
     [[nodiscard]] std::uint32_t number(std::string_view name, std::uint32_t max,
                                        std::uint32_t otherwise = 0);
-    [[nodiscard]] std::uint32_t milliseconds(std::string_view name, std::uint32_t otherwise = 0);
     [[nodiscard]] std::vector<std::string> texts(std::string_view name);
     [[nodiscard]] std::map<std::string, std::string> text_map(std::string_view name);
     [[nodiscard]] FieldReader nested(std::string_view name);
@@ -49,9 +47,6 @@ private:
     std::string path_;
     std::set<std::string> read_;
 };
-
-// Reads a number of milliseconds, or a duration as text, of at most 49 days.
-[[nodiscard]] std::optional<std::uint32_t> milliseconds_in(const nlohmann::json& value);
 
 // The object that a registration keeps as text; an empty one if the text is none.
 [[nodiscard]] nlohmann::json stored_fields(const std::string& text);

@@ -10,9 +10,4 @@ namespace shoal::host {
 // Generated from the table of routes and from node/job/members.h.
 [[nodiscard]] nlohmann::json view_openapi(const RouteTable& table);
 
-// The schemas of all shapes, by their names.
-[[nodiscard]] nlohmann::json named_schemas(const RouteTable& table);
-
-[[nodiscard]] bool switches_protocol(const Route& route);
-
 }  // namespace shoal::host

@@ -1,8 +1,6 @@
 #include "node/host/router/requests.h"
 
 #include "node/api/json_depth.h"
-#include "node/api/quantities.h"
-#include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/host/router/answers.h"
 
@@ -15,19 +13,6 @@ using http::Request;
 using http::Response;
 using nlohmann::json;
 
-std::optional<std::uint64_t> number_of(const Request& request, const std::string& name) {
-    const auto found = request.query.find(name);
-    if (found == request.query.end()) return 0;
-    return parse_number<std::uint64_t>(found->second);
-}
-
-std::optional<std::uint64_t> milliseconds_of(const Request& request, const std::string& name) {
-    if (const auto number = number_of(request, name)) return number;
-    const auto duration = api::parse_duration(request.query.at(name));
-    if (!duration) return std::nullopt;
-    return static_cast<std::uint64_t>(duration->count());
-}
-
 Result<bool> flag_of(const Request& request, const std::string& name, bool bare) {
     const auto found = request.query.find(name);
     if (found == request.query.end()) return false;
@@ -38,9 +23,11 @@ Result<bool> flag_of(const Request& request, const std::string& name, bool bare)
 
 Result<WriteOptions> write_options_of(const Request& request) {
     WriteOptions out;
-    const auto acks = number_of(request, "acks");
-    if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
-    out.acks = static_cast<std::uint32_t>(*acks);
+    if (const auto text = request.query.find("acks"); text != request.query.end()) {
+        const auto acks = parse_number<std::uint32_t>(text->second);
+        if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
+        out.acks = *acks;
+    }
     const auto absent = flag_of(request, "if_absent", false);
     if (!absent) return fail(absent.error());
     out.if_absent = *absent;
@@ -75,29 +62,6 @@ Response bad_method(const Request& request) {
     return http::json_error(405, "bad-method",
                             request.method + " is not possible on " + request.path, "",
                             {Cause::NoSuchRoute});
-}
-
-json receipt_json(const WriteReceipt& written, const std::string& label, const std::string& name) {
-    return {{label, name},
-            {"generation", written.generation},
-            {"acked", written.acked},
-            {"wanted", written.wanted},
-            {"missing", written.missing},
-            {"submission", to_hex(written.submission)}};
-}
-
-Response answer_write(const OperationResult<WriteReceipt>& written, const std::string& label,
-                      const std::string& name, const json& more) {
-    if (!written) return error(written.error());
-    json out = receipt_json(*written, label, name);
-    out.update(more);
-    return answer(out);
-}
-
-WriteCallback answering(const Call& call, const std::string& label, const std::string& name) {
-    return [respond = call.respond, label, name](const OperationResult<WriteReceipt>& written) {
-        respond(answer_write(written, label, name));
-    };
 }
 
 }  // namespace shoal::host

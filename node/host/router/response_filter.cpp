@@ -2,13 +2,12 @@
 
 #include "node/access/ownership.h"
 #include "node/agent/facts.h"
+#include "node/api/fields/status_json.h"
 #include "node/api/released_texts.h"
-#include "node/api/responses/status_json.h"
 #include "node/host/core/access.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/openapi.h"
+#include "node/host/router/job_schema.h"
 #include "node/host/router/requests.h"
-#include "node/host/router/schema.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -184,13 +183,14 @@ private:
 }  // namespace
 
 std::map<std::string, FieldRule> response_rules(const RouteTable& table) {
-    const json schemas = named_schemas(table);
+    json schemas = job_schemas();
     std::map<std::string, FieldRule> out;
     for (const Route& route : table.routes()) {
-        if (std::string_view{route.method} != "GET" || switches_protocol(route)) continue;
+        if (std::string_view{route.operation->method} != "GET") continue;
+        const json response = route.response(schemas);
         FieldRule rule;
-        add_to_rule(schemas, schema_of(route.answer), rule);
-        if (rule.is_restricted) out.emplace(route.path, std::move(rule));
+        add_to_rule(schemas, response, rule);
+        if (rule.is_restricted) out.emplace(route.operation->path, std::move(rule));
     }
     return out;
 }

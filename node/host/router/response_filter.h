@@ -1,5 +1,5 @@
 // Limits a response to what an access token may see, by the owners and the confidential fields that
-// its shape declares (schema.h). A field that the shape does not declare is removed.
+// its table declares (node/api/fields/table.h). A field that its schema lacks is removed.
 #pragma once
 
 #include "node/access/grant.h"

@@ -1,61 +1,45 @@
 #include "node/host/router/route_table.h"
 
 #include "node/access/policy.h"
-#include "node/api/responses/codec.h"
 
-#include <array>
+#include <utility>
 
 namespace shoal::host {
-namespace {
 
-// clang-format off
+using nlohmann::json;
 
-constexpr auto kCommonShapes = std::to_array<Shape>({
-    {"Error", "error:Trouble"},
-    {"Trouble", "code:text message:text hint?:text cause?:text field?:text"},
-    {"Written", "generation:number acked:number wanted:number missing:[text] submission:text"},
-});
-
-// clang-format on
-
-}  // namespace
-
-const char* to_string(Who who) {
-    switch (who) {
-        case Who::Everybody:
-            return "everybody";
-        case Who::Member:
-            return "in a cluster";
-        case Who::Holder:
-            return "in a cluster, where containers run";
-        case Who::Peer:
-            return "nodes only";
-        case Who::NoNode:
-            return "not from another node";
-        case Who::Socket:
-            return "on the UNIX socket alone";
-    }
-    return "";
+json list_schema(json item) {
+    return {{"type", "array"}, {"items", std::move(item)}};
 }
 
-RouteTable::RouteTable() {
-    add({}, kCommonShapes);
-    for (const auto& [name, fields] : api::response_shapes()) {
-        shapes_.push_back({name.c_str(), fields.c_str()});
-    }
+json either_schema(json first, json second) {
+    return {{"anyOf", json::array({std::move(first), std::move(second)})}};
 }
 
-void RouteTable::add(std::span<const Route> routes, std::span<const Shape> shapes) {
+json SchemaOf<api::Octets>::describe(json& /*named*/) {
+    return {{"type", "string"}, {"format", "binary"}};
+}
+
+std::vector<QueryParameter> describe_query(const api::Table& table) {
+    std::vector<QueryParameter> out;
+    json named;
+    for (const api::Row& row : api::flat_rows(table)) {
+        if (!row.description.is_described) continue;
+        out.push_back({row.name, row.description.is_for_nodes, api::schema_of(row, named)});
+    }
+    return out;
+}
+
+void RouteTable::add(std::span<const Route> routes) {
     routes_.insert(routes_.end(), routes.begin(), routes.end());
-    shapes_.insert(shapes_.end(), shapes.begin(), shapes.end());
 }
 
 FoundRoute RouteTable::find(std::string_view method, std::string_view path) const {
     FoundRoute out;
     for (const auto& route : routes_) {
-        auto name = access::match_path(path, route.path);
+        auto name = access::match_path(path, route.operation->path);
         if (!name) continue;
-        if (route.method == method) return {&route, true, std::move(*name)};
+        if (route.operation->method == method) return {&route, true, std::move(*name)};
         if (out.route == nullptr) out.route = &route;
     }
     return out;

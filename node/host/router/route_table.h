@@ -1,13 +1,10 @@
-// The routes of the API, one row for each method and path. The features contribute the rows.
-//
-// The table decides who gets an answer (routes.cpp), and `GET /v1/openapi.json` and the table in
-// docs/reference/api.md are generated from it. tests/process/test_routes.py tries each row.
+// The routes of the API: each joins an endpoint of node/api/endpoints to its handler. The features
+// contribute them. `GET /v1/openapi.json` is generated from the table.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/fields/schema.h"
+#include "node/host/router/typed_call.h"
 
-#include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,40 +12,76 @@
 
 namespace shoal::host {
 
-// Whom a route answers, and where.
-enum class Who : std::uint8_t {
-    Everybody,  // also by a node that is in no cluster
-    Member,     // by a node in a cluster
-    Holder,     // by a node in a cluster that runs containers, and so holds images
-    NoNode,     // also by a node that is in no cluster, but no other node
-    Socket,     // on the UNIX socket alone
-    Peer,       // by a node in a cluster, and only to the agent of another one
+// Returns a schema, and adds the named schemas that it refers to to `named`.
+using Describe = nlohmann::json (*)(nlohmann::json& named);
+
+[[nodiscard]] nlohmann::json list_schema(nlohmann::json item);
+[[nodiscard]] nlohmann::json either_schema(nlohmann::json first, nlohmann::json second);
+
+template <class T>
+struct SchemaOf {
+    static nlohmann::json describe(nlohmann::json& named) {
+        T sample;
+        return api::schema_of(api::table_of(sample), named);
+    }
 };
 
-[[nodiscard]] const char* to_string(Who who);
+template <class T>
+struct SchemaOf<std::vector<T>> {
+    static nlohmann::json describe(nlohmann::json& named) {
+        return list_schema(SchemaOf<T>::describe(named));
+    }
+};
 
-// What goes in and out is written as schema.h says.
+template <class First, class Second>
+struct SchemaOf<api::OneOf<First, Second>> {
+    static nlohmann::json describe(nlohmann::json& named) {
+        return either_schema(SchemaOf<First>::describe(named), SchemaOf<Second>::describe(named));
+    }
+};
+
+template <>
+struct SchemaOf<api::Octets> {
+    static nlohmann::json describe(nlohmann::json& named);
+};
+
+struct QueryParameter {
+    std::string_view name{};
+    bool is_for_nodes = false;
+    nlohmann::json schema{};
+};
+
+[[nodiscard]] std::vector<QueryParameter> describe_query(const api::Table& table);
+
+template <class Query>
+[[nodiscard]] const std::vector<QueryParameter>& query_parameters() {
+    Query sample;
+    static const auto kParameters = describe_query(api::table_of(sample));
+    return kParameters;
+}
+
 struct Route {
-    const char* method;
-    const char* path;  // {name} stands for any text, slashes included
-    Who who;
-    const char* query;   // what the query may say
-    const char* body;    // empty: the body counts for nothing
-    const char* answer;  // of each status below 300; or what the connection goes on as
-    const char* help;
-    void (*answer_it)(const Call& call);
-    bool is_heartbeat = false;  // if so, it is logged at debug level unless it changes something
+    const api::Operation* operation;
+    const std::vector<QueryParameter>& (*query)();
+    Describe body;  // null if the endpoint ignores a body
+    Describe response;
+    bool takes_json;
+    void (*handle)(Call&& call);
 };
 
-// A name for members that several routes have, or that stand within others.
-struct Shape {
-    const char* name;
-    const char* members;
-};
-
-// The query parameters of a write to the cluster state, and of one that may create its object.
-inline constexpr const char* kOfWrite = "acks:number submission:text";
-inline constexpr const char* kOfNewWrite = "acks:number submission:text if_absent:number";
+// `kHandler` takes a `const CallOf<kEndpoint>&`.
+template <const auto& kEndpoint, auto kHandler>
+constexpr Route route() {
+    using Declared = std::remove_cvref_t<decltype(kEndpoint)>;
+    using Body = typename Declared::Body;
+    constexpr bool kHasBody = !std::is_same_v<Body, api::None>;
+    return {.operation = &kEndpoint,
+            .query = query_parameters<typename Declared::Query>,
+            .body = kHasBody ? SchemaOf<Body>::describe : nullptr,
+            .response = SchemaOf<typename Declared::Response>::describe,
+            .takes_json = kHasBody && !std::is_same_v<Body, api::Octets>,
+            .handle = [](Call&& call) { kHandler(TypedCall<Declared>{std::move(call)}); }};
+}
 
 struct FoundRoute {
     const Route* route = nullptr;  // null: nothing has that path
@@ -58,21 +91,15 @@ struct FoundRoute {
 
 class RouteTable {
 public:
-    // Starts with the shapes that all features share.
-    RouteTable();
-
-    void add(std::span<const Route> routes, std::span<const Shape> shapes);
+    void add(std::span<const Route> routes);
 
     [[nodiscard]] const std::vector<Route>& routes() const { return routes_; }
-
-    [[nodiscard]] const std::vector<Shape>& shapes() const { return shapes_; }
 
     // The first row that fits counts.
     [[nodiscard]] FoundRoute find(std::string_view method, std::string_view path) const;
 
 private:
     std::vector<Route> routes_;
-    std::vector<Shape> shapes_;
 };
 
 }  // namespace shoal::host

@@ -1,6 +1,5 @@
 #include "node/host/router/routes.h"
 
-#include "node/access/policy.h"
 #include "node/base/level.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/member_images.h"
@@ -13,7 +12,6 @@
 #include "node/host/router/feature.h"
 #include "node/host/router/requests.h"
 #include "node/host/router/response_filter.h"
-#include "node/host/router/schema.h"
 #include "node/platform/http/client.h"
 
 #include <algorithm>
@@ -28,6 +26,7 @@
 namespace shoal::host {
 namespace {
 
+using api::Who;
 using http::Request;
 using http::Response;
 using nlohmann::json;
@@ -42,38 +41,40 @@ Audience audience_of(Who who) {
 // only on the node that answers, except that no client may pose as a node by being relayed.
 OperationResult<void> admit(const Node& node, const Caller& caller, const Request& request,
                             const FoundRoute& found, bool is_relayed) {
-    const auto audience = found.has_method ? audience_of(found.route->who) : Audience::Anybody;
+    if (!found.has_method) {
+        return allow(caller, request.method, {.path = request.path, .is_unknown_route = true});
+    }
+    const api::Operation& operation = *found.route->operation;
+    const auto audience = audience_of(operation.options.who);
     const auto project = request.query.find("project");
     return allow(
-        caller, request.method,
-        {.path = request.path,
-         .audience = is_relayed && audience != Audience::Peers ? Audience::Anybody : audience,
-         .is_heartbeat = found.has_method && found.route->is_heartbeat,
-         .route = found.has_method ? std::string_view{found.route->path} : access::kUnknownRoute,
+        caller, operation, found.name,
+        {.audience = is_relayed && audience != Audience::Peers ? Audience::Anybody : audience,
+         .is_heartbeat = operation.options.is_heartbeat,
          .project = project == request.query.end() ? std::string_view{}
                                                    : std::string_view{project->second},
          .cluster = node.member() == nullptr ? nullptr : &node.member()->cluster()});
 }
 
 bool is_for_members(const Route* route) {
-    return route == nullptr || route->who == Who::Member || route->who == Who::Holder ||
-           route->who == Who::Peer;
+    if (route == nullptr) return true;
+    const Who who = route->operation->options.who;
+    return who == Who::Member || who == Who::Holder || who == Who::Peer;
 }
 
-// Why this node cannot answer the request, by the row of the route.
+// Why this node cannot answer the request, by the declaration of its endpoint.
 std::optional<Response> refuse(const Route& route, const Request& request, const Caller& caller,
                                Node& node) {
-    if (route.who == Who::Holder && node.member()->images().store() == nullptr) {
+    if (route.operation->options.who == Who::Holder && node.member()->images().store() == nullptr) {
         return http::json_error(
             409, "no-runtime", "this node runs no containers and holds no images",
             "select a node that does with --node NAME; shoal node ls lists them");
     }
-    // Few routes have words for nodes alone, and reading the list is dear.
-    if (std::string_view{route.query}.find('!') == std::string_view::npos) return std::nullopt;
-    for (const auto& asked : parse_members(route.query)) {
-        if (asked.for_nodes && request.query.contains(asked.name) && !caller.is_node()) {
+    for (const auto& parameter : route.query()) {
+        if (!parameter.is_for_nodes || caller.is_node()) continue;
+        if (const std::string name{parameter.name}; request.query.contains(name)) {
             return http::json_error(403, "forbidden",
-                                    asked.name + ": only for other nodes of the cluster");
+                                    name + ": only for other nodes of the cluster");
         }
     }
     return std::nullopt;
@@ -82,10 +83,10 @@ std::optional<Response> refuse(const Route& route, const Request& request, const
 // Makes the response name the parameters of the query that the route does not have.
 Respond reporting_ignored(const Route& route, const Request& request, const Respond& respond) {
     if (request.query.empty()) return respond;
-    const auto known = parse_members(route.query);
+    const auto& known = route.query();
     std::vector<std::string> ignored;
     for (const auto& parameter : request.query) {
-        const auto is_it = [&](const NamedType& one) { return one.name == parameter.first; };
+        const auto is_it = [&](const QueryParameter& one) { return one.name == parameter.first; };
         if (std::none_of(known.begin(), known.end(), is_it)) ignored.push_back(parameter.first);
     }
     return [ignored = std::move(ignored), respond](Response response) {
@@ -142,9 +143,10 @@ Ask Routes::asking() {
 }
 
 Respond Routes::filtering(const Caller& caller, const Route& route, Respond respond) {
-    if (caller.grant.is_admin() || std::string_view{route.method} != "GET") return respond;
+    const api::Operation& operation = *route.operation;
+    if (caller.grant.is_admin() || std::string_view{operation.method} != "GET") return respond;
     if (rules_.empty()) rules_ = response_rules(features_.table());
-    const auto found = rules_.find(route.path);
+    const auto found = rules_.find(operation.path);
     if (found == rules_.end()) return respond;
     return [weak = std::weak_ptr{alive_}, grant = caller.grant, rule = &found->second,
             next = std::move(respond)](Response response) {
@@ -212,21 +214,20 @@ void Routes::answer_here(const Caller& caller, const Request& request, const Res
     const Route& route = *found.route;
     if (const auto refused = refuse(route, request, caller, node_)) return respond(*refused);
     json body;
-    if (takes_json(route.body)) {
+    if (route.takes_json) {
         auto read = body_of(request);
         if (!read) return respond(error(read.error()));
         body = std::move(*read);
     }
-    route.answer_it(
-        {.request = request,
-         .name = std::move(found.name),
-         .body = std::move(body),
-         .caller = caller,
-         .node = node_,
-         .loop = loop_,
-         .features = features_,
-         .respond = filtering(caller, route, reporting_ignored(route, request, respond)),
-         .ask = asking()});
+    route.handle({.request = request,
+                  .name = std::move(found.name),
+                  .body = std::move(body),
+                  .caller = caller,
+                  .node = node_,
+                  .loop = loop_,
+                  .features = features_,
+                  .respond = filtering(caller, route, reporting_ignored(route, request, respond)),
+                  .ask = asking()});
 }
 
 }  // namespace shoal::host

@@ -2,6 +2,7 @@
 
 #include "node/api/access_token.h"
 #include "node/api/content.h"
+#include "node/api/endpoints/ui.h"
 #include "node/platform/http/text.h"
 #include "node/platform/sys/address.h"
 
@@ -90,7 +91,7 @@ bool is_page_request(const Request& head) {
 }
 
 bool is_login_request(const Request& head) {
-    return head.method == "POST" && head.path == "/v1/sessions";
+    return head.method == api::kRedeemCode.method && head.path == api::kRedeemCode.path;
 }
 
 std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {

@@ -1,6 +1,7 @@
 #include "node/platform/http/message.h"
 
 #include "node/api/exec_frame.h"
+#include "node/api/round_protocol.h"
 #include "node/api/ui_protocol.h"
 #include "node/base/overloaded.h"
 #include "node/platform/http/upgrade.h"
@@ -37,8 +38,8 @@ Response json_error(int status, std::string_view code, std::string_view message,
 std::string offered_upgrade(const Request& request) {
     const auto found = request.headers.find("upgrade");
     const bool spoken = found != request.headers.end() &&
-                        (found->second == api::kExecProtocol || found->second == kRoundProtocol ||
-                         found->second == api::kUiProtocol);
+                        (found->second == api::kExecProtocol ||
+                         found->second == api::kRoundProtocol || found->second == api::kUiProtocol);
     return spoken ? found->second : std::string{};
 }
 

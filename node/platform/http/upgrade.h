@@ -10,9 +10,6 @@
 
 namespace shoal::host::http {
 
-// The protocol between the two copiers of a round (node/volumes/copier).
-inline constexpr const char* kRoundProtocol = "shoal-round";
-
 // Bytes that came with the last message of HTTP are read first, then those of `pipe`. `gone` is
 // called later, when nobody holds the connection any more.
 [[nodiscard]] std::shared_ptr<Pipe> upgraded(asio::io_context& loop, std::shared_ptr<Pipe> pipe,

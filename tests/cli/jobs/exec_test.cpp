@@ -14,14 +14,14 @@ namespace {
 
 using api::ExecFrame;
 using api::ExecKind;
-using nlohmann::ordered_json;
+using nlohmann::json;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
 class Execs : public CliTest {
 protected:
     void runs(const std::vector<std::string>& states) {
-        auto slots = ordered_json::array();
+        auto slots = json::array();
         for (const auto& state : states) {
             slots.push_back({{"index", slots.size()},
                              {"epoch", 7 + slots.size()},
@@ -29,14 +29,14 @@ protected:
                              {"node", std::string(1, static_cast<char>('a' + slots.size()))}});
         }
         node_.answers("GET /v1/jobs/shop%2Fweb",
-                      ordered_json{{"name", "shop/web"}, {"slots", slots}}.dump());
+                      json{{"name", "shop/web"}, {"slots", slots}}.dump());
     }
 
     void refuses(const std::string& slot, int status, const std::string& code) {
         node_.refuses("POST /v1/slots/shop%2Fweb." + slot + "/exec", status, code, "it says why");
     }
 
-    ordered_json asked_for() { return ordered_json::parse(node_.asked().back().body); }
+    json asked_for() { return json::parse(node_.asked().back().body); }
 };
 
 TEST_F(Execs, ANodeIsAskedForAllThatWasTyped) {
@@ -49,12 +49,12 @@ TEST_F(Execs, ANodeIsAskedForAllThatWasTyped) {
     EXPECT_THAT(ran.err, HasSubstr("it says why"));
     EXPECT_EQ(node_.lines().back(), "POST /v1/slots/shop%2Fweb.0/exec?node=a");
     EXPECT_THAT(node_.asked().back().headers, HasSubstr("Upgrade: shoal-exec"));
-    EXPECT_EQ(asked_for(), (ordered_json{{"command", {"ls", "-la", "--node", "x", "--", "-t"}},
-                                         {"environment", {"A=b=c", "HERE=yes"}},
-                                         {"user", "fish:shoal"},
-                                         {"directory", "/tmp"},
-                                         {"input", true},
-                                         {"epoch", 7}}));
+    EXPECT_EQ(asked_for(), (json{{"command", {"ls", "-la", "--node", "x", "--", "-t"}},
+                                 {"environment", {"A=b=c", "HERE=yes"}},
+                                 {"user", "fish:shoal"},
+                                 {"directory", "/tmp"},
+                                 {"input", true},
+                                 {"epoch", 7}}));
 }
 
 TEST_F(Execs, OfSeveralReplicasAHealthyOneIsTakenAndNamed) {
@@ -71,7 +71,7 @@ TEST_F(Execs, OneReplicaIsTakenAsItIs) {
     refuses("1", 409, "not-running");
     const auto ran = run({"exec", "shop/web.1", "--", "true"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_EQ(asked_for()["command"], ordered_json({"true"}));
+    EXPECT_EQ(asked_for()["command"], json({"true"}));
     EXPECT_EQ(node_.lines().back(), "POST /v1/slots/shop%2Fweb.1/exec?node=b");
 }
 

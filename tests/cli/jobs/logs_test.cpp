@@ -262,7 +262,7 @@ TEST_F(LogsTest, FollowsWithCursorsAlsoANodeThatComesLater) {
     const auto asked = questions();
     ASSERT_GT(asked.size(), 3U);
     EXPECT_EQ(asked[0], "tail=5&per_replica=1&node=id-a");
-    EXPECT_EQ(asked[1], "wait_ms=2000&cursor=c1&node=id-a");
+    EXPECT_EQ(asked[1], "cursor=c1&wait_ms=2000&node=id-a");
     EXPECT_THAT(asked, ::testing::Contains("since=1769853600000&node=id-b"))
         << "a node that comes later is asked for what is new";
 }

@@ -115,8 +115,8 @@ TEST(Ahead, AnOldReplicaStandsForItsSuccessor) {
     EXPECT_EQ(ahead.slots[0].node, "a");
     EXPECT_EQ(ahead.slots[1].state, "backoff");
     EXPECT_EQ(ahead.slots[1].node, "b");
-    EXPECT_EQ(api::write_response(api::JobSlot{ahead.slots[2]}),
-              api::write_response(api::JobSlot{Job(job).slots[2]}));
+    EXPECT_EQ(api::write_json(api::JobSlot{ahead.slots[2]}),
+              api::write_json(api::JobSlot{Job(job).slots[2]}));
     EXPECT_TRUE(looking_ahead({}).json.is_null()) << "a job nobody has told of yet";
 }
 

@@ -1,6 +1,10 @@
 // Which callers allow() accepts, and what it logs.
 #include "node/host/core/access.h"
 
+#include "node/api/endpoints/members.h"
+#include "node/api/endpoints/services.h"
+#include "node/api/endpoints/values.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <spdlog/sinks/base_sink-inl.h>  // The compiled part of spdlog does not have it.
@@ -39,7 +43,7 @@ TEST_F(Allow, AcceptsOnlyTheAudienceOfAnObject) {
         std::string out;
         for (const Caller& caller :
              {Caller{}, remote(), user(::geteuid() + 1), user(::geteuid())}) {
-            out += allow(caller, "POST", {"/v1/leave", audience}) ? '+' : '-';
+            out += allow(caller, api::kLeaveCluster, "", {.audience = audience}) ? '+' : '-';
         }
         return out;
     };
@@ -49,9 +53,10 @@ TEST_F(Allow, AcceptsOnlyTheAudienceOfAnObject) {
     EXPECT_EQ(accepted(Audience::Owner), "---+");
 }
 
-TEST_F(Allow, DeniesRootARouteThatTheTableLacks) {
+TEST_F(Allow, DeniesRootAPathWithoutItsEndpoint) {
     EXPECT_FALSE(allow(user(0), "POST", {"/v1/x"}));
-    EXPECT_FALSE(allow(user(0), "GET", {.path = "/v1/jobs/a/x", .route = "/v1/jobs/{name}/x"}));
+    EXPECT_FALSE(allow(user(0), "GET", {"/v1/jobs/a/x"}));
+    EXPECT_TRUE(allow(user(0), "GET", {.path = "/v1/x", .is_unknown_route = true}));
 }
 
 TEST_F(Allow, GivesATokenOnTheSocketOnlyItsOwnRights) {
@@ -59,13 +64,13 @@ TEST_F(Allow, GivesATokenOnTheSocketOnlyItsOwnRights) {
     caller.has_token = true;
     caller.grant.name = "ops";
     EXPECT_FALSE(caller.is_trusted());
-    EXPECT_FALSE(allow(caller, "GET", {"/v1/token", Audience::Owner}));
+    EXPECT_FALSE(allow(caller, api::kShowJoinToken, "", {.audience = Audience::Owner}));
     EXPECT_EQ(log_.str(), "info GET /v1/token by uid 0 pid 7 with token ops: denied\n");
 }
 
 TEST_F(Allow, DeniesWritesAtAReadOnlyListener) {
     const Caller caller{remote().peer, "consul", true};
-    const auto allowed = allow(caller, "PUT", {"/v1/kv/a"});
+    const auto allowed = allow(caller, api::kPutValue, "a");
     ASSERT_FALSE(allowed);
     EXPECT_EQ(allowed.error().code, Errc::Denied);
     EXPECT_EQ(log_.str(), "info PUT /v1/kv/a by 10.0.0.1:4000 through consul: denied\n");
@@ -73,17 +78,17 @@ TEST_F(Allow, DeniesWritesAtAReadOnlyListener) {
 
 TEST_F(Allow, LogsARequestOnceAndOnOneLine) {
     const auto caller = user(0);
-    EXPECT_TRUE(allow(caller, "PUT", {"/v1/kv/a\nb"}));
-    EXPECT_TRUE(allow(caller, "PUT", {"/v1/kv/a\nb"}));
+    EXPECT_TRUE(allow(caller, api::kPutValue, "a\nb"));
+    EXPECT_TRUE(allow(caller, api::kPutValue, "a\nb"));
     EXPECT_EQ(log_.str(), "info PUT /v1/kv/a\\nb by uid 0 pid 7\n");
 }
 
 TEST_F(Allow, LogsAHeartbeatAtDebugLevel) {
-    const AccessObject heartbeat{.path = "/v1/services/a/health", .is_heartbeat = true};
-    EXPECT_TRUE(allow(remote(), "POST", heartbeat));
+    const AccessObject heartbeat{.is_heartbeat = true};
+    EXPECT_TRUE(allow(remote(), api::kReportHealth, "a", heartbeat));
     EXPECT_EQ(log_.str(), "");
     spdlog::default_logger()->set_level(spdlog::level::debug);
-    EXPECT_TRUE(allow(remote(), "POST", heartbeat));
+    EXPECT_TRUE(allow(remote(), api::kReportHealth, "a", heartbeat));
     EXPECT_THAT(log_.str(), testing::StartsWith("debug POST /v1/services/a/health by"));
 }
 

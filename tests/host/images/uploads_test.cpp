@@ -120,7 +120,7 @@ TEST_F(UploadsTest, TellHowItWentAfterTheirBytesAreGone) {
     EXPECT_FALSE(write("a1", 3, "more"));
     uploads_.drop("a1");
     EXPECT_NE(uploads_.find("a1"), nullptr) << "somebody reads it";
-    uploads_.loaded("a1", std::string{"[]"}, now_);
+    uploads_.loaded("a1", std::vector<api::LoadedImage>{}, now_);
     EXPECT_EQ(uploads_.find("a1")->state, Uploads::State::Done);
     EXPECT_EQ(files(), 0U);
 }

@@ -2,16 +2,14 @@
 
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
-#include "node/api/values.h"
+#include "node/api/endpoints/access.h"
 #include "node/base/level.h"
 #include "node/catalog/leases.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -21,57 +19,40 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
-json access_token_json(const access::TokenRecord& record, WallTime now) {
-    json out{{"name", record.grant.name},
-             {"role", std::string{access::role_name(record.grant.role)}},
-             {"projects", record.grant.projects},
-             {"kv", record.grant.kv_prefixes},
-             {"created", show_time(record.created)},
-             {"expired", record.has_expired(now)}};
-    if (record.expires.ms != 0) out["expires"] = show_time(record.expires);
-    return out;
+api::AccessToken describe_access_token(const access::TokenRecord& record, WallTime now) {
+    return {.name = record.grant.name,
+            .role = std::string{access::role_name(record.grant.role)},
+            .projects = record.grant.projects,
+            .kv = record.grant.kv_prefixes,
+            .created = show_time(record.created),
+            .expires = record.expires.ms == 0 ? "" : show_time(record.expires),
+            .expired = record.has_expired(now)};
 }
 
-// Returns 0 if the value is not a valid lifetime.
-std::int64_t token_lifetime_ms(const json& value) {
-    constexpr std::chrono::days kLifetimeMax{3650};
-    const auto text = value.is_string() ? value.get<std::string>() : value.dump() + "ms";
-    const auto lifetime = api::parse_duration(text, kLifetimeMax);
-    return lifetime ? lifetime->count() : 0;
-}
-
-Result<access::TokenRecord> requested_access_token(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto role = access::parse_role(body.text("role"));
-    if (!role) body.refuse("role", "expected admin, deploy, read or service");
-    access::TokenRecord record{.grant = {.name = call.name,
-                                         .role = role.value_or(access::Role::Read),
-                                         .projects = body.texts("projects"),
-                                         .kv_prefixes = body.texts("kv")},
-                               .created = call.clock().wall()};
-    if (!body.value("lifetime_ms").is_null()) {
-        const auto lifetime = token_lifetime_ms(body.value("lifetime_ms"));
-        if (lifetime == 0) body.refuse("lifetime_ms", "expected a duration from 1ms to 3650d");
-        record.expires = WallTime{record.created.ms + lifetime};
+Result<access::TokenRecord> requested_access_token(const CallOf<api::kAddAccessToken>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    const auto role = access::parse_role(body->role);
+    if (!role) return fail(Errc::Malformed, "role: expected admin, deploy, read or service");
+    if (body->lifetime_ms == 0) {
+        return fail(Errc::Malformed, std::string{"lifetime_ms: "} + api::kExpectedTokenLifetime);
     }
-    body.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    access::TokenRecord record{.grant = {call.name, *role, body->projects, body->kv},
+                               .created = call.clock().wall()};
+    if (body->lifetime_ms) record.expires = WallTime{record.created.ms + *body->lifetime_ms};
     if (const auto checked = access::validate(record.grant); !checked) return fail(checked.error());
     return record;
 }
 
-void list_access_tokens(const Call& call) {
-    auto out = json::array();
+void list_access_tokens(const CallOf<api::kListAccessTokens>& call) {
+    std::vector<api::AccessToken> out;
     for (const auto& record : all_access_tokens(call.member())) {
-        out.push_back(access_token_json(record, call.clock().wall()));
+        out.push_back(describe_access_token(record, call.clock().wall()));
     }
-    call.respond(answer(out));
+    call.reply(std::move(out));
 }
 
-void add_access_token(const Call& call) {
+void add_access_token(const CallOf<api::kAddAccessToken>& call) {
     const auto requested = write_options_of(call.request);
     if (!requested) return call.respond(error(requested.error()));
     const auto record = requested_access_token(call);
@@ -81,23 +62,23 @@ void add_access_token(const Call& call) {
     remove_expired_access_tokens(call.member());
     auto issued = issue_access_token(call.member(), *record);
     if (!issued) return call.respond(error(Errc::Conflict, issued.error().detail));
-    auto details = access_token_json(*record, call.clock().wall());
-    details["token"] = issued->text;
+    const auto reply = call.reply.after_write(
+        {.details = describe_access_token(*record, call.clock().wall()), .token = issued->text});
     wipe(issued->text);
     const auto done = [respond = call.respond, name = call.name,
-                       details](const OperationResult<WriteReceipt>& written) {
+                       reply](const OperationResult<WriteReceipt>& written) {
         if (!written && written.error().code == Errc::TimedOut) {
             return respond(error(Errc::TimedOut, written.error().detail,
                                  "the token is not shown; shoal access rm " + name));
         }
-        respond(answer_write(written, "name", name, details));
+        reply(written);
     };
-    // A repeated request would have another secret, so the client cannot choose the submission ID.
     write_access_token(call.member(), call.name, std::move(issued->entry),
                        WriteOptions{.acks = requested->acks}, done);
 }
 
-std::set<std::string> services_registered_by(const ClusterView& cluster, const std::string& token) {
+std::vector<std::string> services_registered_by(const ClusterView& cluster,
+                                                const std::string& token) {
     auto records =
         agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix});
     // Decoding thousands of unrelated records would block the event loop.
@@ -109,10 +90,10 @@ std::set<std::string> services_registered_by(const ClusterView& cluster, const s
     for (const auto* lease : catalog::current(cluster.view(), leases)) {
         if (lease->what.owner == token) out.insert(lease->what.client_name());
     }
-    return out;
+    return {out.begin(), out.end()};
 }
 
-void remove_access_token(const Call& call) {
+void remove_access_token(const CallOf<api::kRemoveAccessToken>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     // A service token that a revocation has ended is not listed, but can still send heartbeats.
@@ -128,32 +109,21 @@ void remove_access_token(const Call& call) {
         if (!access::is_session_of(name, call.name)) continue;
         write_access_token(call.member(), name, std::nullopt, {}, [](const auto& /*written*/) {});
     }
-    const json details{{"services", services_registered_by(cluster, call.name)}};
-    const auto done = [respond = call.respond, name = call.name,
-                       details](const OperationResult<WriteReceipt>& written) {
-        respond(answer_write(written, "name", name, details));
-    };
+    const auto done = call.reply.after_write(
+        {.name = call.name, .services = services_registered_by(cluster, call.name)});
     write_access_token(call.member(), call.name, std::nullopt, *options, done);
 }
 
-// clang-format off
-
-constexpr auto kAccessShapes = std::to_array<Shape>({
-    {"AccessToken", "name:text role:text projects:[text] kv:[text] created:text expires?:text expired:flag"},
-});
-
-constexpr auto kAccessRoutes = std::to_array<Route>({
-    {"GET", "/v1/access", Who::Member, "", "", "[AccessToken]", "lists the access tokens, without their secrets", list_access_tokens},
-    {"POST", "/v1/access/{name}", Who::Member, "acks:number", "role:text projects?:[text] kv?:[text] lifetime_ms?:number|text", "Written AccessToken token:text", "creates an access token and returns it once", add_access_token},
-    {"DELETE", "/v1/access/{name}", Who::Member, kOfWrite, "", "Written name:text services?:[text]", "removes an access token", remove_access_token},
-});
-
-// clang-format on
+constexpr std::array kAccessRoutes{
+    route<api::kListAccessTokens, list_access_tokens>(),
+    route<api::kAddAccessToken, add_access_token>(),
+    route<api::kRemoveAccessToken, remove_access_token>(),
+};
 
 }  // namespace
 
 AccessFeature::AccessFeature(const AgentOptions& options)
-    : Feature(kAccessRoutes, kAccessShapes), options_(options) {}
+    : Feature(kAccessRoutes), options_(options) {}
 
 api::Warnings AccessFeature::warnings(const Member& /*member*/) const {
     api::Warnings out;

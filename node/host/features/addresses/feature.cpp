@@ -16,16 +16,12 @@
 namespace shoal::host {
 namespace {
 
-// clang-format off
-
-constexpr auto kAddressRoutes = std::to_array<Route>({
-    {"GET", "/v1/addresses", Who::Member, "", "", "[FloatingAddress]", "lists the floating addresses", addresses::list_all},
-    {"POST", "/v1/addresses/{name}/take", Who::Holder, "", "{}", "address:text", "begins to move a floating address to this node", addresses::take_one},
-    {"PUT", "/v1/addresses/{name}", Who::Member, kOfNewWrite, "constraints?:[text] provider?:text unwitnessed?:flag external?:flag", "Written address:text", "adds a floating address, or replaces its settings", addresses::put_one},
-    {"DELETE", "/v1/addresses/{name}", Who::Member, kOfWrite, "", "Written address:text", "removes a floating address", addresses::delete_one},
-});
-
-// clang-format on
+constexpr std::array kAddressRoutes{
+    route<api::kListAddresses, addresses::list_all>(),
+    route<api::kTakeAddress, addresses::take_one>(),
+    route<api::kPutAddress, addresses::put_one>(),
+    route<api::kRemoveAddress, addresses::delete_one>(),
+};
 
 // This node's fact about a removed address shows that the host may still have it.
 std::vector<std::string> addresses_to_drive(const placement::View& view) {

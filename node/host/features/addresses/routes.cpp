@@ -5,7 +5,6 @@
 #include "node/host/core/required_level.h"
 #include "node/host/features/addresses/feature.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/job/provider_name.h"
 #include "node/job/text.h"
@@ -115,24 +114,23 @@ Result<void> check_name(const std::string& name, const AddressSpec& spec) {
             : "expected an IPv4 address without a prefix length, or a DNS name in lower case");
 }
 
-Result<AddressSpec> requested_spec(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    AddressSpec out{.provider = body.text("provider"),
-                    .unwitnessed = body.flag("unwitnessed"),
-                    .external = body.flag("external")};
-    for (const auto& text : body.texts("constraints")) {
+Result<AddressSpec> requested_spec(const CallOf<api::kPutAddress>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    AddressSpec out{
+        .provider = body->provider, .unwitnessed = body->unwitnessed, .external = body->external};
+    for (const auto& text : body->constraints) {
         const auto constraint = job::parse_constraint(text);
-        if (!constraint) body.refuse("constraints", "expected one such as 'node.zone == west'");
-        out.constraints.push_back(constraint.value_or(job::Constraint{}));
+        if (!constraint)
+            return fail(Errc::Malformed, "constraints: expected one such as 'node.zone == west'");
+        out.constraints.push_back(*constraint);
     }
     if (out.unwitnessed && out.provider.empty()) {
-        body.refuse("unwitnessed",
-                    "it applies only to a provider; on a LAN, no majority is needed");
+        return fail(Errc::Malformed,
+                    "unwitnessed: it applies only to a provider; on a LAN, no majority is needed");
     }
-    if (out.external && !out.provider.empty()) body.refuse("external", "it excludes a provider");
-    body.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    if (out.external && !out.provider.empty())
+        return fail(Errc::Malformed, "external: it excludes a provider");
     auto checked = job::validate_constraints(out.constraints);
     if (checked && !out.provider.empty()) checked = job::check_provider_name(out.provider);
     if (checked) checked = check_name(call.name, out);
@@ -191,7 +189,8 @@ void write_when_withdrawn(Node& node, const agent::ClientWrite& write, Instant d
     node.member()->write(write, completing(cluster, write.submission, "address " + name, done));
 }
 
-void write_spec(const Call& call, std::optional<Blob> body, const WriteOptions& options) {
+void write_spec(const Call& call, std::optional<Blob> body, const WriteOptions& options,
+                const Reply<api::WrittenAddress>& reply) {
     write_when_withdrawn(call.node,
                          {.key = std::string{placement::kAddressPrefix} + call.name,
                           .body = std::move(body),
@@ -200,7 +199,7 @@ void write_spec(const Call& call, std::optional<Blob> body, const WriteOptions& 
                           .acks = options.acks,
                           .only_if_absent = options.if_absent},
                          call.clock().now() + std::chrono::seconds{10},
-                         answering(call, "address", call.name));
+                         reply.after_write({.address = call.name}));
 }
 
 }  // namespace
@@ -213,27 +212,28 @@ std::vector<api::FloatingAddress> view_all(const ClusterView& cluster) {
     return out;
 }
 
-void list_all(const Call& call) {
-    call.respond(typed_answer(view_all(call.member().cluster())));
+void list_all(const CallOf<api::kListAddresses>& call) {
+    call.reply(view_all(call.member().cluster()));
 }
 
-void put_one(const Call& call) {
+void put_one(const CallOf<api::kPutAddress>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto spec = requested_spec(call);
     if (!spec) return call.respond(error(spec.error()));
     if (const auto good = check_in_cluster(call, *spec); !good)
         return call.respond(error(good.error()));
-    write_spec(call, Blob{placement::encode_address(*spec)}, *options);
+    write_spec(call, Blob{placement::encode_address(*spec)}, *options, call.reply);
 }
 
-void take_one(const Call& call) {
+void take_one(const CallOf<api::kTakeAddress>& call) {
     if (stored_spec(call) == nullptr) return call.respond(no_such_address(call));
     const auto begun = call.features.get<AddressesFeature>().take_over(call.name);
-    call.respond(begun ? answer({{"address", call.name}}) : error(begun.error()));
+    if (!begun) return call.respond(error(begun.error()));
+    call.reply({.address = call.name});
 }
 
-void delete_one(const Call& call) {
+void delete_one(const CallOf<api::kRemoveAddress>& call) {
     auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     options->if_absent = false;
@@ -242,7 +242,7 @@ void delete_one(const Call& call) {
         !was_written(call.member().cluster(), key, options->submission)) {
         return call.respond(no_such_address(call));
     }
-    write_spec(call, std::nullopt, *options);
+    write_spec(call, std::nullopt, *options, call.reply);
 }
 
 }  // namespace shoal::host::addresses

@@ -10,26 +10,17 @@
 namespace shoal::host {
 namespace {
 
-// clang-format off
-
-constexpr auto kWebhookShapes = std::to_array<Shape>({
-    {"WebhookFailure", "error:text node:text since:text"},
-    {"Webhook", "name:text format:text on:[text] project:text heartbeat_ms:number created:text failure?:WebhookFailure"},
-});
-
-constexpr auto kWebhookRoutes = std::to_array<Route>({
-    {"GET", "/v1/notify", Who::Member, "", "", "[Webhook]", "lists the webhooks, without their URLs", list_webhooks},
-    {"POST", "/v1/notify/{name}/test", Who::Member, "", "{}", "name:text node:text delivered:flag error:text", "sends a test alert from this node to a webhook", test_webhook},
-    {"PUT", "/v1/notify/{name}", Who::Member, kOfNewWrite, "url:text format?:text on?:[text] project?:text heartbeat_ms?:number|text", "Written name:text", "adds or replaces a webhook", put_webhook},
-    {"DELETE", "/v1/notify/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a webhook", delete_webhook},
-});
-
-// clang-format on
+constexpr std::array kWebhookRoutes{
+    route<api::kListWebhooks, list_webhooks>(),
+    route<api::kTestWebhook, test_webhook>(),
+    route<api::kPutWebhook, put_webhook>(),
+    route<api::kRemoveWebhook, delete_webhook>(),
+};
 
 }  // namespace
 
 AlertsFeature::AlertsFeature(asio::io_context& loop, Node& node)
-    : Feature(kWebhookRoutes, kWebhookShapes), loop_(loop), node_(node) {}
+    : Feature(kWebhookRoutes), loop_(loop), node_(node) {}
 
 void AlertsFeature::begin(Member& member) {
     sender_ = std::make_shared<AlertSender>(loop_, node_);

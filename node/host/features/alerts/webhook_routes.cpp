@@ -6,7 +6,6 @@
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/alerts/webhook_url.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "placement/controllers/alert_conditions.h"
 #include "placement/controllers/outbox.h"
@@ -23,7 +22,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using placement::AlertKind;
 using placement::Webhook;
 using placement::WebhookFormat;
@@ -40,81 +38,78 @@ http::Response no_such_webhook(const std::string& name) {
     return not_found("there is no webhook '" + name + "'", "shoal notify ls");
 }
 
-json webhook_json(const placement::View& view, const std::string& name, const Webhook& webhook) {
-    json kinds = json::array();
+api::Webhook describe_webhook(const placement::View& view, const std::string& name,
+                              const Webhook& webhook) {
+    api::Webhook out{.name = name,
+                     .format = webhook.format == WebhookFormat::Json ? "json" : "alertmanager",
+                     .project = webhook.project,
+                     .heartbeat_ms = webhook.heartbeat_ms,
+                     .created = show_time(webhook.created)};
     for (std::uint8_t number = 0; valid(static_cast<AlertKind>(number)); ++number) {
         const auto kind = static_cast<AlertKind>(number);
-        if (webhook.subscribes(kind)) kinds.push_back(std::string{to_string(kind)});
+        if (webhook.subscribes(kind)) out.on.emplace_back(to_string(kind));
     }
-    json out{{"name", name},
-             {"format", webhook.format == WebhookFormat::Json ? "json" : "alertmanager"},
-             {"on", kinds},
-             {"project", webhook.project},
-             {"heartbeat_ms", webhook.heartbeat_ms},
-             {"created", show_time(webhook.created)}};
     if (const auto* failure = placement::webhook_failure(view, name)) {
-        out["failure"] = {{"error", failure->error},
-                          {"node", failure->node},
-                          {"since", show_time(failure->since)}};
+        out.failure = api::WebhookFailure{failure->error, failure->node, show_time(failure->since)};
     }
     return out;
 }
 
 // The format and the heartbeat must have been read.
-void read_alert_kinds(FieldReader& body, Webhook& webhook) {
+Result<void> read_alert_kinds(const std::vector<std::string>& names, Webhook& webhook) {
     const auto is_listed = [&](AlertKind kind) {
         return std::find(webhook.kinds.begin(), webhook.kinds.end(), kind) != webhook.kinds.end();
     };
-    for (const auto& text : body.texts("on")) {
+    for (const auto& text : names) {
         const auto kind = placement::parse_alert_kind(text);
         if (!kind) {
-            return body.refuse(
-                "on",
-                fmt::format("'{}' is not a kind of alert; expected {}, image.outdated or heartbeat",
-                            text.substr(0, 64), shoal::join(default_alert_kinds(), ", ")));
+            return fail(
+                Errc::Malformed,
+                fmt::format(
+                    "on: '{}' is not a kind of alert; expected {}, image.outdated or heartbeat",
+                    text.substr(0, 64), shoal::join(default_alert_kinds(), ", ")));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);
     }
     for (const AlertKind kind : webhook.kinds) {
         if (webhook.subscribes(kind)) continue;
-        body.refuse("on", kind == AlertKind::Heartbeat
-                              ? std::string{"heartbeat needs an interval, such as --heartbeat 1m"}
-                              : fmt::format("in Alertmanager, {} only resolves {}; add that kind",
-                                            to_string(kind), to_string(series_of(kind))));
+        if (kind == AlertKind::Heartbeat) {
+            return fail(Errc::Malformed, "on: heartbeat needs an interval, such as --heartbeat 1m");
+        }
+        return fail(Errc::Malformed,
+                    fmt::format("on: in Alertmanager, {} only resolves {}; add that kind",
+                                to_string(kind), to_string(series_of(kind))));
     }
+    return {};
 }
 
 // Reads all that the caller sets.
-Result<Webhook> webhook_of_call(const Call& call) {
+Result<Webhook> webhook_of_call(const CallOf<api::kPutWebhook>& call) {
     if (!is_one_part_name(call.name)) {
         return fail(Errc::Malformed,
                     "name: expected 1 to 128 lower-case letters, digits, '-' and '_', such as ops");
     }
-    std::string wrong;
-    FieldReader body{call.body, wrong};
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
     Webhook webhook{.allows_loopback = call.caller.is_trusted(),
-                    .project = body.text("project"),
-                    .heartbeat_ms = body.milliseconds("heartbeat_ms")};
-    const auto url = body.text("url");
-    const auto format = body.text("format");
-    if (format == "alertmanager") {
+                    .project = body->project,
+                    .heartbeat_ms = static_cast<std::uint32_t>(body->heartbeat_ms.value_or(0))};
+    if (body->format == "alertmanager") {
         webhook.format = WebhookFormat::Alertmanager;
-    } else if (!format.empty() && format != "json") {
-        body.refuse("format", "expected json or alertmanager");
+    } else if (!body->format.empty() && body->format != "json") {
+        return fail(Errc::Malformed, "format: expected json or alertmanager");
     }
     if (!webhook.project.empty() && !is_one_part_name(webhook.project)) {
-        body.refuse("project", "expected the name of a project, such as shop");
+        return fail(Errc::Malformed, "project: expected the name of a project, such as shop");
     }
     if (webhook.heartbeat_ms != 0 && webhook.heartbeat_ms < placement::kHeartbeatMinMs) {
-        body.refuse("heartbeat_ms", "expected at least 1s");
+        return fail(Errc::Malformed, "heartbeat_ms: expected at least 1s");
     }
-    read_alert_kinds(body, webhook);
-    body.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
-    if (const auto good = validate_webhook_url(url, webhook.allows_loopback); !good) {
+    if (const auto good = read_alert_kinds(body->on, webhook); !good) return fail(good.error());
+    if (const auto good = validate_webhook_url(body->url, webhook.allows_loopback); !good) {
         return fail(good.error());
     }
-    webhook.encrypted_url = encrypt_webhook_url(call.node.cluster_key(), url);
+    webhook.encrypted_url = encrypt_webhook_url(call.node.cluster_key(), body->url);
     return webhook;
 }
 
@@ -129,7 +124,9 @@ OperationResult<void> check_new_webhook(const Call& call) {
                   "remove one with shoal notify rm NAME");
 }
 
-void write_webhook(const Call& call, std::optional<Blob> body, const WriteOptions& options) {
+template <class Declared>
+void write_webhook(const TypedCall<Declared>& call, std::optional<Blob> body,
+                   const WriteOptions& options) {
     call.member().write(
         {.key = webhook_key(call.name),
          .body = std::move(body),
@@ -138,21 +135,22 @@ void write_webhook(const Call& call, std::optional<Blob> body, const WriteOption
          .acks = options.acks,
          .only_if_absent = options.if_absent},
         completing(call.member().cluster(), options.submission, "webhook '" + call.name + "'",
-                   answering(call, "name", call.name)));
+                   call.reply.after_write({.name = call.name})));
 }
 
 }  // namespace
 
-void list_webhooks(const Call& call) {
+void list_webhooks(const CallOf<api::kListWebhooks>& call) {
     const auto& view = call.member().cluster().view();
-    json out = json::array();
+    std::vector<api::Webhook> out;
+    out.reserve(view.webhooks.size());
     for (const auto& [name, webhook] : view.webhooks) {
-        out.push_back(webhook_json(view, name, webhook));
+        out.push_back(describe_webhook(view, name, webhook));
     }
-    call.respond(answer(out));
+    call.reply(std::move(out));
 }
 
-void put_webhook(const Call& call) {
+void put_webhook(const CallOf<api::kPutWebhook>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     auto webhook = webhook_of_call(call);
@@ -172,7 +170,7 @@ void put_webhook(const Call& call) {
     write_webhook(call, Blob{placement::encode_webhook(*webhook)}, *options);
 }
 
-void delete_webhook(const Call& call) {
+void delete_webhook(const CallOf<api::kRemoveWebhook>& call) {
     auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     options->if_absent = false;
@@ -185,7 +183,7 @@ void delete_webhook(const Call& call) {
     write_webhook(call, std::nullopt, *options);
 }
 
-void test_webhook(const Call& call) {
+void test_webhook(const CallOf<api::kTestWebhook>& call) {
     constexpr std::size_t kRequestsMax = 64;
     const auto& view = call.member().cluster().view();
     const auto webhook = view.webhooks.find(call.name);
@@ -198,10 +196,9 @@ void test_webhook(const Call& call) {
                                       "this is a test of the webhook '" + call.name + "'",
                                       call.clock().wall());
     alert.number = static_cast<std::uint64_t>(alert.at.ms);
-    auto done = [respond = call.respond, name = call.name,
+    auto done = [reply = call.reply, name = call.name,
                  node = alert.node](const std::string& failure) {
-        respond(answer(
-            {{"name", name}, {"node", node}, {"delivered", failure.empty()}, {"error", failure}}));
+        reply({.name = name, .node = node, .delivered = failure.empty(), .error = failure});
     };
     sender.post({.name = call.name,
                  .webhook = webhook->second,

@@ -1,5 +1,6 @@
 #include "node/host/features/audit/feature.h"
 
+#include "node/api/endpoints/audit.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
@@ -23,10 +24,10 @@ std::optional<WallTime> audit_start_of(const std::string& text, WallTime now) {
     return time;
 }
 
-Result<AuditQuery> audit_query_of(const http::Fields& parameters, WallTime now) {
+Result<AuditQuery> audit_query_of(const api::AuditQuery& parameters, WallTime now) {
     AuditQuery query;
-    if (const auto since = parameters.find("since"); since != parameters.end()) {
-        const auto start = audit_start_of(since->second, now);
+    if (parameters.since) {
+        const auto start = audit_start_of(*parameters.since, now);
         if (!start) {
             return fail(Errc::Malformed,
                         "since: expected a duration such as 1h30m, a time such as "
@@ -34,9 +35,9 @@ Result<AuditQuery> audit_query_of(const http::Fields& parameters, WallTime now) 
         }
         query.since = show_time(*start);
     }
-    const auto cursor = parameters.find("cursor");
-    if (cursor == parameters.end() || cursor->second.empty()) return query;
-    const auto parts = split(cursor->second, ':');
+    const auto cursor = parameters.cursor.value_or("");
+    if (cursor.empty()) return query;
+    const auto parts = split(cursor, ':');
     const auto offset = parse_number<std::uint32_t>(parts.back());
     if (parts.size() != 2 || !offset) {
         return fail(Errc::Malformed, "cursor: expected the cursor of an earlier response");
@@ -46,17 +47,18 @@ Result<AuditQuery> audit_query_of(const http::Fields& parameters, WallTime now) 
     return query;
 }
 
+// The entries are sent as they are stored, because another release may have written them.
 nlohmann::json view_audit_page(const std::string& node, const AuditPage& page, std::uint64_t lost) {
-    auto entries = nlohmann::json::array();
-    for (const auto& line : page.lines) {
-        entries.push_back(nlohmann::json::parse(line));
-    }
     const auto cursor = page.file.empty() ? "" : page.file + ":" + std::to_string(page.offset);
-    return {{"node", node}, {"entries", std::move(entries)}, {"cursor", cursor}, {"lost", lost}};
+    auto out = api::write_json(api::AuditPage{.node = node, .cursor = cursor, .lost = lost});
+    for (const auto& line : page.lines) {
+        out["entries"].push_back(nlohmann::json::parse(line));
+    }
+    return out;
 }
 
-void show_audit(const Call& call) {
-    auto query = audit_query_of(call.request.query, call.clock().wall());
+void show_audit(const CallOf<api::kShowAudit>& call) {
+    auto query = audit_query_of(call.read_query().value(), call.clock().wall());
     if (!query) return call.respond(error(query.error()));
     const Member* member = call.node.member();
     const auto node = member == nullptr ? call.node.options().name
@@ -68,22 +70,14 @@ void show_audit(const Call& call) {
         });
 }
 
-// clang-format off
-
-constexpr auto kAuditShapes = std::to_array<Shape>({
-    {"AuditEntry", "time:text who:text from:text api?:text action:text object:text program?:text target?:text status:number result:text"},
-});
-
-constexpr auto kAuditRoutes = std::to_array<Route>({
-    {"GET", "/v1/audit", Who::Everybody, "since:text cursor:text", "", "node:text entries:[AuditEntry] cursor:text lost:number", "returns a page of this node's audit log", show_audit},
-});
-
-// clang-format on
+constexpr std::array kAuditRoutes{
+    route<api::kShowAudit, show_audit>(),
+};
 
 }  // namespace
 
 AuditFeature::AuditFeature(asio::io_context& loop, const Node& node)
-    : Feature(kAuditRoutes, kAuditShapes),
+    : Feature(kAuditRoutes),
       log_(std::make_shared<AuditLog>(loop, node.clock(), node.options().data_dir + "/audit")) {}
 
 api::Warnings AuditFeature::warnings(const Member& /*member*/) const {

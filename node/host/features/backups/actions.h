@@ -104,7 +104,8 @@ Result<json> remove_unwanted_copies(const Task& task);
 // restore.cpp
 Result<json> restore_group(const Task& task);
 // Passes the task to the holder of the volume, or runs it on this node if none is present.
-Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::string& action);
+Result<json> run_at_holder(const Task& task, const VolumeId& volume,
+                           const api::Operation& operation);
 
 // cluster_restore.cpp
 Result<json> restore_cluster(const Task& task);

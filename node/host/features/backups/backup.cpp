@@ -340,7 +340,7 @@ Result<json> back_up(const Task& task) {
         one.volume = job::to_string(plan.volumes.front());
         if (!task.here) {
             report.add(placement::show_volumes(plan.volumes),
-                       task.worker->run_at(plan.holder, "now", {{"volume", one.volume}}));
+                       task.worker->run_at(plan.holder, api::kStartBackup, {.volume = one.volume}));
             publish_progress(task, report);
             continue;
         }
@@ -358,7 +358,7 @@ Result<json> back_up(const Task& task) {
 Result<json> try_backup(const Task& task) {
     const auto volume = named_volume(task);
     if (!volume) return fail(volume.error());
-    if (!task.here) return run_at_holder(task, *volume, "try");
+    if (!task.here) return run_at_holder(task, *volume, api::kTryBackup);
     Report report;
     const auto run = find_run(task, *volume, report);
     if (!run) return fail(run.error());

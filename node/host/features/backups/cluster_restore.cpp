@@ -255,10 +255,10 @@ private:
         }
         auto result = task_.dry_run
                           ? Result<json>{planned.to_json()}
-                          : task_.worker->run_at(*node, "restore",
-                                                 {{"volume", job::to_string(group[0].volume)},
-                                                  {"id", group[0].snapshot.id},
-                                                  {"cluster", group[0].cluster}});
+                          : task_.worker->run_at(*node, api::kRestoreBackup,
+                                                 {.volume = job::to_string(group[0].volume),
+                                                  .id = group[0].snapshot.id,
+                                                  .cluster = group[0].cluster});
         if (!result) return result;
         for (const job::Spec* spec : jobs) {
             placed_.emplace(*node, spec);

@@ -13,49 +13,44 @@
 namespace shoal::host {
 namespace {
 
-void show_backup_target(const Call& call) {
-    call.respond(
-        answer({{"configured", backup::find_target(call.member().cluster()).has_value()}}));
+void show_backup_target(const CallOf<api::kShowBackupTarget>& call) {
+    call.reply({.configured = backup::find_target(call.member().cluster()).has_value()});
 }
 
-void start_backup_task(const Call& call) {
-    call.features.get<BackupsFeature>().start_task(call);
+std::string backup_action(const std::string& path) {
+    return path.substr(path.rfind('/') + 1);
+}
+
+template <const auto& kEndpoint>
+void start_backup_task(const CallOf<kEndpoint>& call) {
+    call.features.template get<BackupsFeature>().start_task(call, call.read_body());
 }
 
 void show_backup_task(const Call& call) {
     call.features.get<BackupsFeature>().show_task(call);
 }
 
-// clang-format off
-
-constexpr auto kBackupShapes = std::to_array<Shape>({
-    {"BackupTarget", "url:text password:text environment?:{text} ssh_key?:text known_hosts?:text"},
-    {"BackupSnapshot", "volume:text id:text time:text since:text cluster:text"},
-    {"BackupState", "id:text time:text jobs:number cluster:text"},
-    {"BackupReport", "backups:[BackupSnapshot] states:[BackupState] restored:[text] notes:[text] problems:[text]"},
-});
-
-constexpr auto kBackupRoutes = std::to_array<Route>({
-    {"GET", "/v1/backup", Who::Member, "", "", "configured:flag", "tells whether the cluster has a backup target", show_backup_target},
-    {"POST", "/v1/backup/init", Who::Member, "", "target:BackupTarget replace?:flag", "id:text", "starts to set up the backup target", start_backup_task},
-    {"POST", "/v1/backup/now", Who::Member, "", "volume?:text here?:flag", "id:text", "starts a backup", start_backup_task},
-    {"POST", "/v1/backup/list", Who::Member, "", "volume?:text cluster?:text state?:flag", "id:text", "starts to list the backups in the target", start_backup_task},
-    {"POST", "/v1/backup/try", Who::Member, "", "volume:text id?:text at?:text cluster?:text here?:flag", "id:text", "starts a test restore", start_backup_task},
-    {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text at?:text cluster?:text as?:text here?:flag dry_run?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
-    {"POST", "/v1/backup/restore-all", Who::Member, "", "target?:BackupTarget cluster?:text id?:text at?:text jobs?:[text] values?:[text] secrets?:[text] allow_empty?:flag dry_run?:flag", "id:text", "starts to restore another cluster, or what this one has deleted", start_backup_task},
-    {"GET", "/v1/backup/tasks/{id}", Who::Member, "", "", "id:text saved:[BackupSnapshot] result?:BackupReport", "returns the result of a backup task of this node", show_backup_task},
-});
-
-// clang-format on
+constexpr std::array kBackupRoutes{
+    route<api::kShowBackupTarget, show_backup_target>(),
+    route<api::kInitBackups, start_backup_task<api::kInitBackups>>(),
+    route<api::kStartBackup, start_backup_task<api::kStartBackup>>(),
+    route<api::kListBackups, start_backup_task<api::kListBackups>>(),
+    route<api::kTryBackup, start_backup_task<api::kTryBackup>>(),
+    route<api::kRestoreBackup, start_backup_task<api::kRestoreBackup>>(),
+    route<api::kRestoreCluster, start_backup_task<api::kRestoreCluster>>(),
+    route<api::kShowBackupTask, show_backup_task>(),
+};
 
 }  // namespace
 
 BackupsFeature::BackupsFeature(asio::io_context& loop, Node& node)
-    : Feature(kBackupRoutes, kBackupShapes), loop_(loop), node_(node) {}
+    : Feature(kBackupRoutes), loop_(loop), node_(node) {}
 
 void BackupsFeature::begin(Member& member) {
     worker_ = std::make_shared<backup::Worker>(loop_, member);
-    worker_->run_here = [this, &member](const auto& action, const auto& body, const auto& reply) {
+    worker_->run_here = [this, &member](const auto& operation, const auto& body,
+                                        const auto& reply) {
+        const auto action = backup_action(operation.path);
         auto task = backup::parse_task(member, Caller{}, action, body);
         if (!task) return reply(fail(task.error()));
         task->worker = worker_;
@@ -106,11 +101,12 @@ api::Warnings BackupsFeature::warnings(const Member& member) const {
     return out;
 }
 
-void BackupsFeature::start_task(const Call& call) {
+void BackupsFeature::start_task(const Call& call, const Result<api::BackupRequest>& body) {
     constexpr std::size_t kTasksMax = 64;
-    const auto action = call.request.path.substr(call.request.path.rfind('/') + 1);
+    const auto action = backup_action(call.request.path);
     const auto& grant = call.caller.grant;
-    const auto may = backup::check_team_restore(call.member().cluster(), grant, call.body);
+    if (!body) return call.respond(error(body.error()));
+    const auto may = backup::check_team_restore(call.member().cluster(), grant, *body);
     if (!may) return call.respond(error(may.error()));
     const auto is_own_running = [&](const auto& one) {
         return one->grant == grant && !one->result;
@@ -118,7 +114,7 @@ void BackupsFeature::start_task(const Call& call) {
     if (!grant.is_admin() && std::ranges::any_of(tasks_, is_own_running)) {
         return call.respond(error(Errc::Conflict, "another restore of this token is in progress"));
     }
-    auto task = backup::parse_task(call.member(), call.caller, action, call.body);
+    auto task = backup::parse_task(call.member(), call.caller, action, *body);
     if (!task) return call.respond(error(task.error()));
     if (tasks_.size() >= kTasksMax) {
         const auto ended = std::find_if(tasks_.begin(), tasks_.end(),
@@ -136,9 +132,10 @@ void BackupsFeature::start_task(const Call& call) {
     backup::run_task(
         call.member(), action, std::move(*task),
         [started](Result<nlohmann::json> result) { started->result.emplace(std::move(result)); });
-    call.respond(answer({{"id", started->id}}, 202));
+    call.respond(answer(api::write_json(api::Identifier{started->id}), 202));
 }
 
+// The result stays JSON, because it may come from a node of another version.
 void BackupsFeature::show_task(const Call& call) const {
     const auto& grant = call.caller.grant;
     for (const auto& task : tasks_) {

@@ -23,7 +23,7 @@ public:
     void end() override;
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
-    void start_task(const Call& call);
+    void start_task(const Call& call, const Result<api::BackupRequest>& body);
     void show_task(const Call& call) const;
 
 private:

@@ -183,18 +183,21 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
 
 }  // namespace
 
-Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::string& action) {
+Result<json> run_at_holder(const Task& task, const VolumeId& volume,
+                           const api::Operation& operation) {
     const auto node = task.worker->on_loop<NodeId>([&](Member& member) {
         const auto& view = member.cluster().view();
         const auto holder = view.holder(volume);
         return holder && view.is_present(*holder) ? *holder : view.self;
     });
     if (!node) return fail(node.error());
-    json body{{"volume", job::to_string(volume)}, {"id", task.id}, {"cluster", task.cluster}};
-    if (!task.as.empty()) body["as"] = task.as;
-    if (task.at) body["at"] = show_time(*task.at);
-    if (task.dry_run) body["dry_run"] = true;
-    return task.worker->run_at(*node, action, std::move(body));
+    return task.worker->run_at(*node, operation,
+                               {.volume = job::to_string(volume),
+                                .id = task.id,
+                                .at = task.at ? show_time(*task.at) : "",
+                                .as = task.as,
+                                .cluster = task.cluster,
+                                .dry_run = task.dry_run});
 }
 
 Result<json> restore_group(const Task& task) {
@@ -202,7 +205,7 @@ Result<json> restore_group(const Task& task) {
     if (!volume) return fail(volume.error());
     const auto chosen = choose_team_backup(task, *volume);
     if (!chosen) return fail(chosen.error());
-    if (!chosen->here) return run_at_holder(*chosen, *volume, "restore");
+    if (!chosen->here) return run_at_holder(*chosen, *volume, api::kRestoreBackup);
     Report report;
     const auto run = find_run(*chosen, *volume, report);
     if (!run) return fail(run.error());

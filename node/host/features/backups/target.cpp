@@ -1,8 +1,8 @@
 #include "node/host/features/backups/target.h"
 
 #include "node/agent/secret_content.h"
+#include "node/api/fields/request.h"
 #include "node/base/ascii.h"
-#include "node/host/router/field_reader.h"
 
 #include <algorithm>
 #include <cctype>
@@ -77,20 +77,20 @@ std::optional<SshServer> ssh_server_of(const std::string& url) {
     return out;
 }
 
-Result<Target> parse_target(const json& object) {
-    if (!object.is_object()) return fail(Errc::Malformed, "target: expected an object");
-    std::string wrong;
-    FieldReader reader{object, wrong};
-    Target target{
-        reader.text("url"),     reader.text("password"),    reader.text_map("environment"),
-        reader.text("ssh_key"), reader.text("known_hosts"), reader.texts("origins")};
-    reader.refuse_unread();
+Result<Target> checked_target(Target target) {
     while (target.url.ends_with('/')) {
         target.url.pop_back();
     }
-    if (wrong.empty()) wrong = target_error(target);
+    const auto wrong = target_error(target);
     if (!wrong.empty()) return fail(Errc::Malformed, "target: " + wrong);
     return target;
+}
+
+Result<Target> parse_target(const json& object) {
+    api::BackupTarget target;
+    const auto read = api::read_body(api::table_of(target), object, {});
+    if (!read) return fail(Errc::Malformed, "target: " + read.error().detail);
+    return checked_target({std::move(target)});
 }
 
 Blob encode_target(const Target& target) {

@@ -1,15 +1,14 @@
 // The target of a cluster's backups and its credentials, which are stored as a reserved secret.
 #pragma once
 
+#include "node/api/endpoints/backups.h"
 #include "node/base/result.h"
 #include "node/platform/view/cluster_view.h"
 #include "placement/model/copy_records.h"
 
-#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace shoal::host::backup {
 
@@ -17,13 +16,7 @@ using nlohmann::json;
 
 inline constexpr const char* kTargetSecret = placement::kBackupTargetSecret;
 
-struct Target {
-    std::string url{};
-    std::string password{};
-    std::map<std::string, std::string> environment{};
-    std::string ssh_key{};
-    std::string known_hosts{};
-    std::vector<std::string> origins{};  // the clusters from which this one was restored
+struct Target : api::BackupTarget {
     std::string id{};  // restic's ID of TARGET/cluster, which does not depend on the URL or keys
 };
 
@@ -36,6 +29,7 @@ struct SshServer {
 [[nodiscard]] std::optional<SshServer> ssh_server_of(const std::string& url);
 
 // An error never quotes a value.
+[[nodiscard]] Result<Target> checked_target(Target target);
 [[nodiscard]] Result<Target> parse_target(const json& object);
 [[nodiscard]] Blob encode_target(const Target& target);
 [[nodiscard]] Result<Target> find_target(const ClusterView& cluster);

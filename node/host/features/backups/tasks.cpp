@@ -1,7 +1,6 @@
 #include "node/host/features/backups/tasks.h"
 
 #include "node/api/values.h"
-#include "node/host/router/field_reader.h"
 #include "placement/model/level.h"
 
 #include <algorithm>
@@ -9,9 +8,10 @@
 namespace shoal::host::backup {
 namespace {
 
-Result<Target> new_target(const Member& member, const Caller& caller, const json& object,
-                          bool replaces, bool is_restore) {
-    auto target = parse_target(object);
+Result<Target> new_target(const Member& member, const Caller& caller,
+                          const api::BackupRequest& body, bool is_restore) {
+    if (!body.target) return fail(Errc::Malformed, "target: expected an object");
+    auto target = checked_target({*body.target});
     if (!target) return target;
     if (!target->origins.empty()) return fail(Errc::Malformed, "target: origins cannot be set");
     if (target->url.starts_with('/') && !caller.is_trusted()) {
@@ -27,7 +27,7 @@ Result<Target> new_target(const Member& member, const Caller& caller, const json
     const auto known = find_target(member.cluster());
     if (!known) return target;
     target->origins = known->origins;
-    if (replaces || (is_restore && known->url == target->url)) return target;
+    if (body.replace || (is_restore && known->url == target->url)) return target;
     return fail(Errc::Conflict,
                 "the cluster has a backup target already; shoal backup init --replace changes it");
 }
@@ -39,76 +39,48 @@ Words source_clusters(const Member& member, const Task& task) {
     return out;
 }
 
-void check_names(const Task& task, bool needs_volume, FieldReader& body) {
+std::string names_error(const Task& task, bool needs_volume) {
     const auto is_volume = [](const std::string& text) {
         return job::is_volume_name(text) || parse_volume(text);
     };
-    if ((needs_volume || !task.volume.empty()) && !is_volume(task.volume)) {
-        body.refuse("volume", "expected NAME or NAME.INDEX");
-    }
-    if (!task.as.empty() && !is_volume(task.as)) body.refuse("as", "expected NAME or NAME.INDEX");
-    if (!task.cluster.empty() && !shoal::detail::parse_hex128(task.cluster)) {
-        body.refuse("cluster", "expected an ID of 32 hexadecimal digits");
-    }
-}
-
-void read_choice(FieldReader& body, Task& task) {
-    task.id = body.text("id");
-    const auto at = body.text("at");
-    if (at.empty()) return;
-    task.at = api::parse_time(at);
-    if (!task.at || task.at->ms <= 0)
-        body.refuse("at", "expected a time after 1970, such as 2026-01-31T10:00:00Z");
-    if (!task.id.empty()) body.refuse("at", "it cannot be combined with id");
-}
-
-void read_cluster_restore(const Member& member, FieldReader& body, Task& task) {
-    read_choice(body, task);
-    task.allow_empty = body.flag("allow_empty");
-    task.dry_run = body.flag("dry_run");
-    task.selection = {body.texts("jobs"), body.texts("values"), body.texts("secrets")};
+    if ((needs_volume || !task.volume.empty()) && !is_volume(task.volume))
+        return "volume: expected NAME or NAME.INDEX";
+    if (!task.as.empty() && !is_volume(task.as)) return "as: expected NAME or NAME.INDEX";
+    if (!task.cluster.empty() && !shoal::detail::parse_hex128(task.cluster))
+        return "cluster: expected an ID of 32 hexadecimal digits";
     for (const auto& name : task.selection.secrets) {
-        if (const auto why = job::secret_name_error(name); !why.empty())
-            body.refuse("secrets", why);
+        if (const auto why = job::secret_name_error(name); !why.empty()) return "secrets: " + why;
     }
-    if (!body.value("target").is_null()) return;
-    if (!task.at && task.id.empty() && task.selection.empty()) {
-        body.refuse("target", "it is required without at, id, jobs, values or secrets");
-    }
-    if (task.cluster.empty()) task.cluster = to_hex(member.birth().cluster);
+    return {};
 }
 
-void read_volume_task(const std::string& action, FieldReader& body, Task& task) {
-    task.volume = body.text("volume");
-    if (action == "list") {
-        task.state = body.flag("state");
-        if (task.state && !task.volume.empty())
-            body.refuse("state", "it cannot be combined with volume");
-        return;
-    }
-    task.here = body.flag("here");
-    if (action != "now") read_choice(body, task);
-    if (action != "restore") return;
-    task.as = body.text("as");
-    task.dry_run = body.flag("dry_run");
+std::string choice_error(const Task& task, bool has_time, bool needs_choice) {
+    if (task.state && !task.volume.empty()) return "state: it cannot be combined with volume";
+    if (has_time && (!task.at || task.at->ms <= 0))
+        return "at: expected a time after 1970, such as 2026-01-31T10:00:00Z";
+    if (has_time && !task.id.empty()) return "at: it cannot be combined with id";
+    if (needs_choice && !has_time && task.id.empty() && task.selection.empty())
+        return "target: it is required without at, id, jobs, values or secrets";
+    return {};
 }
 
 }  // namespace
 
 void Report::add(const Backup& backup) {
-    backups.push_back({{"volume", job::to_string(backup.volume)},
-                       {"id", backup.snapshot.id},
-                       {"time", show_time(backup.snapshot.run())},
-                       {"since", backup.snapshot.value("since")},
-                       {"cluster", backup.cluster}});
+    backups.push_back(api::write_json(api::BackupSnapshot{.volume = job::to_string(backup.volume),
+                                                          .id = backup.snapshot.id,
+                                                          .time = show_time(backup.snapshot.run()),
+                                                          .since = backup.snapshot.value("since"),
+                                                          .cluster = backup.cluster}));
     check_date(backup.snapshot);
 }
 
 void Report::add_export(const Snapshot& snapshot) {
-    states.push_back({{"id", snapshot.id},
-                      {"time", show_time(snapshot.run())},
-                      {"jobs", parse_number<std::uint32_t>(snapshot.value("jobs")).value_or(0)},
-                      {"cluster", snapshot.value("cluster")}});
+    states.push_back(api::write_json(
+        api::BackupState{.id = snapshot.id,
+                         .time = show_time(snapshot.run()),
+                         .jobs = parse_number<std::uint32_t>(snapshot.value("jobs")).value_or(0),
+                         .cluster = snapshot.value("cluster")}));
     check_date(snapshot);
 }
 
@@ -144,24 +116,27 @@ json Report::to_json() const {
 }
 
 Result<Task> parse_task(const Member& member, const Caller& caller, const std::string& action,
-                        const json& body) {
-    const bool is_init = action == "init";
+                        const api::BackupRequest& body) {
     const bool is_all = action == "restore-all";
-    const bool reads_one = action == "try" || action == "restore";
-    std::string wrong;
-    FieldReader reader{body, wrong};
-    Task task{.caller = caller};
+    const bool restores_own = is_all && !body.target;
+    Task task{.caller = caller,
+              .volume = body.volume,
+              .id = body.id,
+              .as = body.as,
+              .cluster = body.cluster,
+              .here = body.here,
+              .allow_empty = body.allow_empty,
+              .dry_run = body.dry_run,
+              .state = body.state,
+              .selection = {body.jobs, body.values, body.secrets}};
     task.caller.audit.reset();  // The request's entry is written before the task ends.
-    if (!is_init && !is_all) read_volume_task(action, reader, task);
-    if (!is_init && action != "now") task.cluster = reader.text("cluster");
-    if (is_all) read_cluster_restore(member, reader, task);
-    const bool brings_target = is_init || (is_all && !reader.value("target").is_null());
-    auto target = brings_target ? new_target(member, caller, reader.value("target"),
-                                             is_init && reader.flag("replace"), is_all)
-                                : find_target(member.cluster());
-    check_names(task, reads_one, reader);
-    reader.refuse_unread();
+    if (!body.at.empty()) task.at = api::parse_time(body.at);
+    if (restores_own && task.cluster.empty()) task.cluster = to_hex(member.birth().cluster);
+    auto wrong = choice_error(task, !body.at.empty(), restores_own);
+    if (wrong.empty()) wrong = names_error(task, action == "try" || action == "restore");
     if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    auto target = action == "init" || body.target ? new_target(member, caller, body, is_all)
+                                                  : find_target(member.cluster());
     if (!target) return fail(target.error());
     task.target = std::move(*target);
     task.sources = source_clusters(member, task);

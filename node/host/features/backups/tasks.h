@@ -10,7 +10,7 @@ namespace shoal::host::backup {
 
 // `action` is the last part of the route. The task has no worker yet.
 [[nodiscard]] Result<Task> parse_task(const Member& member, const Caller& caller,
-                                      const std::string& action, const json& body);
+                                      const std::string& action, const api::BackupRequest& body);
 
 // `action` may also be "tidy" or "export". `done` is not called if the member goes away first.
 void run_task(const Member& member, const std::string& action, Task task, Reply<json> done);

@@ -1,7 +1,6 @@
 #include "node/host/features/backups/team_restore.h"
 
 #include "node/access/volume_data.h"
-#include "node/api/json.h"
 
 #include <set>
 
@@ -15,15 +14,14 @@ std::string without_index(const std::string& volume) {
 }  // namespace
 
 Result<void> check_team_restore(const ClusterView& cluster, const access::Grant& grant,
-                                const json& body) {
+                                const api::BackupRequest& body) {
     if (grant.is_admin()) return {};
-    const auto as = api::text_at(body, "as");
-    if (as.empty() || !api::text_at(body, "cluster").empty()) {
+    if (body.as.empty() || !body.cluster.empty()) {
         return access::deny(
             grant, "restore a backup without --as, or with --cluster; an administrator is needed");
     }
-    return access::check_restore(grant, inventory_of(cluster),
-                                 without_index(api::text_at(body, "volume")), without_index(as));
+    return access::check_restore(grant, inventory_of(cluster), without_index(body.volume),
+                                 without_index(body.as));
 }
 
 // Backups outlive their volume, and another project may have had a volume of the same name.

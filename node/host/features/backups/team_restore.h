@@ -5,9 +5,10 @@
 
 namespace shoal::host::backup {
 
-// `body` is that of the request, and has not been validated.
+// The names in `body` have not been validated.
 [[nodiscard]] Result<void> check_team_restore(const ClusterView& cluster,
-                                              const access::Grant& grant, const json& body);
+                                              const access::Grant& grant,
+                                              const api::BackupRequest& body);
 
 // Returns the task with the ID of a backup that its caller may read. It blocks.
 [[nodiscard]] Result<Task> choose_team_backup(Task task, const VolumeId& volume);

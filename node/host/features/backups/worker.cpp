@@ -85,17 +85,20 @@ Result<json> Worker::ask(const NodeId& node, const http::Request& request) {
                 body.value("error", json::object()).value("message", ""));
 }
 
-Result<json> Worker::run_at(const NodeId& node, const std::string& action, json body) {
-    body["here"] = true;
+Result<json> Worker::run_at(const NodeId& node, const api::Operation& operation,
+                            api::BackupRequest body) {
+    body.here = true;
     if (node == self_) {
-        return await<json>([&](Member&, const auto& reply) { run_here(action, body, reply); });
+        return await<json>([&](Member&, const auto& reply) { run_here(operation, body, reply); });
     }
-    auto task = ask(node, {.method = "POST",
-                           .path = "/v1/backup/" + action,
+    // The body of a restore includes the fields of the other tasks of a volume.
+    auto task = ask(node, {.method = operation.method,
+                           .path = operation.path,
                            .headers = {{"content-type", "application/json"}},
-                           .body = body.dump()});
+                           .body = api::write_json(api::BackupRestore{body}).dump()});
     if (!task) return task;
-    const http::Request poll{.method = "GET", .path = "/v1/backup/tasks/" + task->value("id", "")};
+    const http::Request poll{.method = "GET",
+                             .path = api::kShowBackupTask.path_for(task->value("id", ""))};
     for (int failures = 0; failures < 20 && sleep(std::chrono::milliseconds{300});) {
         task = ask(node, poll);
         if (task && task->contains("result")) return task->at("result");

@@ -52,13 +52,15 @@ public:
     // Writes an entry of the shared map.
     Result<void> write(const std::string& key, const Blob& value);
 
-    // Runs POST /v1/backup/ACTION on a node, which may be this one, and waits for its task.
-    Result<json> run_at(const NodeId& node, const std::string& action, json body);
+    // Runs the task of a volume on a node, which may be this one, and waits for its result.
+    Result<json> run_at(const NodeId& node, const api::Operation& operation,
+                        api::BackupRequest body);
 
     const std::string cluster;    // its ID
     const std::string directory;  // on the file system of the volumes
     // Answers run_at() for this node, on the loop.
-    std::function<void(const std::string&, const json&, const Reply<json>&)> run_here{};
+    std::function<void(const api::Operation&, const api::BackupRequest&, const Reply<json>&)>
+        run_here{};
 
 private:
     Result<void> run(const std::function<void(Member&)>& begin,

@@ -1,22 +1,23 @@
 // The functions behind /v1/routes, /v1/blocks, /v1/certificates and /v1/gateway.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/gateway.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host::gateway {
 
-void list_routes(const Call& call);
-void list_requests(const Call& call);
-void list_blocks(const Call& call);
-void list_certificates(const Call& call);
-void show_ca(const Call& call);
-void show_gateway(const Call& call);
+void list_routes(const CallOf<api::kListRoutes>& call);
+void list_requests(const CallOf<api::kShowRouteLog>& call);
+void list_blocks(const CallOf<api::kListBlocks>& call);
+void list_certificates(const CallOf<api::kListCertificates>& call);
+void show_ca(const CallOf<api::kShowCa>& call);
+void show_gateway(const CallOf<api::kShowGateway>& call);
 
-void set_maintenance(const Call& call);
-void end_maintenance(const Call& call);
-void put_block(const Call& call);
-void delete_block(const Call& call);
-void renew_certificate(const Call& call);
-void put_settings(const Call& call);
+void set_maintenance(const CallOf<api::kSetMaintenance>& call);
+void end_maintenance(const CallOf<api::kEndMaintenance>& call);
+void put_block(const CallOf<api::kPutBlock>& call);
+void delete_block(const CallOf<api::kRemoveBlock>& call);
+void renew_certificate(const CallOf<api::kRenewCertificate>& call);
+void put_settings(const CallOf<api::kChangeGateway>& call);
 
 }  // namespace shoal::host::gateway

@@ -9,15 +9,8 @@
 namespace shoal::host::gateway {
 namespace {
 
-using nlohmann::json;
-
 const Supervisor& supervisor_of(const Call& call) {
     return call.features.get<GatewayFeature>().supervisor();
-}
-
-std::string query_text(const Call& call, const std::string& name) {
-    const auto found = call.request.query.find(name);
-    return found == call.request.query.end() ? std::string{} : found->second;
 }
 
 std::string percent_decoded(std::string_view path) {
@@ -52,89 +45,88 @@ const shoal::gateway::Entry* entry_for_url(const shoal::gateway::Table& table,
     return find_entry(table, host, request_path(url.substr(std::min(url.find('/'), url.size()))));
 }
 
-json request_json(const shoal::gateway::LoggedRequest& request,
-                  const shoal::gateway::Entry* entry) {
-    return {{"time", show_time(request.time)},
-            {"client", request.client},
-            {"method", request.method},
-            {"host", request.host},
-            {"path", request.path},
-            {"status", request.status},
-            {"bytes", request.bytes},
-            {"duration_ms", request.duration_ms},
-            {"route", entry == nullptr ? "" : job::route_label(entry->route)},
-            {"job", entry == nullptr ? "" : entry->job},
-            {"replica", entry == nullptr ? "" : replica_of(*entry, request.server)}};
+api::RouteRequest view_request(const shoal::gateway::LoggedRequest& request,
+                               const shoal::gateway::Entry* entry) {
+    return {.time = show_time(request.time),
+            .client = request.client,
+            .method = request.method,
+            .host = request.host,
+            .path = request.path,
+            .status = request.status,
+            .bytes = request.bytes,
+            .duration_ms = request.duration_ms,
+            .route = entry == nullptr ? "" : job::route_label(entry->route),
+            .job = entry == nullptr ? "" : entry->job,
+            .replica = entry == nullptr ? "" : replica_of(*entry, request.server)};
 }
 
 }  // namespace
 
-void list_routes(const Call& call) {
+void list_routes(const CallOf<api::kListRoutes>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
     const GatewayView view{call.member(), supervisor_of(call)};
-    if (!call.request.query.contains("url")) return call.respond(answer(view.routes()));
-    const auto* entry = entry_for_url(view.snapshot().wanted.table, query_text(call, "url"));
-    json out = json::array();
-    if (entry != nullptr) out.push_back(view.route(*entry));
-    call.respond(answer(out));
+    if (!query->url) return call.reply(view.routes());
+    const auto* entry = entry_for_url(view.snapshot().wanted.table, *query->url);
+    if (entry == nullptr) return call.reply({});
+    call.reply({view.route(*entry)});
 }
 
-void list_requests(const Call& call) {
-    const auto since = number_of(call.request, "since");
-    if (!since) {
-        return call.respond(
-            error(Errc::Malformed, "since: expected the cursor of an earlier response"));
-    }
+void list_requests(const CallOf<api::kShowRouteLog>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto since = query->since.value_or(0);
     const Supervisor& supervisor = supervisor_of(call);
     const auto* log = supervisor.log();
-    json requests = json::array();
-    if (log == nullptr) return call.respond(answer({{"cursor", *since}, {"requests", requests}}));
+    if (log == nullptr) return call.reply({.cursor = since});
     std::map<std::string, const shoal::gateway::Entry*> entries;
     for (const auto& [key, entry] : supervisor.report().snapshot->wanted.table.entries) {
         entries[entry.id] = &entry;
     }
-    const auto host = job::normalized_host(query_text(call, "host"));
-    for (const auto& request : log->after(*since)) {
+    const auto host = job::normalized_host(query->host.value_or(""));
+    api::RouteLog out;
+    for (const auto& request : log->after(since)) {
         const auto* entry = entries[request.route];
         if (host.empty() || request.host == host ||
             (entry != nullptr && entry->route.host == host)) {
-            requests.push_back(request_json(request, entry));
+            out.requests.push_back(view_request(request, entry));
         }
     }
-    call.respond(answer({{"cursor", log->last_number()}, {"requests", requests}}));
+    out.cursor = log->last_number();
+    call.reply(std::move(out));
 }
 
-void list_blocks(const Call& call) {
-    json out = json::array();
+void list_blocks(const CallOf<api::kListBlocks>& call) {
+    std::vector<api::Block> out;
     for (const auto& [range, end] : read_blocks(call.member().cluster())) {
         if (!is_in_force(end, call.clock().wall())) continue;
-        out.push_back({{"range", range}});
-        if (end.ms != 0) out.back()["expires"] = show_time(end);
+        out.push_back({.range = range, .expires = end.ms == 0 ? "" : show_time(end)});
     }
-    call.respond(answer(out));
+    call.reply(std::move(out));
 }
 
-void list_certificates(const Call& call) {
-    call.respond(answer(GatewayView{call.member(), supervisor_of(call)}.certificates()));
+void list_certificates(const CallOf<api::kListCertificates>& call) {
+    call.reply(GatewayView{call.member(), supervisor_of(call)}.certificates());
 }
 
-void show_ca(const Call& call) {
+void show_ca(const CallOf<api::kShowCa>& call) {
     const auto pem = chain_of(read_own_secret(call.member().cluster(), kCaSecret).value);
-    if (!pem.empty()) return call.respond(answer({{"pem", pem}}));
+    if (!pem.empty()) return call.reply({.pem = pem});
     call.respond(
         not_found("the cluster has no CA yet; it gets one with the first route for a private name, "
                   "such as NAME.internal"));
 }
 
-void show_gateway(const Call& call) {
+void show_gateway(const CallOf<api::kShowGateway>& call) {
     const Supervisor& supervisor = supervisor_of(call);
     const Report& report = supervisor.report();
     const char* state = supervisor.is_off()           ? "off"
                         : !supervisor.error().empty() ? "failed"
                         : report.is_running           ? "running"
                                                       : "idle";
-    call.respond(answer({{"state", state},
-                         {"error", supervisor.error()},
-                         {"settings", setting_texts(read_settings(call.member().cluster()))}}));
+    call.reply({.state = state,
+                .error = supervisor.error(),
+                .settings = setting_texts(read_settings(call.member().cluster()))});
 }
 
 }  // namespace shoal::host::gateway

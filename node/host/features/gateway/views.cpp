@@ -11,7 +11,6 @@
 namespace shoal::host::gateway {
 namespace {
 
-using nlohmann::json;
 using shoal::gateway::Entry;
 
 const char* source_name(job::RouteTls tls) {
@@ -20,26 +19,21 @@ const char* source_name(job::RouteTls tls) {
 }
 
 // The values of request headers may be credentials of the service.
-json route_settings(const job::Route& route) {
-    json out = api::to_json(route);
+nlohmann::ordered_json route_settings(const job::Route& route) {
+    auto out = api::to_json(route);
     for (const auto& [name, value] : route.request_headers) {
         if (!value.empty()) out["request_headers"][name] = "(hidden)";
     }
     return out;
 }
 
-json route_head(const std::string& name, const job::Route& route) {
-    return {{"route", job::route_label(route)},
-            {"host", route.host},
-            {"path", route.path},
-            {"job", name},
-            {"tls", source_name(route.tls)},
-            {"settings", route_settings(route)},
-            {"url", ""},
-            {"services", json::array()},
-            {"replicas", json::array()},
-            {"maintenance", false},
-            {"notes", json::array()}};
+api::GatewayRoute route_head(const std::string& name, const job::Route& route) {
+    return {.route = job::route_label(route),
+            .host = route.host,
+            .path = route.path,
+            .job = name,
+            .tls = source_name(route.tls),
+            .settings = route_settings(route)};
 }
 
 bool has_same_targets(const Entry& a, const Entry& b) {
@@ -57,42 +51,41 @@ bool has_same_secret(const std::map<std::string, Result<std::string>>& a,
 
 }  // namespace
 
-json GatewayView::routes() const {
-    json out = json::array();
+std::vector<api::GatewayRoute> GatewayView::routes() const {
+    std::vector<api::GatewayRoute> out;
     for (const auto& [key, entry] : snapshot_.wanted.table.entries) {
         if (entry.job.empty() || !entry.targets.empty()) out.push_back(route(entry));
     }
     for (const auto& rejected : snapshot_.wanted.table.rejected) {
-        json one = route_head(rejected.job, rejected.route);
-        one["state"] = "rejected";
-        one["problems"] = json::array({rejected.reason});
+        auto one = route_head(rejected.job, rejected.route);
+        one.state = "rejected";
+        one.problems = {rejected.reason};
         out.push_back(std::move(one));
     }
     return out;
 }
 
-json GatewayView::route(const Entry& entry) const {
+api::GatewayRoute GatewayView::route(const Entry& entry) const {
     const job::Route& route = entry.route;
-    json out = route_head(entry.job, route);
-    out["url"] = url_of(route);
-    out["state"] = state_of(entry);
-    out["problems"] = problems_of(entry);
-    out["maintenance"] = snapshot_.wanted.maintenance.contains(route.host);
+    auto out = route_head(entry.job, route);
+    out.url = url_of(route);
+    out.state = state_of(entry);
+    out.problems = problems_of(entry);
+    out.maintenance = snapshot_.wanted.maintenance.contains(route.host);
     const auto error = supervisor_.error();
-    if ((out["state"] == "failed" || supervisor_.is_hung()) && !error.empty())
-        out["problems"].push_back(error);
+    if ((out.state == "failed" || supervisor_.is_hung()) && !error.empty())
+        out.problems.push_back(error);
     if (route.tls == job::RouteTls::Auto && certificate_of(route.host) == nullptr &&
-        out["problems"].empty()) {
-        out["notes"].push_back("requesting a certificate from " +
-                               snapshot_.wanted.settings.acme_directory +
-                               ", which accepts its terms of service");
+        out.problems.empty()) {
+        out.notes.push_back("requesting a certificate from " +
+                            snapshot_.wanted.settings.acme_directory +
+                            ", which accepts its terms of service");
     }
     if (!entry.versions.empty()) {
-        out["notes"].push_back("it keeps its earlier settings while the previous version serves");
+        out.notes.emplace_back("it keeps its earlier settings while the previous version serves");
     }
     for (const auto& target : entry.targets) {
-        out["services"].push_back(
-            {{"job", target.job}, {"port", target.port}, {"weight", target.weight}});
+        out.services.push_back({.job = target.job, .port = target.port, .weight = target.weight});
     }
     const auto& servers = snapshot_.wanted.servers.at(entry.id).replicas;
     double total = 0;
@@ -100,11 +93,11 @@ json GatewayView::route(const Entry& entry) const {
         total += server.weight;
     }
     for (const auto& [name, server] : servers) {
-        out["replicas"].push_back({{"replica", replica_of(entry, name)},
-                                   {"node", display_name(member_.cluster(), server.node)},
-                                   {"address", server.address},
-                                   {"canary", server.canary},
-                                   {"share", server.weight == 0 ? 0 : server.weight / total}});
+        out.replicas.push_back({.replica = replica_of(entry, name),
+                                .node = display_name(member_.cluster(), server.node),
+                                .address = server.address,
+                                .canary = server.canary,
+                                .share = server.weight == 0 ? 0 : server.weight / total});
     }
     return out;
 }
@@ -194,17 +187,17 @@ std::string GatewayView::url_of(const job::Route& route) const {
                        port == (is_plain ? 80 : 443) ? "" : ":" + std::to_string(port), route.path);
 }
 
-json GatewayView::certificates() const {
-    json out = json::array();
+std::vector<api::RouteCertificate> GatewayView::certificates() const {
+    std::vector<api::RouteCertificate> out;
     for (const auto& [host, wanted] : snapshot_.certificates) {
-        json one{{"host", host},
-                 {"job", wanted.job},
-                 {"source", source_name(wanted.source)},
-                 {"problem", certificate_problem(host)}};
+        api::RouteCertificate one{.host = host,
+                                  .job = wanted.job,
+                                  .source = source_name(wanted.source),
+                                  .problem = certificate_problem(host)};
         if (const Certificate* certificate = certificate_of(host)) {
-            one["issuer"] = certificate->issuer;
-            one["issued"] = show_time(certificate->not_before);
-            one["expires"] = show_time(certificate->not_after);
+            one.issuer = certificate->issuer;
+            one.issued = show_time(certificate->not_before);
+            one.expires = show_time(certificate->not_after);
         }
         out.push_back(std::move(one));
     }

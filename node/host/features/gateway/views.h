@@ -1,10 +1,10 @@
 // The routes and the certificates as the API, the status and the metrics show them.
 #pragma once
 
+#include "node/api/endpoints/gateway.h"
 #include "node/api/warning.h"
 #include "node/host/features/gateway/supervisor.h"
 
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -18,9 +18,9 @@ public:
 
     [[nodiscard]] const Snapshot& snapshot() const { return snapshot_; }
 
-    [[nodiscard]] nlohmann::json routes() const;
-    [[nodiscard]] nlohmann::json route(const shoal::gateway::Entry& entry) const;
-    [[nodiscard]] nlohmann::json certificates() const;
+    [[nodiscard]] std::vector<api::GatewayRoute> routes() const;
+    [[nodiscard]] api::GatewayRoute route(const shoal::gateway::Entry& entry) const;
+    [[nodiscard]] std::vector<api::RouteCertificate> certificates() const;
     [[nodiscard]] api::Warnings warnings() const;
 
 private:

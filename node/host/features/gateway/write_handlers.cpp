@@ -6,7 +6,6 @@
 #include "node/host/features/gateway/stored.h"
 #include "node/host/providers/provider.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
@@ -17,26 +16,25 @@ namespace {
 
 constexpr std::uint32_t kGatewayLevel = 4;
 
-// Writes or deletes the entry, and responds. `label` names the subject in the response.
+// Writes or deletes the entry.
 void write_for_call(const Call& call, const std::string& key, std::optional<Blob> body,
-                    const std::string& label, const std::string& subject) {
+                    const std::string& subject, WriteCallback done) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const ClusterView& cluster = call.member().cluster();
     const auto* known = cluster.store().find(key);
     if (!body && (known == nullptr || known->tombstone) &&
         !was_written(cluster, key, options->submission)) {
-        return call.respond(
-            not_found(subject + (label == "range" ? " is not blocked" : " is not in maintenance"),
-                      label == "range" ? "shoal block ls" : "shoal route ls"));
+        return call.respond(key.starts_with(kBlockPrefix)
+                                ? not_found(subject + " is not blocked", "shoal block ls")
+                                : not_found(subject + " is not in maintenance", "shoal route ls"));
     }
-    call.member().write(
-        {.key = key,
-         .body = std::move(body),
-         .submission = options->submission,
-         .wall = call.clock().wall(),
-         .acks = options->acks},
-        completing(cluster, options->submission, subject, answering(call, label, subject)));
+    call.member().write({.key = key,
+                         .body = std::move(body),
+                         .submission = options->submission,
+                         .wall = call.clock().wall(),
+                         .acks = options->acks},
+                        completing(cluster, options->submission, subject, std::move(done)));
 }
 
 // Maintenance affects all routes of the host, so the caller must be allowed to manage all their
@@ -67,18 +65,18 @@ http::Response bad_range(const std::string& text) {
 }
 
 // These are no errors, because other nodes may have the providers.
-std::set<std::string> provider_warnings(const Member& member, const Settings& settings) {
+std::vector<std::string> provider_warnings(const Member& member, const Settings& settings) {
     std::set<std::string> out;
     const auto node = "on " + display_name(member.cluster(), member.cluster().self()) + ", ";
     for (const auto& zone : settings.acme_dns) {
         const auto program = providers::find_program({zone.provider, member.birth().provider_dir});
         if (!program) out.insert(node + program.error().detail);
     }
-    return out;
+    return {out.begin(), out.end()};
 }
 
 // Writes both entries of the settings, one after the other.
-void write_with_dns_zones(const Call& call, const Settings& settings) {
+void write_with_dns_zones(const CallOf<api::kChangeGateway>& call, const Settings& settings) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto write = [&member = call.member(), acks = options->acks](
@@ -91,11 +89,8 @@ void write_with_dns_zones(const Call& call, const Settings& settings) {
                      completing(member.cluster(), id, "settings", std::move(done)));
     };
     const auto zones = to_blob(shoal::gateway::setting_texts(settings).at("acme-dns"));
-    const WriteCallback respond =
-        [send = call.respond,
-         warnings = provider_warnings(call.member(), settings)](const auto& written) {
-            send(answer_write(written, "name", "settings", {{"warnings", warnings}}));
-        };
+    const auto respond =
+        call.reply.after_write({.warnings = provider_warnings(call.member(), settings)});
     write(kSettingsKey, encode_settings(settings), options->submission,
           [write, zones, id = options->submission,
            respond](const OperationResult<WriteReceipt>& written) {
@@ -120,36 +115,34 @@ OperationResult<void> check_levels(const Call& call, const Settings& settings,
 
 }  // namespace
 
-void set_maintenance(const Call& call) {
+void set_maintenance(const CallOf<api::kSetMaintenance>& call) {
     const auto host = job::normalized_host(call.name);
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto page = body.text("page");
-    if (page.size() > job::kFixedBodyMax) body.refuse("page", "expected at most 12000 bytes");
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    const auto page = body->page.value_or("");
+    if (page.size() > job::kFixedBodyMax)
+        return call.respond(error(Errc::Malformed, "page: expected at most 12000 bytes"));
     if (const auto good = check_host_owner(call, host, true); !good)
         return call.respond(error(good.error()));
-    write_for_call(call, kMaintenancePrefix + host, to_blob(page), "host", host);
+    write_for_call(call, kMaintenancePrefix + host, to_blob(page), host,
+                   call.reply.after_write({.host = host}));
 }
 
-void end_maintenance(const Call& call) {
+void end_maintenance(const CallOf<api::kEndMaintenance>& call) {
     const auto host = job::normalized_host(call.name);
     if (const auto good = check_host_owner(call, host, false); !good)
         return call.respond(error(good.error()));
-    write_for_call(call, kMaintenancePrefix + host, std::nullopt, "host", host);
+    write_for_call(call, kMaintenancePrefix + host, std::nullopt, host,
+                   call.reply.after_write({.host = host}));
 }
 
-void put_block(const Call& call) {
+void put_block(const CallOf<api::kPutBlock>& call) {
     const auto range = job::parse_cidr(call.name);
     if (!range) return call.respond(bad_range(call.name));
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto duration = body.milliseconds("for_ms");
-    if (duration == 0 && !body.value("for_ms").is_null())
-        body.refuse("for_ms", "expected more than 0");
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    if (body->for_ms == 0)
+        return call.respond(error(Errc::Malformed, "for_ms: expected more than 0"));
     const auto now = call.clock().wall();
     std::size_t others = 0;
     for (const auto& [other, end] : read_blocks(call.member().cluster())) {
@@ -165,16 +158,18 @@ void put_block(const Call& call) {
             error(Errc::Conflict, "a cluster has at most 5000 blocks", "block larger ranges"));
     }
     write_for_call(call, kBlockPrefix + *range,
-                   to_blob(std::to_string(duration == 0 ? 0 : now.ms + duration)), "range", *range);
+                   to_blob(std::to_string(body->for_ms ? now.ms + *body->for_ms : 0)), *range,
+                   call.reply.after_write({.range = *range}));
 }
 
-void delete_block(const Call& call) {
+void delete_block(const CallOf<api::kRemoveBlock>& call) {
     const auto range = job::parse_cidr(call.name);
     if (!range) return call.respond(bad_range(call.name));
-    write_for_call(call, kBlockPrefix + *range, std::nullopt, "range", *range);
+    write_for_call(call, kBlockPrefix + *range, std::nullopt, *range,
+                   call.reply.after_write({.range = *range}));
 }
 
-void renew_certificate(const Call& call) {
+void renew_certificate(const CallOf<api::kRenewCertificate>& call) {
     const auto host = job::normalized_host(call.name);
     const auto certificates = take_snapshot(call.member()).certificates;
     const auto wanted = certificates.find(host);
@@ -194,10 +189,11 @@ void renew_certificate(const Call& call) {
     status = {
         .not_before = status.not_before, .not_after = status.not_after, .renewal_requested = true};
     write_for_call(call, std::string{placement::kCertificatePrefix} + host,
-                   Blob{placement::encode_certificate_status(status)}, "host", host);
+                   Blob{placement::encode_certificate_status(status)}, host,
+                   call.reply.after_write({.host = host}));
 }
 
-void put_settings(const Call& call) {
+void put_settings(const CallOf<api::kChangeGateway>& call) {
     const ClusterView& cluster = call.member().cluster();
     auto settings = read_settings(cluster);
     const auto changes = call.body.value("settings", nlohmann::json{});
@@ -226,7 +222,8 @@ void put_settings(const Call& call) {
         return call.respond(error(good.error()));
     }
     if (changes.contains("acme-dns")) return write_with_dns_zones(call, settings);
-    write_for_call(call, kSettingsKey, encode_settings(settings), "name", "settings");
+    write_for_call(call, kSettingsKey, encode_settings(settings), "settings",
+                   call.reply.after_write({}));
 }
 
 }  // namespace shoal::host::gateway

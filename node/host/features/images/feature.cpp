@@ -12,43 +12,31 @@
 namespace shoal::host {
 namespace {
 
-void list_outdated(const Call& call) {
+void list_outdated(const CallOf<api::kListOutdatedImages>& call) {
     call.features.get<ImagesFeature>().outdated().list(call);
 }
 
-// clang-format off
-
-constexpr auto kImageShapes = std::to_array<Shape>({
-    {"Image", "name:text digest:text size:number nodes:[text] jobs:[job] platforms:[text] at?:text from_registry?:flag"},
-    {"LoadedImage", "name:text digest:text size:number platforms:[text]"},
-    {"DiskUse", "node:text bytes:number"},
-    {"Login", "user?:text password?:text identity_token?:text"},
-});
-
-constexpr auto kImageRoutes = std::to_array<Route>({
-    {"GET", "/v1/images", Who::Member, "", "", "[Image]", "lists the images and the nodes that hold them", list_images},
-    {"GET", "/v1/images/disk", Who::Member, "", "", "[DiskUse]", "returns the disk usage of images on each node", show_image_disk},
-    {"GET", "/v1/images/outdated", Who::Member, "image!:text", "", "[ImageStatus]", "compares the images of jobs with their tags in the registries", list_outdated},
-    {"POST", "/v1/images/prune", Who::Member, "all:flag|number older_than_ms:number|text", "", "PrunedImages", "removes the unused images of this node", prune_images},
-    {"DELETE", "/v1/images/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes the name of an image", forget_image},
-    {"POST", "/v1/pulls", Who::Member, "", "image:text login?:Login insecure?:flag if_unknown?:flag", "id:text", "starts to pull an image from its registry", begin_pull},
-    {"GET", "/v1/pulls/{id}", Who::Member, "", "", "state:text name:text digest:text size:number bytes:number progress:text", "returns the progress of a pull", show_pull},
-    {"PUT", "/v1/logins/{registry}", Who::Member, "copy!:number", "Login insecure?:flag", "host:text nodes?:[text]", "verifies and stores a registry login", log_in},
-    {"DELETE", "/v1/logins/{registry}", Who::Member, "copy!:number", "", "host:text nodes?:[text] left?:[text]", "removes a registry login", log_out},
-    {"POST", "/v1/uploads", Who::Holder, "", "", "id:text", "starts the upload of an image archive", begin_upload},
-    {"PUT", "/v1/uploads/{id}", Who::Holder, "offset:number", "bytes", "size:number", "appends a chunk to an upload", take_upload},
-    {"POST", "/v1/uploads/{id}/load", Who::Holder, "", "name?:text combine_with?:text", "state:text", "loads the images of an uploaded archive", load_upload},
-    {"GET", "/v1/uploads/{id}", Who::Holder, "", "", "state:text size?:number images?:[LoadedImage]", "returns the progress of an upload", show_upload},
-    {"DELETE", "/v1/uploads/{id}", Who::Holder, "", "", "{}", "cancels an upload", drop_upload},
-    {"GET", "/v1/blobs/{digest}", Who::Holder, "offset:number length:number image!:text architecture!:text", "", "bytes", "returns a part of an image blob, for transfers between nodes", show_blob},
-});
-
-// clang-format on
+constexpr std::array kImageRoutes{
+    route<api::kListImages, list_images>(),
+    route<api::kShowImageDisk, show_image_disk>(),
+    route<api::kListOutdatedImages, list_outdated>(),
+    route<api::kPruneImages, prune_images>(),
+    route<api::kRemoveImage, forget_image>(),
+    route<api::kBeginPull, begin_pull>(),
+    route<api::kShowPull, show_pull>(),
+    route<api::kPutLogin, log_in>(),
+    route<api::kRemoveLogin, log_out>(),
+    route<api::kBeginUpload, begin_upload>(),
+    route<api::kAppendToUpload, take_upload>(),
+    route<api::kLoadUpload, load_upload>(),
+    route<api::kShowUpload, show_upload>(),
+    route<api::kCancelUpload, drop_upload>(),
+    route<api::kReadBlob, show_blob>(),
+};
 
 }  // namespace
 
-ImagesFeature::ImagesFeature(asio::io_context& loop)
-    : Feature(kImageRoutes, kImageShapes), minute_(loop) {}
+ImagesFeature::ImagesFeature(asio::io_context& loop) : Feature(kImageRoutes), minute_(loop) {}
 
 void ImagesFeature::begin(Member& member) {
     pulls_.emplace(member.clock());

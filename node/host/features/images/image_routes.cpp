@@ -1,7 +1,6 @@
 #include "node/host/features/images/image_routes.h"
 
 #include "node/api/image_name.h"
-#include "node/api/responses/images.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/feature.h"
@@ -25,11 +24,10 @@ namespace shoal::host {
 namespace {
 
 using http::Response;
-using nlohmann::json;
 
-json view_image(const ClusterView& cluster, const std::string& name,
-                const images::ImageRecord& record) {
-    json nodes = json::array();
+api::Image view_image(const ClusterView& cluster, const std::string& name,
+                      const images::ImageRecord& record) {
+    std::vector<std::string> nodes;
     auto total = record.total;
     auto architectures = job::or_amd64(record.architectures);
     for (const auto& holder : images::holders_of(cluster, record.digest)) {
@@ -39,17 +37,17 @@ json view_image(const ClusterView& cluster, const std::string& name,
             job::add_architecture(architectures, architecture);
         }
     }
-    return {{"name", name},
-            {"digest", record.digest},
-            {"size", total},
-            {"platforms", job::platform_names(architectures)},
-            {"nodes", std::move(nodes)},
-            {"jobs", images::jobs_using(cluster, record.digest)}};
+    return {.name = name,
+            .digest = record.digest,
+            .size = static_cast<std::uint64_t>(total),
+            .nodes = std::move(nodes),
+            .jobs = images::jobs_using(cluster, record.digest),
+            .platforms = job::platform_names(architectures)};
 }
 
 // All images: first those with a name, then those that are held without one.
-json view_images(const ClusterView& cluster) {
-    json out = json::array();
+std::vector<api::Image> view_images(const ClusterView& cluster) {
+    std::vector<api::Image> out;
     std::map<std::string, images::ImageRecord> nameless;
     for (auto& holder : images::all_held(cluster)) {
         nameless[holder.record.digest] = std::move(holder.record);
@@ -57,20 +55,12 @@ json view_images(const ClusterView& cluster) {
     for (const auto& image : images::all_named(cluster)) {
         nameless.erase(image.record.digest);
         auto one = view_image(cluster, image.name, image.record);
-        one["at"] = show_time(image.at);
-        one["from_registry"] = image.record.pulled;
+        one.at = show_time(image.at);
+        one.from_registry = image.record.pulled;
         out.push_back(std::move(one));
     }
     for (const auto& [digest, record] : nameless) {
         out.push_back(view_image(cluster, "", record));
-    }
-    return out;
-}
-
-json view_disk(const ClusterView& cluster) {
-    json out = json::array();
-    for (const auto& [node, bytes] : images::disk_use(cluster)) {
-        out.push_back({{"node", display_name(cluster, node)}, {"bytes", bytes}});
     }
     return out;
 }
@@ -93,67 +83,72 @@ bool pulls_for_others(Member& member, const std::string& image) {
 
 // A pull replaces an image that was loaded under the same name.
 Result<void> check_pull(const Call& call) {
-    const auto text = call.body.value("image", json{});
-    const auto image = api::parse_image_name(text.is_string() ? text.get<std::string>() : "");
+    const auto body = api::read_response<api::NewPull>(call.body);  // It is validated later.
+    const auto image = api::parse_image_name(body.image);
     if (!image || !image->digest.empty()) return {};
     const auto& cluster = call.member().cluster();
     const auto record = images::named(cluster, image->name);
-    const bool keeps_known = call.body.value("if_unknown", json{}) == json(true);
-    if (!record || record->pulled || keeps_known) return {};
+    if (!record || record->pulled || body.if_unknown) return {};
     return check_image_name(cluster, call.caller, image->name);
 }
 
-void prune_held_images(Member& member, api::PrunedImages pruned, const Respond& respond) {
+void prune_held_images(Member& member, api::PrunedImages pruned,
+                       const Reply<api::PrunedImages>& reply) {
     auto* keeper = member.images().keeper();
-    if (keeper == nullptr) return respond(typed_answer(pruned));
+    if (keeper == nullptr) return reply(std::move(pruned));
     keeper->prune(
-        [respond, pruned = std::move(pruned)](const Result<images::Keeper::Pruned>& gone) mutable {
-            if (!gone) return respond(error(gone.error()));
+        [reply, pruned = std::move(pruned)](const Result<images::Keeper::Pruned>& gone) mutable {
+            if (!gone) return reply.respond(error(gone.error()));
             pruned.removed = gone->digests;
             pruned.bytes = static_cast<std::uint64_t>(gone->bytes);
-            respond(typed_answer(pruned));
+            reply(std::move(pruned));
         });
 }
 
 }  // namespace
 
-void list_images(const Call& call) {
-    call.respond(answer(view_images(call.member().cluster())));
+void list_images(const CallOf<api::kListImages>& call) {
+    call.reply(view_images(call.member().cluster()));
 }
 
-void show_image_disk(const Call& call) {
-    call.respond(answer(view_disk(call.member().cluster())));
+void show_image_disk(const CallOf<api::kShowImageDisk>& call) {
+    const auto& cluster = call.member().cluster();
+    std::vector<api::ImageDiskUse> out;
+    for (const auto& [node, bytes] : images::disk_use(cluster)) {
+        out.push_back({display_name(cluster, node), static_cast<std::uint64_t>(bytes)});
+    }
+    call.reply(std::move(out));
 }
 
-void prune_images(const Call& call) {
-    const auto all = flag_of(call.request, "all");
-    if (!all) return call.respond(error(all.error()));
-    const auto age = milliseconds_of(call.request, "older_than_ms");
-    if (!age || (*age != 0 && !*all)) {
+void prune_images(const CallOf<api::kPruneImages>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto age = query->older_than_ms.value_or(0);
+    if (age != 0 && !query->all) {
         return call.respond(
-            error(Errc::Malformed, "older_than_ms: expected a duration, and all=true"));
+            error(Errc::Malformed, std::string{"older_than_ms: "} + api::kExpectedPruneAge));
     }
     if (call.features.get<ImagesFeature>().uploads().is_loading()) {
         return call.respond(error(Errc::Unavailable,
                                   "an image is being loaded on this node; retry when it is done"));
     }
     Member& member = call.member();
-    if (!*all) return prune_held_images(member, {}, call.respond);
+    if (!query->all) return prune_held_images(member, {}, call.reply);
     auto unused = images::unused_names(member.cluster());
     std::erase_if(unused, [&](const images::NamedImage& image) {
-        return *age != 0 && std::cmp_less(call.clock().wall().ms - image.at.ms, *age);
+        return age != 0 && std::cmp_less(call.clock().wall().ms - image.at.ms, age);
     });
     std::vector<std::string> names(unused.size());
     std::ranges::transform(unused, names.begin(), &images::NamedImage::name);
     remove_unused_names(member, unused,
-                        [&member, names, respond = call.respond](const Result<void>& removed) {
-                            if (!removed) return respond(error(removed.error()));
-                            prune_held_images(member, {.names = names}, respond);
+                        [&member, names, reply = call.reply](const Result<void>& removed) {
+                            if (!removed) return reply.respond(error(removed.error()));
+                            prune_held_images(member, {.names = names}, reply);
                         });
 }
 
 // Only the name: what runs runs on, and the blobs go when nothing needs them.
-void forget_image(const Call& call) {
+void forget_image(const CallOf<api::kRemoveImage>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto reference = api::parse_image_name(call.name);
@@ -178,29 +173,31 @@ void forget_image(const Call& call) {
                   .wall = call.clock().wall(),
                   .acks = options->acks},
                  completing(member.cluster(), options->submission, "name '" + name + "'",
-                            answering(call, "name", name)));
+                            call.reply.after_write({.name = name})));
 }
 
 // By another node if this one runs no containers.
-void begin_pull(const Call& call) {
+void begin_pull(const CallOf<api::kBeginPull>& call) {
     if (const auto allowed = check_pull(call); !allowed)
         return call.respond(error(allowed.error()));
     auto& feature = call.features.get<ImagesFeature>();
-    const auto here = [&feature, &member = call.member(), body = call.body,
-                       respond = call.respond] { feature.pulls().begin(member, body, respond); };
+    const auto body = call.read_body({.is_exact = true, .ignores_unknown = true});
+    const auto here = [&feature, &member = call.member(), body, reply = call.reply] {
+        if (!body) return reply.respond(error(body.error()));
+        feature.pulls().begin(member, *body, reply);
+    };
     if (!feature.passed_pulls().begin(call, here)) here();
 }
 
-void show_pull(const Call& call) {
+void show_pull(const CallOf<api::kShowPull>& call) {
     auto& feature = call.features.get<ImagesFeature>();
     if (!feature.passed_pulls().tell(call)) feature.pulls().tell(call);
 }
 
-void show_blob(const Call& call) {
+void show_blob(const CallOf<api::kReadBlob>& call) {
     const auto& digest = call.name;
-    const auto offset = number_of(call.request, "offset");
-    const auto length = number_of(call.request, "length");
-    if (!api::is_digest(digest) || !offset || !length || *length > images::kPieceMax) {
+    const auto query = call.read_query();
+    if (!api::is_digest(digest) || !query || query->length > images::kPieceMax) {
         return call.respond(
             error(Errc::Malformed, "expected /v1/blobs/sha256:HEX?offset=N&length=N, at most " +
                                        std::to_string(images::kPieceMax) + " bytes"));
@@ -212,19 +209,17 @@ void show_blob(const Call& call) {
                  .until_sent = std::move(piece->place)});
     };
     Member& member = call.member();
-    const auto image = call.request.query.find("image");
-    if (image == call.request.query.end() || !pulls_for_others(member, image->second)) {
-        return member.images().store()->read_blob(digest, *offset, *length, send);
+    if (!query->image || !pulls_for_others(member, *query->image)) {
+        return member.images().store()->read_blob(digest, query->offset, query->length, send);
     }
-    if (const auto refused = refuse_to_pull(member, image->second)) return call.respond(*refused);
-    const auto wanted = call.request.query.find("architecture");
-    const auto architecture = wanted == call.request.query.end()
-                                  ? std::string{job::kAmd64}
-                                  : job::architecture_of_platform(wanted->second);
+    if (const auto refused = refuse_to_pull(member, *query->image)) return call.respond(*refused);
+    const auto architecture = query->architecture
+                                  ? job::architecture_of_platform(*query->architecture)
+                                  : std::string{job::kAmd64};
     if (architecture.empty())
         return call.respond(error(Errc::Malformed, "architecture: expected amd64 or arm64"));
     member.images().supply().on_demand()->read(
-        image->second, architecture, {digest, *offset, *length},
+        *query->image, architecture, {digest, query->offset, query->length},
         [send, respond = call.respond](Result<BlobPiece> piece) {
             const bool comes = !piece && piece.error().code == Errc::Unavailable;
             if (!comes) return send(std::move(piece));

@@ -1,6 +1,9 @@
 #include "node/host/features/images/login_json.h"
 
-#include <string>
+#include "node/api/endpoints/image_transfers.h"
+#include "node/api/fields/request.h"
+
+#include <utility>
 
 namespace shoal::host {
 
@@ -8,26 +11,15 @@ Result<registry::Login> parse_login(const nlohmann::json& login) {
     if (!login.is_object()) {
         return fail(Errc::Malformed, "login: expected {user, password} or {identity_token}");
     }
-    registry::Login out;
-    for (const auto& [key, into] : {std::pair{"user", &out.user},
-                                    {"password", &out.password},
-                                    {"identity_token", &out.identity_token}}) {
-        const auto found = login.find(key);
-        if (found == login.end()) continue;
-        if (!found->is_string()) {
-            return fail(Errc::Malformed, "login." + std::string{key} + ": expected a string");
-        }
-        *into = found->get<std::string>();
-    }
+    api::RegistryLogin out;
+    const auto read =
+        api::read_body(api::table_of(out), login, {.is_exact = true, .ignores_unknown = true});
+    if (!read) return fail(Errc::Malformed, "login." + read.error().detail);
     if (out.identity_token.empty() && (out.user.empty() || out.password.empty())) {
         return fail(Errc::Malformed, "login: expected {user, password} or {identity_token}");
     }
-    return out;
-}
-
-nlohmann::json to_json(const registry::Login& login) {
-    if (!login.identity_token.empty()) return {{"identity_token", login.identity_token}};
-    return {{"user", login.user}, {"password", login.password}};
+    return registry::Login{std::move(out.user), std::move(out.password),
+                           std::move(out.identity_token)};
 }
 
 }  // namespace shoal::host

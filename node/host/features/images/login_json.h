@@ -10,6 +10,5 @@ namespace shoal::host {
 
 // Malformed: says which member is wrong.
 [[nodiscard]] Result<registry::Login> parse_login(const nlohmann::json& login);
-[[nodiscard]] nlohmann::json to_json(const registry::Login& login);
 
 }  // namespace shoal::host

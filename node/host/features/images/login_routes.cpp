@@ -23,14 +23,9 @@ namespace {
 
 using http::Request;
 using http::Response;
-using nlohmann::json;
 
 // Between nodes: this one alone is meant, and who asks has tried the login.
 constexpr const char* kOnlyHere = "copy";
-
-std::string path_of(const std::string& host) {
-    return "/v1/logins/" + host;
-}
 
 // The name of a registry as names of images have it. Some registries have several hosts.
 Result<std::string> registry_in(const std::string& text) {
@@ -43,8 +38,9 @@ Result<std::string> registry_in(const std::string& text) {
                 "'" + text + "' is not a registry; expected hub.example or host:5000");
 }
 
-json names_of(const ClusterView& cluster, const std::vector<NodeId>& nodes) {
-    json out = json::array();
+std::vector<std::string> names_of(const ClusterView& cluster, const std::vector<NodeId>& nodes) {
+    std::vector<std::string> out;
+    out.reserve(nodes.size());
     for (const auto& node : nodes) {
         out.push_back(display_name(cluster, node));
     }
@@ -82,32 +78,31 @@ std::optional<NodeId> second_node(const ClusterView& cluster, const std::string&
 
 // To one node more. That it cannot is no failure: this one has it.
 void hand_on(Member& member, const std::string& host, const images::KeptLogin& login,
-             const Respond& respond) {
+             const Reply<api::StoredLogin>& reply) {
     const auto& cluster = member.cluster();
     const auto other = second_node(cluster, host);
-    if (!other)
-        return respond(answer({{"host", host}, {"nodes", names_of(cluster, {cluster.self()})}}));
-    auto body = to_json(login.login);
-    body["insecure"] = login.insecure;
-    Request request{.method = "PUT", .path = path_of(host), .body = body.dump()};
+    if (!other) return reply({.host = host, .nodes = names_of(cluster, {cluster.self()})});
+    const auto body = api::write_json(api::NewLogin{
+        {login.login.user, login.login.password, login.login.identity_token}, login.insecure});
+    Request request{.method = "PUT", .path = api::kPutLogin.path_for(host), .body = body.dump()};
     request.headers["content-type"] = "application/json";
     request.query[kOnlyHere] = "1";
-    member.peers().ask(
-        *other, request, [&member, host, other, respond](const Result<Response>& kept) {
-            std::vector<NodeId> nodes{member.cluster().self()};
-            if (kept && kept->status == 200) nodes.push_back(*other);
-            respond(answer({{"host", host}, {"nodes", names_of(member.cluster(), nodes)}}));
-        });
+    member.peers().ask(*other, request,
+                       [&member, host, other, reply](const Result<Response>& kept) {
+                           std::vector<NodeId> nodes{member.cluster().self()};
+                           if (kept && kept->status == 200) nodes.push_back(*other);
+                           reply({.host = host, .nodes = names_of(member.cluster(), nodes)});
+                       });
 }
 
 // Everywhere it is kept. `left`: those that are away, and have it still.
 class LoggingOut : public std::enable_shared_from_this<LoggingOut> {
 public:
-    LoggingOut(Member& member, std::string host, Respond respond)
-        : member_(member), host_(std::move(host)), respond_(std::move(respond)) {}
+    LoggingOut(Member& member, std::string host, Reply<api::RemovedLogin> reply)
+        : member_(member), host_(std::move(host)), reply_(std::move(reply)) {}
 
     void run(const std::set<NodeId>& keepers) {
-        Request request{.method = "DELETE", .path = path_of(host_)};
+        Request request{.method = "DELETE", .path = api::kRemoveLogin.path_for(host_)};
         request.query[kOnlyHere] = "1";
         open_ = 1;
         for (const auto& node : keepers) {
@@ -121,7 +116,7 @@ public:
                                 });
         }
         const auto here = forget_here(member_, host_);
-        if (!here) return respond_(error(here.error()));
+        if (!here) return reply_.respond(error(here.error()));
         if (keepers.contains(member_.cluster().self())) gone_.push_back(member_.cluster().self());
         one_ended();
     }
@@ -129,14 +124,14 @@ public:
 private:
     void one_ended() {
         if (--open_ > 0) return;
-        respond_(answer({{"host", host_},
-                         {"nodes", names_of(member_.cluster(), gone_)},
-                         {"left", names_of(member_.cluster(), left_)}}));
+        reply_({.host = host_,
+                .nodes = names_of(member_.cluster(), gone_),
+                .left = names_of(member_.cluster(), left_)});
     }
 
     Member& member_;
     std::string host_;
-    Respond respond_;
+    Reply<api::RemovedLogin> reply_;
     std::size_t open_ = 0;
     std::vector<NodeId> gone_{};
     std::vector<NodeId> left_{};
@@ -144,43 +139,41 @@ private:
 
 }  // namespace
 
-void log_in(const Call& call) {
+void log_in(const CallOf<api::kPutLogin>& call) {
     const auto host = registry_in(call.name);
     if (!host) return call.respond(error(host.error()));
     const auto given = parse_login(call.body);
     if (!given) return call.respond(error(given.error()));
-    const auto insecure = call.body.value("insecure", json(false));
-    if (!insecure.is_boolean()) {
-        return call.respond(error(Errc::Malformed, "insecure: true or false"));
-    }
-    const images::KeptLogin login{*given, insecure.get<bool>()};
+    const auto body = call.read_body({.is_exact = true, .ignores_unknown = true});
+    if (!body) return call.respond(error(body.error()));
+    const images::KeptLogin login{*given, body->insecure};
     Member& member = call.member();
     if (call.request.query.contains(kOnlyHere)) {
         const auto kept = keep_here(member, *host, login);
-        return call.respond(kept ? answer({{"host", *host}}) : error(kept.error()));
+        return kept ? call.reply({.host = *host}) : call.respond(error(kept.error()));
     }
     member.images().supply().puller().log_in(
         *host, login,
-        [&member, host = *host, login, respond = call.respond](const Result<void>& taken) {
-            if (!taken) return respond(error(taken.error()));
+        [&member, host = *host, login, reply = call.reply](const Result<void>& taken) {
+            if (!taken) return reply.respond(error(taken.error()));
             tell(member, host, true);
-            hand_on(member, host, login, respond);
+            hand_on(member, host, login, reply);
         });
 }
 
-void log_out(const Call& call) {
+void log_out(const CallOf<api::kRemoveLogin>& call) {
     const auto host = registry_in(call.name);
     if (!host) return call.respond(error(host.error()));
     Member& member = call.member();
     if (call.request.query.contains(kOnlyHere)) {
         const auto gone = forget_here(member, *host);
-        return call.respond(gone ? answer({{"host", *host}}) : error(gone.error()));
+        return gone ? call.reply({.host = *host}) : call.respond(error(gone.error()));
     }
     const auto keepers = images::logged_in(member.cluster(), *host);
     if (keepers.empty()) {
         return call.respond(not_found("no node keeps a login at " + *host, "shoal login " + *host));
     }
-    std::make_shared<LoggingOut>(member, *host, call.respond)->run(keepers);
+    std::make_shared<LoggingOut>(member, *host, call.reply)->run(keepers);
 }
 
 }  // namespace shoal::host

@@ -40,18 +40,20 @@ placement::OutdatedImages outdated_messages(const std::vector<api::ImageStatus>&
 
 }  // namespace
 
-void OutdatedReports::list(const Call& call) {
+void OutdatedReports::list(const CallOf<api::kListOutdatedImages>& call) {
     if (open_requests_ >= kOpenSurveysMax) {
         return call.respond(
             error(Errc::Unavailable, "this node is already checking images; retry later"));
     }
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
     SurveyScope scope{
         [grant = call.caller.grant](const auto& job) { return grant.covers_job(job); }};
-    if (call.request.query.contains("image")) scope.image = call.request.query.at("image");
+    scope.image = query->image;
     ++open_requests_;
-    survey_images(call.member(), std::move(scope), [this, respond = call.respond](auto rows) {
+    survey_images(call.member(), std::move(scope), [this, reply = call.reply](auto rows) {
         --open_requests_;
-        respond(answer(api::write_response(std::move(rows))));
+        reply(std::move(rows));
     });
 }
 

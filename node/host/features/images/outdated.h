@@ -1,7 +1,8 @@
 // Reports outdated images: on request, and to the webhooks that list `image.outdated`.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/images.h"
+#include "node/host/router/typed_call.h"
 
 #include <cstddef>
 #include <vector>
@@ -10,7 +11,7 @@ namespace shoal::host {
 
 class OutdatedReports {
 public:
-    void list(const Call& call);
+    void list(const CallOf<api::kListOutdatedImages>& call);
 
     // Starts a check if one is due, and this node is the one that checks for the cluster.
     void check_for_alerts(Member& member);

@@ -19,7 +19,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using std::chrono::steady_clock;
 
 constexpr std::ptrdiff_t kOpenMax = 32;
@@ -27,31 +26,13 @@ constexpr std::size_t kKnownMax = 4096;  // those that have ended included
 // Longer than any client pauses between two questions.
 constexpr std::chrono::minutes kRemembered{15};
 
-Result<std::string> text_in(const json& body, const char* key) {
-    const auto found = body.find(key);
-    if (found == body.end()) return std::string{};
-    if (!found->is_string()) return fail(Errc::Malformed, std::string{key} + ": expected a string");
-    return found->get<std::string>();
-}
-
-Result<std::optional<registry::Login>> login_in(const json& body) {
-    const auto found = body.find("login");
-    if (found == body.end()) return std::optional<registry::Login>{};
-    auto login = parse_login(*found);
+Result<images::PullWish> wish_in(const api::NewPull& body) {
+    if (const auto name = api::parse_image_name(body.image); !name) return fail(name.error());
+    if (!body.login) return images::PullWish{body.image, std::nullopt, body.insecure};
+    auto login = parse_login(*body.login);
     if (!login) return fail(login.error());
     login->from_request = true;
-    return std::optional{std::move(*login)};
-}
-
-Result<images::PullWish> wish_in(const json& body) {
-    auto image = text_in(body, "image");
-    if (!image) return fail(image.error());
-    if (const auto name = api::parse_image_name(*image); !name) return fail(name.error());
-    auto login = login_in(body);
-    if (!login) return fail(login.error());
-    const auto insecure = body.value("insecure", json(false));
-    if (!insecure.is_boolean()) return fail(Errc::Malformed, "insecure: true or false");
-    return images::PullWish{std::move(*image), std::move(*login), insecure.get<bool>()};
+    return images::PullWish{body.image, std::move(*login), body.insecure};
 }
 
 Error unknown_here(const api::ImageName& image, const Error& why) {
@@ -159,9 +140,9 @@ void find_image(Member& member, const images::PullWish& wish, WallTime wall,
     });
 }
 
-void Pulls::begin(Member& member, const json& body, const Respond& respond) {
+void Pulls::begin(Member& member, const api::NewPull& body, const Reply<api::Identifier>& reply) {
     const auto wish = wish_in(body);
-    if (!wish) return respond(error(wish.error()));
+    if (!wish) return reply.respond(error(wish.error()));
     const auto now = steady_clock::now();
     std::erase_if(all_, [&](const auto& one) {
         return one.second.ended && now - one.second.touched > kRemembered;
@@ -169,13 +150,13 @@ void Pulls::begin(Member& member, const json& body, const Respond& respond) {
     const auto open =
         std::count_if(all_.begin(), all_.end(), [](const auto& one) { return !one.second.ended; });
     if (open >= kOpenMax || all_.size() >= kKnownMax) {
-        return respond(
+        return reply.respond(
             error(Errc::Unavailable, "too many images are being pulled on this node; retry later"));
     }
     const auto id = to_hex(SubmissionId{random_u64(), random_u64()});
     all_[id] = {.name = kept_name(*api::parse_image_name(wish->image)), .touched = now};
-    respond(answer({{"id", id}}, 202));
-    const bool known_will_do = body.value("if_unknown", json(false)) == json(true);
+    reply({id}, 202);
+    const bool known_will_do = body.if_unknown;
     know(member, wish->image,
          [this, &member, id, wish = *wish, known_will_do](const Result<std::string>& known) {
              auto& pull = all_[id];
@@ -221,7 +202,7 @@ void Pulls::end(const std::string& id, const Result<void>& how) {
     if (!how) pull.error = how.error();
 }
 
-void Pulls::tell(const Call& call) const {
+void Pulls::tell(const CallOf<api::kShowPull>& call) const {
     const auto found = all_.find(call.name);
     if (found == all_.end()) {
         return call.respond(not_found("there is no pull " + call.name, "", Cause::NoSuchTransfer));
@@ -234,12 +215,12 @@ void Pulls::tell(const Call& call) const {
     const auto total = static_cast<std::uint64_t>(pull.record.total);
     const auto progress =
         digest.empty() ? pull.note : downloads.describe(digest, total, steady_clock::now());
-    call.respond(answer({{"state", state},
-                         {"name", pull.name},
-                         {"digest", digest},
-                         {"size", pull.record.total},
-                         {"bytes", downloads.bytes(digest)},
-                         {"progress", progress}}));
+    call.reply({.state = state,
+                .name = pull.name,
+                .digest = digest,
+                .size = total,
+                .bytes = downloads.bytes(digest),
+                .progress = progress});
 }
 
 }  // namespace shoal::host

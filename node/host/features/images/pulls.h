@@ -2,8 +2,9 @@
 // fetched.
 #pragma once
 
+#include "node/api/endpoints/image_transfers.h"
 #include "node/api/image_name.h"
-#include "node/host/router/call.h"
+#include "node/host/router/typed_call.h"
 #include "node/images/puller.h"
 
 #include <chrono>
@@ -31,8 +32,8 @@ class Pulls {
 public:
     explicit Pulls(const Clock& clock) : clock_(clock) {}
 
-    void begin(Member& member, const nlohmann::json& body, const Respond& respond);
-    void tell(const Call& call) const;
+    void begin(Member& member, const api::NewPull& body, const Reply<api::Identifier>& reply);
+    void tell(const CallOf<api::kShowPull>& call) const;
 
 private:
     using Moment = std::chrono::steady_clock::time_point;

@@ -137,7 +137,7 @@ private:
         if (!scope_.image.empty() || keepers.contains(cluster.self()) || keeper == keepers.end()) {
             return check_here(host);
         }
-        http::Request request{.method = "GET", .path = "/v1/images/outdated"};
+        http::Request request{.method = "GET", .path = api::kListOutdatedImages.path};
         request.query["image"] = current_.key();
         member_.peers().ask(
             *keeper, request,

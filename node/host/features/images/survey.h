@@ -2,7 +2,7 @@
 // nothing, and sends one request at a time, so that it neither floods a registry nor delays pulls.
 #pragma once
 
-#include "node/api/responses/images.h"
+#include "node/api/endpoints/images.h"
 #include "node/host/core/member.h"
 
 #include <functional>

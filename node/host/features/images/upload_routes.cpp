@@ -1,5 +1,6 @@
 #include "node/host/features/images/upload_routes.h"
 
+#include "node/api/endpoints/images.h"
 #include "node/api/image_name.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/request_audit.h"
@@ -21,30 +22,26 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using std::chrono::steady_clock;
 using State = images::Uploads::State;
 
 // Empty: the images have the names that the archive gives them.
-Result<std::string> name_in(const json& body) {
-    const auto wished = body.find("name");
-    if (wished == body.end()) return std::string{};
-    if (!wished->is_string()) return fail(Errc::Malformed, "name: expected a string");
-    const auto reference = api::parse_image_name(wished->get<std::string>());
+Result<std::string> name_in(const api::ImageLoad& body) {
+    if (!body.name) return std::string{};
+    const auto reference = api::parse_image_name(*body.name);
     if (!reference) return fail(reference.error());
     if (!reference->digest.empty()) return fail(Errc::Malformed, "name: without a digest");
     return reference->name;
 }
 
-Result<LoadOptions> load_options_in(const json& body) {
+Result<LoadOptions> load_options_in(const api::ImageLoad& body) {
     auto name = name_in(body);
     if (!name) return fail(name.error());
-    const auto other = body.find("combine_with");
-    if (other == body.end()) return LoadOptions{std::move(*name)};
-    if (!other->is_string() || !api::is_digest(other->get<std::string>()) || name->empty()) {
-        return fail(Errc::Malformed, "combine_with: expected the digest of an image, and a name");
+    if (!body.combine_with) return LoadOptions{std::move(*name)};
+    if (!api::is_digest(*body.combine_with) || name->empty()) {
+        return fail(Errc::Malformed, std::string{"combine_with: "} + api::kExpectedVariant);
     }
-    return LoadOptions{std::move(*name), other->get<std::string>()};
+    return LoadOptions{std::move(*name), *body.combine_with};
 }
 
 images::Uploads& uploads_of(const Call& call) {
@@ -54,26 +51,24 @@ images::Uploads& uploads_of(const Call& call) {
 void name_loaded(Member& member, images::Uploads& uploads, const std::string& id,
                  const std::vector<HeldImage>& images, const std::vector<std::string>& projects) {
     std::vector<ImageMeaning> names;
-    json loaded = json::array();
+    std::vector<api::LoadedImage> loaded;
     for (const auto& image : images) {
         auto record = images::record_of(image);
         record.projects = projects;
         for (const auto& name : image.names) {
-            loaded.push_back({{"name", name},
-                              {"digest", record.digest},
-                              {"size", record.total},
-                              {"platforms", job::platform_names(record.architectures)}});
+            loaded.push_back({.name = name,
+                              .digest = record.digest,
+                              .size = static_cast<std::uint64_t>(record.total),
+                              .platforms = job::platform_names(record.architectures)});
             names.push_back({name, record});
         }
     }
     // Told in the log before the name is, so that nobody looks for a holder in vain.
     member.images().keeper()->look([&member, &uploads, id, names = std::move(names),
-                                    told = loaded.dump(-1, ' ', false,
-                                                       json::error_handler_t::replace)]() mutable {
+                                    told = std::move(loaded)]() mutable {
         write_names(member, member.clock().wall(), std::move(names),
                     [&uploads, id, told = std::move(told)](const Result<void>& named) {
-                        uploads.loaded(id, named ? Result<std::string>{told} : fail(named.error()),
-                                       steady_clock::now());
+                        uploads.loaded(id, named.map([&] { return told; }), steady_clock::now());
                     });
     });
 }
@@ -91,12 +86,13 @@ using LoadResult = Result<std::vector<HeldImage>>;
 // The response precedes the import, so its result and the image names get entries of their own.
 std::function<void(const LoadResult&)> auditing_load(const Call& call, const std::string& name) {
     if (!call.caller.audit) return [](const LoadResult& /*loaded*/) {};
-    const std::string requested = name.empty() ? "/v1/uploads/" + call.name : "/v1/images/" + name;
+    const std::string requested =
+        name.empty() ? api::kShowUpload.path_for(call.name) : api::kRemoveImage.path_for(name);
     return [record = call.caller.audit->later("LOAD"), requested](const LoadResult& loaded) {
         if (!loaded) return record(requested, error(loaded.error()).status);
         for (const auto& image : *loaded) {
             for (const auto& one : image.names) {
-                record("/v1/images/" + one, 200);
+                record(api::kRemoveImage.path_for(one), 200);
             }
         }
     };
@@ -104,26 +100,30 @@ std::function<void(const LoadResult&)> auditing_load(const Call& call, const std
 
 }  // namespace
 
-void begin_upload(const Call& call) {
+void begin_upload(const CallOf<api::kBeginUpload>& call) {
     const auto id = to_hex(SubmissionId{random_u64(), random_u64()});
     uploads_of(call).begin(id, steady_clock::now(),
-                           [id, respond = call.respond](const Result<void>& begun) {
-                               respond(begun ? answer({{"id", id}}, 201) : error(begun.error()));
+                           [id, reply = call.reply](const Result<void>& begun) {
+                               if (!begun) return reply.respond(error(begun.error()));
+                               reply({id}, 201);
                            });
 }
 
-void take_upload(const Call& call) {
-    const auto offset = number_of(call.request, "offset");
-    if (!offset) return call.respond(error(Errc::Malformed, "offset: a whole number of bytes"));
-    uploads_of(call).write(call.name, *offset, call.request.body, steady_clock::now(),
-                           [respond = call.respond](const Result<std::uint64_t>& size) {
-                               respond(size ? answer({{"size", *size}}) : error(size.error()));
+void take_upload(const CallOf<api::kAppendToUpload>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    uploads_of(call).write(call.name, query->offset.value_or(0), call.request.body,
+                           steady_clock::now(),
+                           [reply = call.reply](const Result<std::uint64_t>& size) {
+                               if (!size) return reply.respond(error(size.error()));
+                               reply({.size = *size});
                            });
 }
 
-void load_upload(const Call& call) {
+void load_upload(const CallOf<api::kLoadUpload>& call) {
     const auto& id = call.name;
-    const auto options = load_options_in(call.body);
+    const auto options =
+        call.read_body({.is_exact = true, .ignores_unknown = true}).and_then(load_options_in);
     if (!options) return call.respond(error(options.error()));
     if (const auto allowed = check_load(call, options->name); !allowed) {
         return call.respond(error(allowed.error()));
@@ -151,10 +151,10 @@ void load_upload(const Call& call) {
             spdlog::warn("an image cannot be loaded: {}", loaded.error().detail);
             uploads.loaded(id, fail(loaded.error()), steady_clock::now());
         });
-    call.respond(answer({{"state", "loading"}}, 202));
+    call.reply({.state = "loading"}, 202);
 }
 
-void show_upload(const Call& call) {
+void show_upload(const CallOf<api::kShowUpload>& call) {
     const auto* upload = uploads_of(call).find(call.name);
     if (upload == nullptr) {
         return call.respond(
@@ -162,15 +162,15 @@ void show_upload(const Call& call) {
     }
     if (upload->state == State::Failed) return call.respond(error(upload->error));
     if (upload->state == State::Done) {
-        return call.respond(answer({{"state", "done"}, {"images", json::parse(upload->answer)}}));
+        return call.reply({.state = "done", .images = upload->images});
     }
     const bool loading = upload->state == State::Loading;
-    call.respond(answer({{"state", loading ? "loading" : "receiving"}, {"size", upload->size}}));
+    call.reply({.state = loading ? "loading" : "receiving", .size = upload->size});
 }
 
-void drop_upload(const Call& call) {
+void drop_upload(const CallOf<api::kCancelUpload>& call) {
     uploads_of(call).drop(call.name);
-    call.respond(answer(json::object()));
+    call.reply({});
 }
 
 }  // namespace shoal::host

@@ -1,7 +1,7 @@
 // Compares the directories and volumes that jobs use with those of Docker.
 #pragma once
 
-#include "node/api/responses/imports.h"
+#include "node/api/endpoints/imports.h"
 #include "node/base/time.h"
 #include "node/host/features/imports/docker_client.h"
 

@@ -5,7 +5,6 @@
 #include "node/host/features/imports/docker_check.h"
 #include "node/host/features/imports/docker_daemon.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 
 #include <fmt/format.h>
@@ -20,28 +19,23 @@ namespace {
 // A timeout lets the deployment proceed, so a daemon that is merely busy must not reach it.
 constexpr std::chrono::seconds kDockerTimeout{10};
 
-void answer_docker_check(const Call& call) {
+void answer_docker_check(const CallOf<api::kCheckDocker>& call) {
     call.features.get<ImportsFeature>().check(call);
 }
 
-void start_import_step(const Call& call) {
+void start_import_step(const CallOf<api::kStartImportStep>& call) {
     call.features.get<ImportsFeature>().start_step(call);
 }
 
-void show_import_step(const Call& call) {
+void show_import_step(const CallOf<api::kShowImportStep>& call) {
     call.features.get<ImportsFeature>().show_step(call);
 }
 
-// clang-format off
-
-// The check changes nothing, so like a heartbeat it stays out of the audit log.
-constexpr auto kImportRoutes = std::to_array<Route>({
-    {"POST", "/v1/docker/check", Who::Socket, "", "paths?:[text] volumes?:[text] project?:text directory?:text replicas?:flag", "DockerReport", "finds the containers and volumes of Docker that have the given data", answer_docker_check, true},
-    {"POST", "/v1/imports", Who::Socket, "", "name:text step:text path?:text jobs?:[NewJob] directories?:{text} release?:text", "id:text", "starts a step of an import from Docker or from a directory", start_import_step},
-    {"GET", "/v1/imports/{id}", Who::Socket, "", "", "ImportStep", "returns the progress or the result of that step", show_import_step, true},
-});
-
-// clang-format on
+constexpr std::array kImportRoutes{
+    route<api::kCheckDocker, answer_docker_check>(),
+    route<api::kStartImportStep, start_import_step>(),
+    route<api::kShowImportStep, show_import_step>(),
+};
 
 void add_volume_directory(const ClusterView& cluster, const job::VolumeId& id, DockerQuery& query) {
     const auto* own = cluster.volumes().find(id);
@@ -74,72 +68,81 @@ void add_replica_paths(const ClusterView& cluster, DockerQuery& query) {
     }
 }
 
-Result<DockerQuery> read_docker_query(const Call& call) {
-    std::string problem;
-    FieldReader body{call.body, problem};
-    DockerQuery query{.project = body.text("project"), .directory = body.text("directory")};
-    for (const auto& path : body.texts("paths")) {
+Result<DockerQuery> read_docker_query(const CallOf<api::kCheckDocker>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    DockerQuery query{.project = body->project, .directory = body->directory};
+    for (const auto& path : body->paths) {
         if (!job::is_plain_path(path)) {
-            body.refuse("paths", "expected absolute paths without '.' and '..'");
+            return fail(Errc::Malformed, "paths: expected absolute paths without '.' and '..'");
         }
         query.paths.insert(path);
     }
-    for (const auto& name : body.texts("volumes")) {
-        if (!job::is_volume_name(name)) body.refuse("volumes", "expected names such as shop_data");
+    for (const auto& name : body->volumes) {
+        if (!job::is_volume_name(name))
+            return fail(Errc::Malformed, "volumes: expected names such as shop_data");
         query.new_volumes.insert(name);
     }
-    const bool with_replicas = body.flag("replicas");
-    body.refuse_unread();
-    if (!problem.empty()) return fail(Errc::Malformed, problem);
     if (call.node.member() != nullptr) {
         resolve_held_volumes(call.member().cluster(), query);
-        if (with_replicas) add_replica_paths(call.member().cluster(), query);
+        if (body->replicas) add_replica_paths(call.member().cluster(), query);
     }
     return query;
 }
 
 http::Response docker_response(DockerReport report, const std::vector<std::string>& importing) {
     report.importing = importing;
-    return answer(api::write_response(std::move(report)));
+    return answer(api::write_json(std::move(report)));
 }
 
-void read_import_jobs(FieldReader& body, imports::Request& request) {
-    const auto& jobs = body.value("jobs");
-    if (!jobs.is_array() || jobs.empty() || jobs.size() > job::kReleaseMembersMax)
-        return body.refuse("jobs", "expected a list of 1 to 500 jobs");
-    for (const auto& item : jobs) {
-        auto spec = api::parse_job(item);
-        if (!spec) return body.refuse("jobs", spec.error().detail);
+Result<void> read_import_jobs(const api::NewImportStep& body, imports::Request& request) {
+    if (body.jobs.empty() || body.jobs.size() > job::kReleaseMembersMax)
+        return fail(Errc::Malformed, std::string{"jobs: "} + api::kExpectedImportJobs);
+    for (const auto& item : body.jobs) {
+        auto spec = api::parse_job(nlohmann::json(item));
+        if (!spec) return fail(Errc::Malformed, "jobs: " + spec.error().detail);
         if (job::project_of(spec->name) != request.name)
-            return body.refuse("jobs", "expected jobs of the project " + request.name);
+            return fail(Errc::Malformed, "jobs: expected jobs of the project " + request.name);
         request.jobs.push_back(std::move(*spec));
     }
-    request.directories = body.text_map("directories");
-    request.release = parse_id<SubmissionTag>(body.text("release")).value_or(SubmissionId{});
-    if (request.release.is_zero()) body.refuse("release", "expected 32 hexadecimal digits");
+    request.directories = body.directories;
+    request.release = parse_id<SubmissionTag>(body.release).value_or(SubmissionId{});
+    if (request.release.is_zero())
+        return fail(Errc::Malformed, "release: expected 32 hexadecimal digits");
+    return {};
 }
 
-Result<imports::Request> read_import_request(const Call& call) {
-    std::string problem;
-    FieldReader body{call.body, problem};
-    imports::Request request{.name = body.text("name"), .step = body.text("step")};
+// Refuses the fields that belong to another kind of step.
+Result<void> check_import_fields(const api::NewImportStep& body, const imports::Request& request) {
+    if (body.path != request.path) return fail(Errc::Malformed, "path: unknown field");
+    if (!request.jobs.empty()) return {};
+    if (!body.directories.empty()) return fail(Errc::Malformed, "directories: unknown field");
+    if (!body.jobs.empty()) return fail(Errc::Malformed, "jobs: unknown field");
+    if (!body.release.empty()) return fail(Errc::Malformed, "release: unknown field");
+    return {};
+}
+
+Result<imports::Request> read_import_request(const CallOf<api::kStartImportStep>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    imports::Request request{.name = body->name, .step = body->step};
     request.volume = backup::parse_volume(request.name);
-    if (!request.volume && (!job::is_name(request.name) || !job::is_volume_name(request.name)))
-        body.refuse("name", "expected a project such as shop, or a volume such as shop_data.0");
+    if (!request.volume && (!job::is_name(request.name) || !job::is_volume_name(request.name))) {
+        return fail(Errc::Malformed,
+                    "name: expected a project such as shop, or a volume such as shop_data.0");
+    }
     const bool has_source =
         request.step == "plan" || request.step == "copy" || request.step == "switch";
     if (has_source && request.volume) {
-        request.path = body.text("path");
+        request.path = body->path;
         if (!job::is_plain_path(request.path))
-            body.refuse("path", "expected an absolute path without '.' and '..'");
+            return fail(Errc::Malformed, "path: expected an absolute path without '.' and '..'");
     } else if (has_source) {
-        read_import_jobs(body, request);
+        if (auto read = read_import_jobs(*body, request); !read) return fail(read.error());
     } else if (request.step != "finish" && request.step != "cancel") {
-        body.refuse("step", "expected plan, copy, switch, finish or cancel");
+        return fail(Errc::Malformed, "step: expected plan, copy, switch, finish or cancel");
     }
-    body.refuse_unread();
-    if (!problem.empty()) return fail(Errc::Malformed, problem);
-    return request;
+    return check_import_fields(*body, request).map([&] { return std::move(request); });
 }
 
 }  // namespace
@@ -173,7 +176,7 @@ api::Warnings ImportsFeature::warnings(const Member& member) const {
     return out;
 }
 
-void ImportsFeature::start_step(const Call& call) {
+void ImportsFeature::start_step(const CallOf<api::kStartImportStep>& call) {
     constexpr std::size_t kStepsMax = 64;
     if (call.node.member() == nullptr)
         return call.respond(error(Errc::Conflict, "this node is in no cluster", "shoal init"));
@@ -200,23 +203,23 @@ void ImportsFeature::start_step(const Call& call) {
         [task, worker = worker_, records = records_] {
             return imports::run_step(*task, *worker, *records);
         },
-        [task](Result<nlohmann::json> result) { task->result.emplace(std::move(result)); });
-    call.respond(answer({{"id", task->id}}, 202));
+        [task](Result<api::ImportReport> result) { task->result.emplace(std::move(result)); });
+    call.reply({task->id}, 202);
 }
 
-void ImportsFeature::show_step(const Call& call) const {
+void ImportsFeature::show_step(const CallOf<api::kShowImportStep>& call) const {
     for (const auto& task : tasks_) {
         if (task->id != call.name) continue;
         const auto& result = task->result;
-        if (!result) return call.respond(answer({{"progress", task->progress}}));
-        return call.respond(*result ? answer({{"progress", task->progress}, {"result", **result}})
-                                    : error(result->error()));
+        if (!result) return call.reply({task->progress});
+        if (!*result) return call.respond(error(result->error()));
+        return call.reply({task->progress, **result});
     }
     call.respond(not_found("the node has no such step; a restart of its agent ends them",
                            "run the same command again to continue"));
 }
 
-void ImportsFeature::check(const Call& call) {
+void ImportsFeature::check(const CallOf<api::kCheckDocker>& call) {
     auto query = read_docker_query(call);
     if (!query) return call.respond(error(query.error()));
     std::vector<std::string> importing;

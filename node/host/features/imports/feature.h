@@ -19,9 +19,9 @@ public:
     void end() override;
     [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 
-    void check(const Call& call);
-    void start_step(const Call& call);
-    void show_step(const Call& call) const;
+    void check(const CallOf<api::kCheckDocker>& call);
+    void start_step(const CallOf<api::kStartImportStep>& call);
+    void show_step(const CallOf<api::kShowImportStep>& call) const;
 
 private:
     std::string docker_config_;  // empty if Docker is not checked

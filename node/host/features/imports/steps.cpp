@@ -1,6 +1,5 @@
 #include "node/host/features/imports/steps.h"
 
-#include "node/api/responses/imports.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/copy_files.h"
 #include "node/host/features/backups/install.h"
@@ -13,8 +12,6 @@
 
 namespace shoal::host::imports {
 namespace {
-
-using nlohmann::json;
 
 constexpr std::chrono::hours kDockerPatience{1};  // to save an image, or to stop a project
 
@@ -31,7 +28,7 @@ public:
     Import(Task& task, backup::Worker& worker, Records& records)
         : task_(task), request_(task.request), worker_(worker), records_(records) {}
 
-    Result<json> run() {
+    Result<api::ImportReport> run() {
         const auto& step = request_.step;
         auto done = worker_.on_loop<void>([&](Member& member) { return recall(member); });
         if (done && step == "finish") {
@@ -311,7 +308,7 @@ private:
         return use;
     }
 
-    json report() {
+    api::ImportReport report() {
         api::ImportReport out{to_hex(record_.release), is_deployed_};
         out.differences.assign(found_.differences.begin(), found_.differences.end());
         for (const auto& one : record_.containers) {
@@ -324,7 +321,7 @@ private:
         for (const auto& [id, size] : sizes_) {
             out.volumes.push_back({to_string(id), found_.sources[id], size});
         }
-        return api::write_response(std::move(out));
+        return out;
     }
 
     Task& task_;
@@ -344,7 +341,7 @@ private:
 
 }  // namespace
 
-Result<json> run_step(Task& task, backup::Worker& worker, Records& records) {
+Result<api::ImportReport> run_step(Task& task, backup::Worker& worker, Records& records) {
     return Import{task, worker, records}.run();
 }
 

@@ -1,6 +1,7 @@
 // The steps of an import (README.md). Those of one name run in order, on a disk thread.
 #pragma once
 
+#include "node/api/endpoints/imports.h"
 #include "node/host/features/backups/worker.h"
 #include "node/host/features/imports/survey.h"
 
@@ -13,9 +14,9 @@ struct Task {
     Request request{};
     std::atomic<bool> cancelled{false};
     std::vector<std::string> progress{};  // Only the loop uses this and the result.
-    std::optional<Result<nlohmann::json>> result{};
+    std::optional<Result<api::ImportReport>> result{};
 };
 
-Result<nlohmann::json> run_step(Task& task, backup::Worker& worker, Records& records);
+Result<api::ImportReport> run_step(Task& task, backup::Worker& worker, Records& records);
 
 }  // namespace shoal::host::imports

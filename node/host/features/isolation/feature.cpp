@@ -1,5 +1,6 @@
 #include "node/host/features/isolation/feature.h"
 
+#include "node/api/endpoints/isolation.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/isolation/legacy_keeper.h"
 #include "node/host/router/answers.h"
@@ -17,8 +18,6 @@ namespace shoal::host {
 namespace isolation {
 namespace {
 
-using nlohmann::json;
-
 // Returns the jobs that have only legacy access, each with what it has reached, if anything.
 std::map<std::string, std::string> legacy_jobs(const Policy& policy) {
     std::map<std::string, std::string> out;
@@ -31,17 +30,15 @@ std::map<std::string, std::string> legacy_jobs(const Policy& policy) {
     return out;
 }
 
-void list_exemptions(const Call& call) {
+void list_exemptions(const CallOf<api::kListExemptions>& call) {
     const Policy policy{call.member().cluster()};
-    auto legacy = json::array();
+    api::Isolation out{.enforced = policy.has(kEnforcedKey),
+                       .projects = policy.names_below(kAllowedProjectPrefix),
+                       .jobs = policy.names_below(kAllowedJobPrefix)};
     for (const auto& [job, reached] : legacy_jobs(policy)) {
-        legacy.push_back({{"job", job}});
-        if (!reached.empty()) legacy.back()["reached"] = reached;
+        out.legacy.push_back({job, reached});
     }
-    call.respond(answer({{"enforced", policy.has(kEnforcedKey)},
-                         {"projects", policy.names_below(kAllowedProjectPrefix)},
-                         {"jobs", policy.names_below(kAllowedJobPrefix)},
-                         {"legacy", legacy}}));
+    call.reply(std::move(out));
 }
 
 // Sets the key, or deletes it for the method DELETE.
@@ -63,26 +60,28 @@ void write_setting(const Call& call, const std::string& key, const std::string& 
                         completing(cluster, options->submission, subject, std::move(done)));
 }
 
-void change_project(const Call& call) {
+template <const auto& kEndpoint>
+void change_project(const CallOf<kEndpoint>& call) {
     if (!job::is_name(call.name) || call.name.find('/') != std::string::npos) {
         return call.respond(error(Errc::Malformed,
                                   "name: expected the name of a project, such as monitoring",
                                   "for a single job, add --job"));
     }
     write_setting(call, kAllowedProjectPrefix + call.name, "project '" + call.name + "'",
-                  answering(call, "name", call.name));
+                  call.reply.after_write({.name = call.name}));
 }
 
-void change_job(const Call& call) {
+template <const auto& kEndpoint>
+void change_job(const CallOf<kEndpoint>& call) {
     if (!job::is_name(call.name)) {
         return call.respond(error(
             Errc::Malformed, "name: expected the name of a job, such as monitoring/prometheus"));
     }
     write_setting(call, kAllowedJobPrefix + call.name, "job '" + call.name + "'",
-                  answering(call, "name", call.name));
+                  call.reply.after_write({.name = call.name}));
 }
 
-void enforce(const Call& call) {
+void enforce(const CallOf<api::kEnforceIsolation>& call) {
     const auto& cluster = call.member().cluster();
     const Policy policy{cluster};
     for (const NodeId& node : policy.older_nodes()) {
@@ -93,39 +92,27 @@ void enforce(const Call& call) {
             fmt::format("node {} runs an older shoal, whose containers reach other projects", name),
             fmt::format("upgrade {} first", name)));
     }
-    json details{{"cut_off", json::array()}};
+    api::EnforcedIsolation out{.name = "enforced"};
     for (const auto& [job, reached] : legacy_jobs(policy)) {
-        if (!reached.empty()) details["cut_off"].push_back(job);
+        if (!reached.empty()) out.cut_off.push_back(job);
     }
-    write_setting(call, kEnforcedKey, "the isolation",
-                  [respond = call.respond, details](const OperationResult<WriteReceipt>& written) {
-                      respond(answer_write(written, "name", "enforced", details));
-                  });
+    write_setting(call, kEnforcedKey, "the isolation", call.reply.after_write(std::move(out)));
 }
 
-// clang-format off
-
-constexpr auto kIsolationShapes = std::to_array<Shape>({
-    {"LegacyAccess", "job:text reached?:text"},
-    {"Isolation", "enforced:flag projects:[text] jobs:[text] legacy:[LegacyAccess]"},
-});
-
-constexpr auto kIsolationRoutes = std::to_array<Route>({
-    {"GET", "/v1/isolation", Who::Member, "", "", "Isolation", "lists the projects and jobs that may reach other projects", list_exemptions},
-    {"POST", "/v1/isolation/enforce", Who::Member, kOfWrite, "{}", "Written name:text cut_off:[text]", "permanently ends the legacy access of jobs to other projects", enforce},
-    {"PUT", "/v1/isolation/projects/{name}", Who::Member, kOfWrite, "{}", "Written name:text", "lets a project reach all replicas", change_project},
-    {"DELETE", "/v1/isolation/projects/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes that setting of a project", change_project},
-    {"PUT", "/v1/isolation/jobs/{name}", Who::Member, kOfWrite, "{}", "Written name:text", "lets a job reach all replicas", change_job},
-    {"DELETE", "/v1/isolation/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes that setting of a job", change_job},
-});
-
-// clang-format on
+constexpr std::array kIsolationRoutes{
+    route<api::kListExemptions, list_exemptions>(),
+    route<api::kEnforceIsolation, enforce>(),
+    route<api::kExemptProject, change_project<api::kExemptProject>>(),
+    route<api::kIsolateProject, change_project<api::kIsolateProject>>(),
+    route<api::kExemptJob, change_job<api::kExemptJob>>(),
+    route<api::kIsolateJob, change_job<api::kIsolateJob>>(),
+};
 
 }  // namespace
 }  // namespace isolation
 
 IsolationFeature::IsolationFeature(asio::io_context& loop, Node& node)
-    : Feature(isolation::kIsolationRoutes, isolation::kIsolationShapes), loop_(loop), node_(node) {}
+    : Feature(isolation::kIsolationRoutes), loop_(loop), node_(node) {}
 
 void IsolationFeature::begin(Member& member) {
     keeper_ = std::make_shared<isolation::LegacyKeeper>(loop_, member, node_.changes());

@@ -1,7 +1,7 @@
 // Adds the fields of batches and scheduled jobs to the answers of the API.
 #pragma once
 
-#include "node/api/responses/jobs.h"
+#include "node/api/endpoints/jobs.h"
 #include "node/base/time.h"
 #include "node/job/spec.h"
 #include "placement/model/view.h"

@@ -1,7 +1,7 @@
 // Containers that still run or stop although their job was deleted, or wants fewer.
 #pragma once
 
-#include "node/api/responses/replicas.h"
+#include "node/api/endpoints/replicas.h"
 #include "node/api/warning.h"
 #include "node/host/core/sight.h"
 #include "node/platform/view/cluster_view.h"

@@ -21,44 +21,38 @@
 namespace shoal::host {
 namespace {
 
-// clang-format off
+template <jobs::Action kAction>
+void job_action(const TypedCall<api::JobAction>& call) {
+    act_on_job(call, kAction);
+}
 
-constexpr auto kJobShapes = std::to_array<Shape>({
-    {"RollbackWrite", "Written name:text action:text"},
-    {"NewSecret", "name:text value_base64:text project?:text"},
-    {"NewRelease", "jobs?:[NewJob] restart?:[text] remove?:[text] keep?:[text] secrets?:[NewSecret] restart_users?:flag only_outdated?:flag start_here?:flag rollback?:flag deadline_ms?:number based_on?:number dry_run?:flag"},
-    {"ReleaseWrite", "Written name:text unkept?:[text] volumes?:[text] release?:number"},
-});
-
-constexpr auto kJobRoutes = std::to_array<Route>({
-    {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
-    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "Explanation", "explains why replicas of a job are not placed", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job JobStatus", "returns a job and its replicas", show_job},
-    {"PUT", "/v1/jobs/{name}", Who::Member, "acks:number submission:text if_absent:number release:text user:text message:text", "NewJob", "Written name:text unkept:[text] volumes?:[text] release?:number", "creates or updates a job", put_job},
-    {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
-    {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
-    {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
-    {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
-    {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas with a rolling update", restart_job},
-    {"POST", "/v1/jobs/{name}/refresh", Who::Member, "acks:number submission:text release:text user:text message:text", "{}", "Written name:text", "restarts a job with the images that the cluster now knows for its tags", refresh_job},
-    {"POST", "/v1/jobs/{name}/run", Who::Member, kOfWrite, "at?:text no_deps?:flag", "Written name:text", "requests a run of a scheduled or manual job", request_run},
-    {"POST", "/v1/jobs/{name}/renew", Who::Member, kOfWrite, "ttl_ms?:number", "Written name:text", "restarts the time to live of a job", renew_job},
-    {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
-    {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},
-    {"POST", "/v1/jobs/{name}/promote", Who::Member, kOfWrite, "{}", "Written name:text", "promotes the canaries of a job, so that its release continues", promote_job},
-    {"POST", "/v1/jobs/{name}/weights", Who::Member, kOfWrite, "weights:{number|null} move_sticky?:flag", "Written name:text", "overrides the weight of a job, or of its slots, at the gateway", weigh_job},
-    {"GET", "/v1/releases/{name}", Who::Member, "", "", "[PastRelease]", "lists the releases of a job or a project", list_releases},
-    {"POST", "/v1/releases/{name}/abort", Who::Member, "acks:number submission:text id:text", "{}", "Written id:text", "makes the release of a project fail", abort_release},
-    {"POST", "/v1/releases/{name}", Who::Member, "acks:number submission:text user:text message:text", "NewRelease", "Written name:text jobs:[ReleaseWrite] secrets:[text]", "releases jobs, secrets and removals of a project together", post_release},
-    {"GET", "/v1/rollouts/{name}", Who::Member, "id:text", "", "Rollout", "returns the progress of a project's release", show_rollout},
-    {"GET", "/v1/diffs/{name}", Who::Member, "from:text to:text show_values:flag", "", "ReleaseDiff", "compares two releases", diff_releases},
-    {"GET", "/v1/rollbacks/{name}", Who::Member, "to:text show_values:flag secrets:flag", "", "RollbackPlan", "returns the plan of a rollback", show_rollback},
-    {"POST", "/v1/rollbacks/{name}", Who::Member, "acks:number submission:text release:text user:text message:text", "to:text secrets?:flag", "[RollbackWrite]", "returns a job or a project to an earlier release", roll_back},
-    {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
-    {"GET", "/v1/timezones/{name}", Who::Member, "", "", "name:text now:text", "returns the time in a time zone, if this node knows the zone", show_time_zone},
-});
-
-// clang-format on
+constexpr std::array kJobRoutes{
+    route<api::kListJobs, list_jobs>(),
+    route<api::kExplainJob, explain_job>(),
+    route<api::kShowJob, show_job>(),
+    route<api::kPutJob, put_job>(),
+    route<api::kRemoveJob, delete_job>(),
+    route<api::kScaleJob, scale_job>(),
+    route<api::kStopJob, job_action<jobs::Action::Stop>>(),
+    route<api::kStartJob, job_action<jobs::Action::Start>>(),
+    route<api::kRestartJob, job_action<jobs::Action::Restart>>(),
+    route<api::kRefreshJob, refresh_job>(),
+    route<api::kRunJob, request_run>(),
+    route<api::kRenewJob, renew_job>(),
+    route<api::kPauseJob, job_action<jobs::Action::Pause>>(),
+    route<api::kResumeJob, job_action<jobs::Action::Resume>>(),
+    route<api::kPromoteJob, job_action<jobs::Action::Promote>>(),
+    route<api::kWeighJob, weigh_job>(),
+    route<api::kListReleases, list_releases>(),
+    route<api::kAbortRelease, abort_release>(),
+    route<api::kReleaseProject, post_release>(),
+    route<api::kShowRollout, show_rollout>(),
+    route<api::kDiffReleases, diff_releases>(),
+    route<api::kShowRollback, show_rollback>(),
+    route<api::kRollBack, roll_back>(),
+    route<api::kListSlots, list_slots>(),
+    route<api::kShowTimeZone, show_time_zone>(),
+};
 
 api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNode shared) {
     constexpr std::size_t kNamesShown = 5;
@@ -74,7 +68,7 @@ api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNo
 
 }  // namespace
 
-JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
+JobsFeature::JobsFeature() : Feature(kJobRoutes) {}
 
 api::Warnings JobsFeature::warnings(const Member& member) const {
     const auto sight = member.sight();

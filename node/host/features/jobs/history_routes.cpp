@@ -15,8 +15,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
 std::string name_of_caller(const Call& call) {
     if (!call.caller.grant.name.empty()) return "token " + call.caller.grant.name;
     const http::Peer& peer = call.caller.peer;
@@ -30,11 +28,10 @@ std::string name_of_caller(const Call& call) {
 }
 
 // Nothing if the query lacks the parameter.
-Result<std::optional<job::ReleaseInfo>> release_parameter(const Call& call, const char* name,
+Result<std::optional<job::ReleaseInfo>> release_parameter(const std::optional<std::string>& label,
                                                           const ReleaseHistory& history) {
-    const auto given = call.request.query.find(name);
-    if (given == call.request.query.end()) return std::optional<job::ReleaseInfo>{};
-    auto release = placement::find_release(history.releases, given->second);
+    if (!label) return std::optional<job::ReleaseInfo>{};
+    auto release = placement::find_release(history.releases, *label);
     if (!release) return fail(release.error());
     return std::optional<job::ReleaseInfo>{std::move(*release)};
 }
@@ -55,20 +52,21 @@ Result<job::ReleaseInfo> requested_release(const Call& call, const WriteOptions&
     return out;
 }
 
-void list_releases(const Call& call) {
+void list_releases(const CallOf<api::kListReleases>& call) {
     const auto& cluster = call.member().cluster();
     const auto history = history_of(cluster, call.name);
-    call.respond(history ? typed_answer(view_history(cluster, *history)) : error(history.error()));
+    if (!history) return call.respond(error(history.error()));
+    call.reply(view_history(cluster, *history));
 }
 
-void diff_releases(const Call& call) {
+void diff_releases(const CallOf<api::kDiffReleases>& call) {
     const auto history = history_of(call.member().cluster(), call.name);
     if (!history) return call.respond(error(history.error()));
-    const auto show_values = flag_of(call.request, "show_values");
-    if (!show_values) return call.respond(error(show_values.error()));
-    const auto from = release_parameter(call, "from", *history);
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto from = release_parameter(query->from, *history);
     if (!from) return call.respond(error(from.error()));
-    const auto to = release_parameter(call, "to", *history);
+    const auto to = release_parameter(query->to, *history);
     if (!to) return call.respond(error(to.error()));
     const auto& all = history->releases;
     const auto later = *to ? std::find(all.begin(), all.end(), **to) : all.begin();
@@ -80,30 +78,30 @@ void diff_releases(const Call& call) {
         return call.respond(error(Errc::Conflict, "the history has no release before release " +
                                                       placement::release_label(*later, all)));
     }
-    const auto diff = view_release_diff(*history, *from ? **from : *previous, *later, *show_values);
-    call.respond(diff ? typed_answer(*diff) : error(diff.error()));
+    const auto diff =
+        view_release_diff(*history, *from ? **from : *previous, *later, query->show_values);
+    if (!diff) return call.respond(error(diff.error()));
+    call.reply(*diff);
 }
 
-void show_rollback(const Call& call) {
+void show_rollback(const CallOf<api::kShowRollback>& call) {
     const auto& cluster = call.member().cluster();
     const auto history = history_of(cluster, call.name);
     if (!history) return call.respond(error(history.error()));
-    const auto show_values = flag_of(call.request, "show_values");
-    if (!show_values) return call.respond(error(show_values.error()));
-    const auto to = release_parameter(call, "to", *history);
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto to = release_parameter(query->to, *history);
     if (!to) return call.respond(error(to.error()));
-    const auto secrets = flag_of(call.request, "secrets");
-    if (!secrets) return call.respond(error(secrets.error()));
-    const auto prepared = jobs::prepare_rollback(call.member(), *history, *to, *secrets);
+    const auto prepared = jobs::prepare_rollback(call.member(), *history, *to, query->secrets);
     if (!prepared) return call.respond(error(prepared.error()));
-    auto out = view_rollback(cluster, *history, prepared->plan, *show_values);
+    auto out = view_rollback(cluster, *history, prepared->plan, query->show_values);
     for (const auto& [name, record] : prepared->secrets) {
         out.secrets.push_back(name);
     }
-    call.respond(typed_answer(out));
+    call.reply(std::move(out));
 }
 
-void roll_back(const Call& call) {
+void roll_back(const CallOf<api::kRollBack>& call) {
     const auto history = history_of(call.member().cluster(), call.name);
     if (!history) return call.respond(error(history.error()));
     const auto options = write_options_of(call.request);
@@ -114,26 +112,22 @@ void roll_back(const Call& call) {
     auto release = requested_release(call, *options);
     if (!release) return call.respond(error(release.error()));
     // The target is required, so that a repeated request does not go further back.
-    const auto label = call.body.find("to");
-    const json secrets = call.body.value("secrets", json(false));
-    if (call.body.size() != 1 + call.body.count("secrets") || !secrets.is_boolean() ||
-        label == call.body.end() || !label->is_string()) {
+    const auto body = call.read_body({.is_exact = true});
+    if (!body || !body->to) {
         return call.respond(error(Errc::Malformed, R"(expected a release, as in {"to": "7"})"));
     }
-    const auto target = label->get<std::string>();
-    const auto to = placement::find_release(history->releases, target);
+    const auto to = placement::find_release(history->releases, *body->to);
     if (!to) return call.respond(error(to.error()));
-    auto plan = jobs::prepare_rollback(call.member(), *history, *to, secrets.get<bool>());
+    auto plan = jobs::prepare_rollback(call.member(), *history, *to, body->secrets);
     if (!plan) return call.respond(error(plan.error()));
-    if (release->message.empty()) release->message = "rollback to release " + target;
-    const auto done = [respond = call.respond](const OperationResult<jobs::RolledBackJobs>& all) {
-        if (!all) return respond(error(all.error()));
-        auto out = json::array();
+    if (release->message.empty()) release->message = "rollback to release " + *body->to;
+    const auto done = [reply = call.reply](const OperationResult<jobs::RolledBackJobs>& all) {
+        if (!all) return reply.respond(error(all.error()));
+        std::vector<api::RollbackWrite> out;
         for (const jobs::RolledBackJob& one : *all) {
-            out.push_back(receipt_json(one.receipt, "name", one.name));
-            out.back()["action"] = std::string{to_string(one.action)};
+            out.push_back({written_of(one.receipt), one.name, std::string{to_string(one.action)}});
         }
-        respond(answer(out));
+        reply(std::move(out));
     };
     jobs::carry_out_rollback(call.member(), {call.caller, *options, *release}, std::move(*plan),
                              done);

@@ -1,8 +1,10 @@
 // The part of the API about earlier releases: their list, their differences, and rollbacks.
 #pragma once
 
+#include "node/api/endpoints/release_writes.h"
+#include "node/api/endpoints/releases.h"
 #include "node/base/result.h"
-#include "node/host/router/call.h"
+#include "node/host/router/typed_call.h"
 #include "node/job/release.h"
 
 namespace shoal::host {
@@ -11,9 +13,9 @@ namespace shoal::host {
 [[nodiscard]] Result<job::ReleaseInfo> requested_release(const Call& call,
                                                          const WriteOptions& options);
 
-void list_releases(const Call& call);
-void diff_releases(const Call& call);
-void show_rollback(const Call& call);
-void roll_back(const Call& call);
+void list_releases(const CallOf<api::kListReleases>& call);
+void diff_releases(const CallOf<api::kDiffReleases>& call);
+void show_rollback(const CallOf<api::kShowRollback>& call);
+void roll_back(const CallOf<api::kRollBack>& call);
 
 }  // namespace shoal::host

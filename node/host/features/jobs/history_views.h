@@ -1,7 +1,7 @@
 // The history of a job or a project as JSON (docs/reference/api.md, "Release history").
 #pragma once
 
-#include "node/api/responses/releases.h"
+#include "node/api/endpoints/releases.h"
 #include "node/host/core/operation.h"
 #include "node/platform/view/cluster_view.h"
 #include "placement/rules/release_record.h"

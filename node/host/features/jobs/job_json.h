@@ -2,7 +2,7 @@
 // files.
 #pragma once
 
-#include "node/api/responses/nodes.h"
+#include "node/api/endpoints/nodes.h"
 #include "node/job/spec.h"
 #include "store/store_view.h"
 

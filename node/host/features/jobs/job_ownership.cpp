@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/job_ownership.h"
 
 #include "node/access/ownership.h"
+#include "node/api/endpoints/job_writes.h"
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
 #include "node/host/core/volume_trash.h"
@@ -101,8 +102,7 @@ void limit_docker_sockets(const Caller& caller, job::Spec& spec) {
 
 OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,
                                 const job::Spec& spec) {
-    auto allowed =
-        allow(caller, "PUT", {.path = "/v1/jobs/" + spec.name, .cluster = &cluster, .spec = &spec});
+    auto allowed = allow(caller, api::kPutJob, spec.name, {.cluster = &cluster, .spec = &spec});
     return allowed ? check_image_owners(cluster, spec) : allowed;
 }
 

@@ -23,7 +23,7 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
+static_assert(api::kJobWeightMax == job::kRouteWeightMax);
 
 constexpr std::chrono::milliseconds kPortReleasePoll{20};
 constexpr int kPortReleasePollsMax = 200;
@@ -35,7 +35,7 @@ void answer_once_ports_are_free(Node& node, const Respond& respond, int polls_le
     if (member == nullptr)
         return respond(error(Error{Errc::Unavailable, "this node has left its cluster"}));
     if (polls_left == 0 || !is_releasing_ports(member->sight()))
-        return respond(typed_answer(view_ending(member->cluster())));
+        return respond(answer(api::write_json(view_ending(member->cluster()))));
     node.changes().await({}, node.changes().now(), kPortReleasePoll, [&node, respond, polls_left] {
         answer_once_ports_are_free(node, respond, polls_left - 1);
     });
@@ -54,21 +54,6 @@ http::Response no_job(const Call& call) {
     return error(no_such_job(call.member().cluster(), call.name, Guess::Near));
 }
 
-// Nothing: the body does not say how many.
-std::optional<std::uint32_t> replicas_in(const json& body) {
-    const auto said = body.find("replicas");
-    if (body.size() != 1 || said == body.end() || !said->is_number_unsigned()) return std::nullopt;
-    if (said->get<std::uint64_t>() > job::kReplicasMax) return std::nullopt;
-    return said->get<std::uint32_t>();
-}
-
-void change_job(const Call& call, jobs::Action action, std::optional<std::uint32_t> replicas = {}) {
-    const auto options = write_options_of(call.request);
-    if (!options) return call.respond(error(options.error()));
-    jobs::change(call.member(), call.caller, {call.name, action, replicas}, *options,
-                 answering(call, "name", call.name));
-}
-
 std::vector<std::string> mounted_volume_names(const job::Spec& spec) {
     std::vector<std::string> out;
     for (const auto& id : job::volumes_of(spec.container.mounts, 0)) {
@@ -79,33 +64,34 @@ std::vector<std::string> mounted_volume_names(const job::Spec& spec) {
 
 }  // namespace
 
-void list_jobs(const Call& call) {
-    call.respond(typed_answer(view_jobs(call.member().cluster(), call.clock().wall())));
+void list_jobs(const CallOf<api::kListJobs>& call) {
+    call.reply(view_jobs(call.member().cluster(), call.clock().wall()));
 }
 
-void show_time_zone(const Call& call) {
+void show_time_zone(const CallOf<api::kShowTimeZone>& call) {
     const WallTime now = call.clock().wall();
     const auto table = read_time_zone(call.name, now);
     if (!table) return call.respond(error(table.error()));
-    const json body{{"name", call.name}, {"now", job::format_time(now.ms / 1000, *table)}};
-    call.respond(answer(body));
+    call.reply({.name = call.name, .now = job::format_time(now.ms / 1000, *table)});
 }
 
-void list_slots(const Call& call) {
-    const auto ending = flag_of(call.request, "ending");
-    if (!ending) return call.respond(error(ending.error()));
-    if (*ending) return answer_once_ports_are_free(call.node, call.respond, kPortReleasePollsMax);
-    call.respond(typed_answer(view_slots(call.member().cluster())));
+void list_slots(const CallOf<api::kListSlots>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    if (query->ending)
+        return answer_once_ports_are_free(call.node, call.respond, kPortReleasePollsMax);
+    call.respond(answer(api::write_json(view_slots(call.member().cluster()))));
 }
 
-void explain_job(const Call& call) {
+void explain_job(const CallOf<api::kExplainJob>& call) {
     const auto& cluster = call.member().cluster();
     // A service of a Compose file may be called "explain", too.
-    Call whole = call;
+    auto whole = call;
     whole.name += "/explain";
     if (known_job(whole) != nullptr) return show_job(whole);
     const auto found = view_explain(cluster, call.clock().now(), call.name);
-    call.respond(found ? typed_answer(*found) : no_job(call));
+    if (!found) return call.respond(no_job(call));
+    call.reply(*found);
 }
 
 void show_job(const Call& call) {
@@ -113,16 +99,17 @@ void show_job(const Call& call) {
     call.respond(found ? answer(*found) : no_job(call));
 }
 
-json submission_json(const ClusterView& cluster, const std::string& name,
-                     const SubmissionId& release, const std::vector<std::string>& unkept) {
-    json out{{"unkept", unkept}};
+api::JobWrite describe_submission(const ClusterView& cluster, const std::string& name,
+                                  const WriteReceipt& receipt, const SubmissionId& release,
+                                  const std::vector<std::string>& unkept) {
+    api::JobWrite out{.written = written_of(receipt), .name = name, .unkept = unkept};
     const job::Spec* stored = cluster.view().stored(name);
-    if (stored != nullptr && stored->release.id == release) out["release"] = stored->release.number;
-    if (stored != nullptr) out["volumes"] = mounted_volume_names(*stored);
+    if (stored != nullptr && stored->release.id == release) out.release = stored->release.number;
+    if (stored != nullptr) out.volumes = mounted_volume_names(*stored);
     return out;
 }
 
-void put_job(const Call& call) {
+void put_job(const CallOf<api::kPutJob>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     auto spec = api::parse_job(call.body);
@@ -133,90 +120,74 @@ void put_job(const Call& call) {
     }
     const auto release = requested_release(call, *options);
     if (!release) return call.respond(error(release.error()));
-    const auto done = [name = call.name, respond = call.respond, id = release->id,
-                       cluster = call.member().cluster()](
-                          const OperationResult<WriteReceipt>& written,
-                          const std::vector<std::string>& unkept) {
-        respond(answer_write(written, "name", name, submission_json(cluster, name, id, unkept)));
-    };
+    const auto done =
+        [name = call.name, reply = call.reply, id = release->id, cluster = call.member().cluster()](
+            const OperationResult<WriteReceipt>& written, const std::vector<std::string>& unkept) {
+            if (!written) return reply.respond(error(written.error()));
+            reply({describe_submission(cluster, name, *written, id, unkept)});
+        };
     jobs::submit(call.member(), call.caller, std::move(*spec), *options, done, *release);
 }
 
-void scale_job(const Call& call) {
-    change_job(call, jobs::Action::Scale, replicas_in(call.body));
-}
-
-void weigh_job(const Call& call) {
+void scale_job(const CallOf<api::kScaleJob>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Weigh};
-    const auto weights = call.body.value("weights", json{});
-    const auto moves_sticky = call.body.value("move_sticky", json(false));
-    if (!moves_sticky.is_boolean()) {
-        return call.respond(error(Errc::Malformed, "move_sticky: expected true or false"));
+    // The operation refuses a missing number after it has found the job.
+    const auto body = call.read_body({.is_exact = true});
+    const jobs::ChangeRequest request{call.name, jobs::Action::Scale,
+                                      body ? body->replicas : std::nullopt};
+    jobs::change(call.member(), call.caller, request, *options,
+                 call.reply.after_write({.name = call.name}));
+}
+
+void weigh_job(const CallOf<api::kWeighJob>& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const auto body = call.read_body({.is_exact = true});
+    if (!body && field_and_problem(body.error()).first == "move_sticky") {
+        return call.respond(error(body.error()));
     }
-    request.moves_sticky = moves_sticky.get<bool>();
-    bool is_valid = call.body.size() == 1 + call.body.count("move_sticky") && weights.is_object();
-    for (const auto& [slot, weight] : weights.items()) {
-        const bool is_weight = weight.is_number_unsigned() && weight <= job::kRouteWeightMax;
-        is_valid = is_valid && (is_weight || weight.is_null());
-        auto& wanted = request.weights[slot == "job" ? "" : slot];
-        if (is_weight) wanted = weight.get<std::uint32_t>();
-    }
-    if (!is_valid) {
+    if (!body || !body->weights) {
         return call.respond(error(
             Errc::Malformed,
             R"(expected {"weights": {"job": N, "SLOT": N}}, with N from 0 to 10000, or null)"));
     }
-    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
+    jobs::ChangeRequest request{
+        .name = call.name, .action = jobs::Action::Weigh, .moves_sticky = body->move_sticky};
+    for (const auto& [slot, weight] : *body->weights) {
+        auto& wanted = request.weights[slot == "job" ? "" : slot];
+        if (weight) wanted = weight;
+    }
+    jobs::change(call.member(), call.caller, request, *options,
+                 call.reply.after_write({.name = call.name}));
 }
 
-void stop_job(const Call& call) {
-    change_job(call, jobs::Action::Stop);
-}
-
-void start_job(const Call& call) {
-    change_job(call, jobs::Action::Start);
-}
-
-void restart_job(const Call& call) {
-    change_job(call, jobs::Action::Restart);
-}
-
-void renew_job(const Call& call) {
+void act_on_job(const TypedCall<api::JobAction>& call, jobs::Action action) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Renew};
-    if (!call.body.empty()) {
-        const auto ttl = call.body.find("ttl_ms");
-        const bool is_number = ttl != call.body.end() && ttl->is_number_unsigned();
-        const std::uint64_t ms = is_number ? ttl->get<std::uint64_t>() : 0;
-        if (call.body.size() != 1 || ms == 0 || !std::in_range<std::uint32_t>(ms)) {
-            return call.respond(error(
-                Errc::Malformed, R"(expected {} or {"ttl_ms": N} with N from 1 to 4294967295)"));
-        }
-        request.ttl_ms = static_cast<std::uint32_t>(ms);
+    jobs::change(call.member(), call.caller, {call.name, action}, *options,
+                 call.reply.after_write({.name = call.name}));
+}
+
+void renew_job(const CallOf<api::kRenewJob>& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const auto body = call.read_body({.is_exact = true});
+    if (!body || body->ttl_ms == 0U) {
+        return call.respond(
+            error(Errc::Malformed, R"(expected {} or {"ttl_ms": N} with N from 1 to 4294967295)"));
     }
-    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
+    const jobs::ChangeRequest request{
+        .name = call.name, .action = jobs::Action::Renew, .ttl_ms = body->ttl_ms};
+    jobs::change(call.member(), call.caller, request, *options,
+                 call.reply.after_write({.name = call.name}));
 }
 
-void pause_job(const Call& call) {
-    change_job(call, jobs::Action::Pause);
-}
-
-void resume_job(const Call& call) {
-    change_job(call, jobs::Action::Resume);
-}
-
-void promote_job(const Call& call) {
-    change_job(call, jobs::Action::Promote);
-}
-
-void delete_job(const Call& call) {
+void delete_job(const CallOf<api::kRemoveJob>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     jobs::remove(call.member(), call.caller, call.name, *options,
-                 answering(call, "name", call.name));
+                 call.reply.after_write({.name = call.name}));
 }
 
 }  // namespace shoal::host

@@ -1,32 +1,31 @@
 // The part of the API about jobs: which there are, where their replicas run, and changing them.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/job_writes.h"
+#include "node/api/endpoints/jobs.h"
+#include "node/host/features/jobs/operations.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host {
 
-void list_jobs(const Call& call);
-void list_slots(const Call& call);
-void explain_job(const Call& call);
+void list_jobs(const CallOf<api::kListJobs>& call);
+void list_slots(const CallOf<api::kListSlots>& call);
+void explain_job(const CallOf<api::kExplainJob>& call);
 void show_job(const Call& call);
-void show_time_zone(const Call& call);
+void show_time_zone(const CallOf<api::kShowTimeZone>& call);
 
-void put_job(const Call& call);
-void scale_job(const Call& call);
-void stop_job(const Call& call);
-void start_job(const Call& call);
-void restart_job(const Call& call);
-void renew_job(const Call& call);
-void pause_job(const Call& call);
-void resume_job(const Call& call);
-void promote_job(const Call& call);
-void refresh_job(const Call& call);
-void weigh_job(const Call& call);
-void delete_job(const Call& call);
+void put_job(const CallOf<api::kPutJob>& call);
+void scale_job(const CallOf<api::kScaleJob>& call);
+void act_on_job(const TypedCall<api::JobAction>& call, jobs::Action action);
+void renew_job(const CallOf<api::kRenewJob>& call);
+void refresh_job(const CallOf<api::kRefreshJob>& call);
+void weigh_job(const CallOf<api::kWeighJob>& call);
+void delete_job(const CallOf<api::kRemoveJob>& call);
 
-// What the answer to a submitted job has besides its receipt.
-[[nodiscard]] nlohmann::json submission_json(const ClusterView& cluster, const std::string& name,
-                                             const SubmissionId& release,
-                                             const std::vector<std::string>& unkept);
+// Returns the response for a job that was submitted with the release of that ID.
+[[nodiscard]] api::JobWrite describe_submission(const ClusterView& cluster, const std::string& name,
+                                                const WriteReceipt& receipt,
+                                                const SubmissionId& release,
+                                                const std::vector<std::string>& unkept);
 
 }  // namespace shoal::host

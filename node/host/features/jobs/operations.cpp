@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/operations.h"
 
 #include "node/agent/release_records.h"
+#include "node/api/endpoints/job_writes.h"
 #include "node/api/quantities.h"
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
@@ -45,30 +46,30 @@ void submit_pinned(Member& member, const Caller& caller, agent::ClientJob job,
         [done, unkept](const OperationResult<WriteReceipt>& written) { done(written, *unkept); });
 }
 
-const char* path_suffix_of(Action action) {
+const api::Operation& endpoint_of(Action action) {
     switch (action) {
         case Action::Scale:
-            return "/scale";
+            return api::kScaleJob;
         case Action::Stop:
-            return "/stop";
+            return api::kStopJob;
         case Action::Start:
-            return "/start";
+            return api::kStartJob;
         case Action::Renew:
-            return "/renew";
+            return api::kRenewJob;
         case Action::Pause:
-            return "/pause";
+            return api::kPauseJob;
         case Action::Resume:
-            return "/resume";
+            return api::kResumeJob;
         case Action::Promote:
-            return "/promote";
+            return api::kPromoteJob;
         case Action::Run:
-            return "/run";
+            return api::kRunJob;
         case Action::Weigh:
-            return "/weights";
+            return api::kWeighJob;
         case Action::Restart:
             break;
     }
-    return "/restart";
+    return api::kRestartJob;
 }
 
 // The number of replicas that a job had before it was stopped; 1 if that is not known.
@@ -265,9 +266,8 @@ void restore(Member& member, const Caller& caller, RestoredJob restored,
 
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done) {
-    const auto allowed = allow(caller, "POST",
-                               {.path = "/v1/jobs/" + request.name + path_suffix_of(request.action),
-                                .cluster = &member.cluster()});
+    const auto allowed =
+        allow(caller, endpoint_of(request.action), request.name, {.cluster = &member.cluster()});
     if (!allowed) return done(reject(allowed.error()));
     const auto& cluster = member.cluster();
     const auto* known = cluster.view().spec(request.name);
@@ -288,8 +288,7 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
 
 void remove(Member& member, const Caller& caller, const std::string& name,
             const WriteOptions& options, const WriteCallback& done) {
-    const auto allowed =
-        allow(caller, "DELETE", {.path = "/v1/jobs/" + name, .cluster = &member.cluster()});
+    const auto allowed = allow(caller, api::kRemoveJob, name, {.cluster = &member.cluster()});
     if (!allowed) return done(reject(allowed.error()));
     const auto& cluster = member.cluster();
     const auto key = job::key_of(name);

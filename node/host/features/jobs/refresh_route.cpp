@@ -31,14 +31,14 @@ OperationResult<job::Spec> unpinned_job(const Member& member, const std::string&
 
 }  // namespace
 
-void refresh_job(const Call& call) {
+void refresh_job(const CallOf<api::kRefreshJob>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto release = requested_release(call, *options);
     if (!release) return call.respond(error(release.error()));
     auto spec = unpinned_job(call.member(), call.name);
     if (!spec) return call.respond(error(spec.error()));
-    const auto done = [answer = answering(call, "name", call.name)](
+    const auto done = [answer = call.reply.after_write({.name = call.name})](
                           const OperationResult<WriteReceipt>& written,
                           const std::vector<std::string>& /*unkept*/) { answer(written); };
     jobs::submit(call.member(), call.caller, std::move(*spec), *options, done, *release);

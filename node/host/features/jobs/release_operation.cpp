@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/release_operation.h"
 
 #include "node/agent/secret_content.h"
+#include "node/api/endpoints/job_writes.h"
 #include "node/api/image_name.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/pulls.h"
@@ -25,19 +26,18 @@ struct ReleaseRun {
 
 OperationResult<void> allow_members(const ClusterView& cluster, const ReleaseRequest& request) {
     OperationResult<void> out;
-    const auto ask = [&](const char* verb, const std::string& name) {
-        if (out)
-            out = allow(request.caller, verb, {.path = "/v1/jobs/" + name, .cluster = &cluster});
+    const auto ask = [&](const api::Operation& endpoint, const std::string& name) {
+        if (out) out = allow(request.caller, endpoint, name, {.cluster = &cluster});
     };
     for (const agent::ClientJob& member : request.release.jobs) {
-        ask("PUT", member.spec.name);
+        ask(api::kPutJob, member.spec.name);
         if (out) out = check_image_owners(cluster, member.spec);
     }
     for (const auto& name : request.release.removals) {
-        ask("DELETE", name);
+        ask(api::kRemoveJob, name);
     }
     for (const auto& name : request.release.stops) {
-        ask("POST", name + "/stop");
+        ask(api::kStopJob, name);
     }
     return out;
 }

@@ -2,7 +2,9 @@
 
 #include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/api/job_json.h"
+#include "node/api/json.h"
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_ownership.h"
@@ -12,7 +14,7 @@
 #include "node/host/features/jobs/release_operation.h"
 #include "node/host/features/secrets/secret_requests.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
 #include "placement/rules/released_secret.h"
 #include "placement/rules/rollback.h"
 
@@ -21,7 +23,7 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
+static_assert(api::kReleaseDeadlineMaxMs == job::kReleaseSpanMax);
 
 // Whether all containers of the job are known to have that value already. Nothing records which
 // value a container has read, so the evidence is that the secret has never had another value, or
@@ -49,31 +51,41 @@ bool runs_with_secret(const ClusterView& cluster, const std::string& job_name,
     return std::ranges::any_of(agent::read_history(cluster.store(), view, job_name), has_read_it);
 }
 
+Result<api::NewRelease> read_release_body(const CallOf<api::kReleaseProject>& call) {
+    const auto invalid_list = [](const std::string& name) {
+        return fail(Errc::Malformed, name + ": " + api::kExpectedReleaseList);
+    };
+    auto body = call.read_body();
+    if (!body) {
+        // The error for a field of a secret names it as "secrets.name".
+        const auto [field, problem] = field_and_problem(body.error());
+        if (field != "secrets") return body;
+        return api::member(call.body, "secrets").is_array()
+                   ? fail(Errc::Malformed, "secrets." + problem)
+                   : invalid_list("secrets");
+    }
+    if (body->only_outdated && !body->restart_users)
+        return fail(Errc::Malformed, "only_outdated: needs restart_users");
+    if (body->jobs.size() > job::kReleaseMembersMax) return invalid_list("jobs");
+    if (body->secrets.size() > job::kReleaseMembersMax) return invalid_list("secrets");
+    return body;
+}
+
 class ReleaseReader {
 public:
     ReleaseReader(const Call& call, const WriteOptions& options, agent::ClientRelease release)
         : call_(call), options_(options), out_{call.caller, std::move(release)} {}
 
-    OperationResult<jobs::ReleaseRequest> read() {
-        std::string wrong;
-        FieldReader body{call_.body, wrong};
+    OperationResult<jobs::ReleaseRequest> read(const api::NewRelease& body) {
         auto& release = out_.release;
-        release.removals = body.texts("remove");
-        release.kept = body.texts("keep");
-        release.rollback = body.flag("rollback");
-        release.deadline_ms = body.number("deadline_ms", job::kReleaseSpanMax);
-        out_.dry_run = body.flag("dry_run");
+        release.removals = body.remove;
+        release.kept = body.keep;
+        release.rollback = body.rollback;
+        release.deadline_ms = body.deadline_ms;
+        release.info.starts_here = body.start_here;
+        out_.based_on = body.based_on;
+        out_.dry_run = body.dry_run.value_or(false);
         if (out_.dry_run) out_.caller.audit.reset();  // It changes no job and no secret.
-        if (!body.value("based_on").is_null()) out_.based_on = body.number("based_on", job::kUnset);
-        const auto restarts = body.texts("restart");
-        release.info.starts_here = body.flag("start_here");
-        const bool restarts_users = body.flag("restart_users");
-        const bool only_outdated = body.flag("only_outdated");
-        if (only_outdated && !restarts_users) body.refuse("only_outdated", "needs restart_users");
-        const json& specs = list_in(body, "jobs");
-        const json& secrets = list_in(body, "secrets");
-        body.refuse_unread();
-        if (!wrong.empty()) return reject(Errc::Malformed, wrong);
         OperationResult<void> good;
         const auto each = [&](const auto& items, auto add) {
             for (auto item = items.begin(); good && item != items.end(); ++item) {
@@ -82,23 +94,15 @@ public:
         };
         each(release.removals, &ReleaseReader::add_name);
         each(release.kept, &ReleaseReader::add_name);
-        each(secrets, &ReleaseReader::add_secret);
-        each(specs, &ReleaseReader::add_job);
-        each(restarts, &ReleaseReader::add_restart);
-        if (good && restarts_users) good = restart_users(only_outdated);
+        each(body.secrets, &ReleaseReader::add_secret);
+        each(body.jobs, &ReleaseReader::add_job);
+        each(body.restart, &ReleaseReader::add_restart);
+        if (good && body.restart_users) good = restart_users(body.only_outdated);
         if (!good) return reject(good.error());
         return std::move(out_);
     }
 
 private:
-    static const json& list_in(FieldReader& body, std::string_view name) {
-        const json& list = body.value(name);
-        if (!list.is_null() && (!list.is_array() || list.size() > job::kReleaseMembersMax)) {
-            body.refuse(name, "expected a list of at most 500 objects");
-        }
-        return list;
-    }
-
     OperationResult<void> add_name(const std::string& name) {
         const auto& project = out_.release.project;
         if (!job::is_name(name) || job::project_of(name) != project) {
@@ -111,7 +115,7 @@ private:
         return reject(Errc::TooLarge, "a release can have at most 500 jobs");
     }
 
-    OperationResult<void> add_job(const json& body) {
+    OperationResult<void> add_job(const nlohmann::json& body) {
         auto spec = api::parse_job(body);
         if (!spec) {
             return reject(spec.error().code, "jobs[" + std::to_string(out_.submitted.size()) +
@@ -139,24 +143,20 @@ private:
         return {};
     }
 
-    OperationResult<void> add_secret(const json& item) {
-        std::string wrong;
-        FieldReader reader{item, wrong, "secrets."};
+    OperationResult<void> add_secret(const api::ReleaseSecret& secret) {
+        if (const auto why = job::secret_name_error(secret.name); !why.empty())
+            return reject(Errc::Malformed, "secrets.name: " + why);
+        if (!secret.project.empty() && secret.project != out_.release.project)
+            return reject(Errc::Malformed, "secrets.project: expected the project of the release");
+        auto allowed =
+            allow(out_.caller, api::kPutSecret, secret.name, {.project = secret.project});
+        if (!allowed) return allowed;
         Call single = call_;
-        single.name = reader.text("name");
-        const auto project = reader.text("project");
-        if (const auto why = job::secret_name_error(single.name); !why.empty())
-            reader.refuse("name", why);
-        if (!project.empty() && project != out_.release.project)
-            reader.refuse("project", "expected the project of the release");
-        single.body = json{{"value_base64", reader.text("value_base64")}};
-        reader.refuse_unread();
-        if (!wrong.empty()) return reject(Errc::Malformed, wrong);
+        single.name = secret.name;
         auto record =
-            allow(out_.caller, "PUT", {.path = "/v1/secrets/" + single.name, .project = project})
-                .and_then([&] { return requested_secret(single, project); });
+            requested_secret(single, {.value_base64 = secret.value_base64}, secret.project);
         if (!record) return reject(record.error());
-        out_.release.secrets[single.name] = std::move(*record);
+        out_.release.secrets[secret.name] = std::move(*record);
         return {};
     }
 
@@ -200,7 +200,7 @@ private:
     std::set<std::string> names_;
 };
 
-OperationResult<jobs::ReleaseRequest> release_of_call(const Call& call) {
+OperationResult<jobs::ReleaseRequest> release_of_call(const CallOf<api::kReleaseProject>& call) {
     const auto project = deployable_project(call);
     if (!project) return reject(project.error());
     const auto options = write_options_of(call.request);
@@ -211,26 +211,29 @@ OperationResult<jobs::ReleaseRequest> release_of_call(const Call& call) {
         return reject(Errc::Malformed,
                       "a release takes neither if_absent nor release; its ID is the submission");
     }
+    const auto body = read_release_body(call);
+    if (!body) return reject(body.error());
     return ReleaseReader{
         call, *options, {.project = *project, .info = *info, .acks = options->acks}}
-        .read();
+        .read(*body);
 }
 
 // Each job is answered as if it had been written alone.
-json release_json(const ClusterView& cluster, const std::string& project,
-                  const jobs::ReleaseReceipt& receipt) {
+api::WrittenRelease describe_release(const ClusterView& cluster, const std::string& project,
+                                     const jobs::ReleaseReceipt& receipt) {
     const SubmissionId& id = receipt.written.submission;
-    json out{{"jobs", json::array()}, {"secrets", json::array()}};
+    api::WrittenRelease out{.written = written_of(receipt.written), .name = project};
     const auto* record = cluster.view().project_release(placement::release_name(project, id));
     if (record == nullptr) return out;
-    out["secrets"] = record->secrets;
+    out.secrets = record->secrets;
     for (const auto& member : record->members) {
         if (member.gen == 0) continue;
-        json one = receipt_json(receipt.of_job(cluster, member.job), "name", member.job);
+        const auto written = receipt.of_job(cluster, member.job);
         const auto unkept = receipt.unkept.find(member.job);
-        if (unkept != receipt.unkept.end())
-            one.update(submission_json(cluster, member.job, id, unkept->second));
-        out["jobs"].push_back(std::move(one));
+        out.jobs.push_back(
+            unkept == receipt.unkept.end()
+                ? api::JobWrite{.written = written_of(written), .name = member.job}
+                : describe_submission(cluster, member.job, written, id, unkept->second));
     }
     return out;
 }
@@ -248,15 +251,14 @@ OperationResult<std::string> deployable_project(const Call& call) {
     return project;
 }
 
-void post_release(const Call& call) {
+void post_release(const CallOf<api::kReleaseProject>& call) {
     auto request = release_of_call(call);
     if (!request) return call.respond(error(request.error()));
     const auto done =
-        [respond = call.respond, cluster = call.member().cluster(),
+        [reply = call.reply, cluster = call.member().cluster(),
          project = request->release.project](const OperationResult<jobs::ReleaseReceipt>& receipt) {
-            if (!receipt) return respond(error(receipt.error()));
-            respond(answer_write(receipt->written, "name", project,
-                                 release_json(cluster, project, *receipt)));
+            if (!receipt) return reply.respond(error(receipt.error()));
+            reply(describe_release(cluster, project, *receipt));
         };
     jobs::release_project(call.member(), std::move(*request), done);
 }

@@ -1,7 +1,9 @@
 // The routes that start, show and abort the release of a project.
 #pragma once
 
-#include "node/host/router/requests.h"
+#include "node/api/endpoints/release_writes.h"
+#include "node/api/endpoints/releases.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host {
 
@@ -12,8 +14,8 @@ namespace shoal::host {
 [[nodiscard]] const job::Spec* job_of_newest_rollout(const placement::View& view,
                                                      const std::string& project);
 
-void post_release(const Call& call);
-void show_rollout(const Call& call);
-void abort_release(const Call& call);
+void post_release(const CallOf<api::kReleaseProject>& call);
+void show_rollout(const CallOf<api::kShowRollout>& call);
+void abort_release(const CallOf<api::kAbortRelease>& call);
 
 }  // namespace shoal::host

@@ -1,8 +1,8 @@
 #include "node/host/features/jobs/release_view.h"
 
 #include "node/agent/release_records.h"
+#include "node/api/progress.h"
 #include "node/api/released_texts.h"
-#include "node/api/responses/progress.h"
 #include "node/host/core/node_names.h"
 #include "placement/rules/release_report.h"
 

@@ -1,7 +1,7 @@
 // The state of releases as JSON (docs/reference/api.md, "Read a job").
 #pragma once
 
-#include "node/api/responses/jobs.h"
+#include "node/api/endpoints/jobs.h"
 #include "node/api/warning.h"
 #include "node/platform/view/cluster_view.h"
 

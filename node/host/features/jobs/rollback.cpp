@@ -2,6 +2,7 @@
 
 #include "node/agent/file_content.h"
 #include "node/agent/secret_content.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/api/image_name.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/newer_job.h"
@@ -242,8 +243,8 @@ void carry_out_rollback(Member& member, const RollbackRequest& request, Prepared
         if (!allowed) return done(reject(allowed.error()));
     }
     for (const auto& [name, secret] : prepared.secrets) {
-        const auto allowed = allow(request.caller, "PUT",
-                                   {.path = "/v1/secrets/" + name, .project = secret.project});
+        const auto allowed =
+            allow(request.caller, api::kPutSecret, name, {.project = secret.project});
         if (!allowed) return done(reject(allowed.error()));
     }
     job::ReleaseInfo release = request.release;

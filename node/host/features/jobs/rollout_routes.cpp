@@ -3,6 +3,7 @@
 #include "node/host/features/jobs/release_routes.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
 #include "node/job/route_guards.h"
 #include "placement/rules/member_progress.h"
 
@@ -110,14 +111,14 @@ const job::Spec* job_of_newest_rollout(const placement::View& view, const std::s
     return newest;
 }
 
-void show_rollout(const Call& call) {
+void show_rollout(const CallOf<api::kShowRollout>& call) {
     const auto name = release_meant(call);
-    call.respond(name ? typed_answer(view_rollout(call.member().cluster(), *name))
-                      : error(name.error()));
+    if (!name) return call.respond(error(name.error()));
+    call.reply(view_rollout(call.member().cluster(), *name));
 }
 
 // The user changes the record, and the coordinator of the release notes the failure.
-void abort_release(const Call& call) {
+void abort_release(const CallOf<api::kAbortRelease>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto name = deployable_project(call).and_then(
@@ -146,7 +147,7 @@ void abort_release(const Call& call) {
                          .wall = call.clock().wall(),
                          .acks = options->acks},
                         completing(cluster, options->submission, "the release",
-                                   answering(call, "id", to_hex(record.info.id))));
+                                   call.reply.after_write({.id = to_hex(record.info.id)})));
 }
 
 }  // namespace shoal::host

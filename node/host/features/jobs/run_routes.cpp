@@ -16,27 +16,20 @@
 namespace shoal::host {
 namespace {
 
-Result<job::RunRequest> run_request_in(const nlohmann::json& body) {
-    job::RunRequest out;
-    for (const auto& field : body.items()) {
-        const auto& value = field.value();
-        if (field.key() == "no_deps" && value.is_boolean()) {
-            out.no_deps = value.get<bool>();
-            continue;
-        }
-        if (field.key() != "at") {
-            return fail(Errc::Malformed,
-                        R"(expected an object with "at": TIME, "no_deps": BOOLEAN, or neither)");
-        }
-        const auto time = api::parse_time(value.is_string() ? value.get<std::string>() : "");
-        if (!time || time->ms <= 0 || time->ms > job::kLatestTime * 1000) {
-            return fail(Errc::Malformed,
-                        "at: expected a date that exists, from 1970 on, with a time and a zone, "
-                        "such as 2027-03-02T02:00:00+08:00");
-        }
-        out.at_ms = time->ms;
+Result<job::RunRequest> run_request_in(const CallOf<api::kRunJob>& call) {
+    const auto body = call.read_body({.is_exact = true});
+    if (!body && field_and_problem(body.error()).first != "at") {
+        return fail(Errc::Malformed,
+                    R"(expected an object with "at": TIME, "no_deps": BOOLEAN, or neither)");
     }
-    return out;
+    if (body && !body->at) return job::RunRequest{.no_deps = body->no_deps};
+    const auto time = api::parse_time(body ? *body->at : "");
+    if (!time || time->ms <= 0 || time->ms > job::kLatestTime * 1000) {
+        return fail(Errc::Malformed,
+                    "at: expected a date that exists, from 1970 on, with a time and a zone, "
+                    "such as 2027-03-02T02:00:00+08:00");
+    }
+    return job::RunRequest{.at_ms = time->ms, .no_deps = body->no_deps};
 }
 
 // The node of a run in progress is that of its first replica that runs.
@@ -76,13 +69,14 @@ api::JobRun view_run(const ClusterView& cluster, const job::Spec& spec,
 
 }  // namespace
 
-void request_run(const Call& call) {
+void request_run(const CallOf<api::kRunJob>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    const auto run = run_request_in(call.body);
+    const auto run = run_request_in(call);
     if (!run) return call.respond(error(run.error()));
     const jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Run, .run = *run};
-    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
+    jobs::change(call.member(), call.caller, request, *options,
+                 call.reply.after_write({.name = call.name}));
 }
 
 void add_run_summary(const ClusterView& cluster, const job::Spec& spec, api::JobSummary& out) {

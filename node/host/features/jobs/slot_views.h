@@ -1,7 +1,7 @@
 // The replicas of a job as JSON: the field `slots` of docs/reference/api.md.
 #pragma once
 
-#include "node/api/responses/replicas.h"
+#include "node/api/endpoints/replicas.h"
 #include "node/job/spec.h"
 #include "node/platform/view/cluster_view.h"
 

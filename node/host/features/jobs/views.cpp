@@ -1,8 +1,8 @@
 #include "node/host/features/jobs/views.h"
 
 #include "node/agent/facts.h"
+#include "node/api/progress.h"
 #include "node/api/released_texts.h"
-#include "node/api/responses/progress.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -164,7 +164,7 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     add_release_details(agent, *spec, now, out);
     out.state =
         with_hook_result(agent.view(), *spec, api::job_state(out, out.release->state, out.slots));
-    shown.update(api::write_response(std::move(out)));
+    shown.update(api::write_json(std::move(out)));
     return shown;
 }
 

@@ -1,7 +1,8 @@
 // What a node knows of jobs, as the JSON of docs/reference/api.md. Changes nothing.
 #pragma once
 
-#include "node/api/responses/progress.h"
+#include "node/api/endpoints/status.h"
+#include "node/api/progress.h"
 #include "node/platform/view/cluster_view.h"
 
 #include <optional>

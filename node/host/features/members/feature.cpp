@@ -5,7 +5,6 @@
 #include "node/host/core/peers.h"
 #include "node/host/features/members/routes.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 
 #include <fmt/format.h>
 
@@ -17,64 +16,60 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
 constexpr const char* kJoinAgainHint =
     "run 'shoal join --again ADDR' here, with a token from a member";
 
-void create_cluster(const Call& call) {
-    std::string wrong;
-    const bool wants_list = FieldReader{call.body, wrong}.flag("secure");
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void create_cluster(const CallOf<api::kCreateCluster>& call) {
+    const auto body = call.read_body({.ignores_unknown = true});
+    if (!body) return call.respond(error(body.error()));
     const auto entered = call.node.init();
     if (!entered) return call.respond(error(entered.error()));
     MemberTrust& link = call.member().peers().trust();
     const bool has_list = link.has_lost_list() || call.member().cluster().trust().list().exists();
-    auto created = answer({{"cluster", to_hex(entered->cluster)},
-                           {"created", entered->changed},
-                           {"address", to_string(call.node.advertised())},
-                           {"trust", wants_list || has_list ? "members" : "shared-key"}});
-    if (!wants_list || has_list) return call.respond(std::move(created));
+    const api::CreatedCluster created{.cluster = to_hex(entered->cluster),
+                                      .created = entered->changed,
+                                      .address = to_string(call.node.advertised()),
+                                      .trust = body->secure || has_list ? "members" : "shared-key"};
+    if (!body->secure || has_list) return call.reply(created);
     if (!entered->changed) {
         return call.respond(error(Errc::Conflict,
                                   "this node is already in a cluster, which has no member list",
                                   "shoal cluster secure"));
     }
     link.request(trust::Secure{.cluster = entered->cluster},
-                 [respond = call.respond, created](const Result<void>& done) {
-                     respond(done ? created : error(done.error()));
+                 [reply = call.reply, created](const Result<void>& done) {
+                     if (!done) return reply.respond(error(done.error()));
+                     reply(created);
                  });
 }
 
-Result<JoinRequest> join_request_in(const json& body) {
-    std::string wrong;
-    FieldReader fields{body, wrong};
-    JoinRequest out{fields.texts("seeds"), fields.text("token"), fields.flag("again"),
-                    fields.flag("force")};
-    const bool is_complete = !fields.value("seeds").is_null() && !fields.value("token").is_null();
-    if (wrong.empty() && is_complete && out.seeds.size() <= 64) return out;
+Result<JoinRequest> join_request_in(const CallOf<api::kJoinCluster>& call) {
+    auto body = call.read_body({.ignores_unknown = true});
+    if (body && body->token && body->seeds && body->seeds->size() <= 64) {
+        return JoinRequest{*body->seeds, std::move(*body->token), body->again, body->force};
+    }
     return fail(Errc::Malformed,
                 R"(expected {"seeds": ["HOST:PORT"], "token": TEXT}, up to 64 seeds, and )"
                 R"(optionally "again": true or "force": true)");
 }
 
-void join_existing_cluster(const Call& call) {
-    auto request = join_request_in(call.body);
+void join_existing_cluster(const CallOf<api::kJoinCluster>& call) {
+    auto request = join_request_in(call);
     if (!request) return call.respond(error(request.error()));
-    if (request->again && !allow(call.caller, "POST", {call.request.path, Audience::Owner})) {
+    if (request->again &&
+        !allow(call.caller, api::kJoinCluster, {}, {.audience = Audience::Owner})) {
         return call.respond(error(Errc::Denied, "only root on this node can make it join again",
                                   "sudo shoal join --again ADDR"));
     }
     call.features.get<MembersFeature>().joiner().join(
         *request,
-        [&node = call.node, respond = call.respond](const OperationResult<JoinResult>& joined) {
-            if (!joined) return respond(error(joined.error()));
-            json out{{"cluster", to_hex(joined->cluster)},
-                     {"joined", joined->changed},
-                     {"state", node.state()},
-                     {"previous_id", nullptr}};
-            if (joined->previous_id) out["previous_id"] = to_hex(*joined->previous_id);
-            respond(answer(out, joined->changed ? 202 : 200));
+        [&node = call.node, reply = call.reply](const OperationResult<JoinResult>& joined) {
+            if (!joined) return reply.respond(error(joined.error()));
+            reply({.cluster = to_hex(joined->cluster),
+                   .joined = joined->changed,
+                   .state = std::string{node.state()},
+                   .previous_id = joined->previous_id ? to_hex(*joined->previous_id) : ""},
+                  joined->changed ? 202 : 200);
         });
     wipe(request->token);
 }
@@ -111,34 +106,25 @@ void warn_of_unseen_members(const Member& member, api::Warnings& out) {
     }
 }
 
-// clang-format off
-
-constexpr auto kMemberShapes = std::to_array<Shape>({
-    {"JoinToken", "id:text created:text expires:text|null expired:flag uses:number|null used:number made_on:text"},
-    {"ListedNode", "name:text id:text standing:text first_seen:text|null"},
-    {"MemberPlan", "members:[ListedNode] revoked:[ListedNode] left_out:[text] volumes:[text] secrets:[text] logins:[text] webhooks:[text]"},
-});
-
-constexpr auto kMemberRoutes = std::to_array<Route>({
-    {"POST", "/v1/init", Who::NoNode, "", "secure?:flag", "cluster:text created:flag address:text trust:text", "creates a cluster", create_cluster},
-    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text again?:flag force?:flag", "cluster:text joined:flag state:text previous_id:text|null", "joins an existing cluster", join_existing_cluster},
-    {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_join_token},
-    {"GET", "/v1/tokens", Who::Socket, "", "", "[JoinToken]", "lists the join tokens, without their secrets", list_join_tokens},
-    {"POST", "/v1/tokens", Who::Socket, "", "lifetime_ms?:number|text uses?:number", "JoinToken token:text address:text", "creates a join token", add_join_token},
-    {"DELETE", "/v1/tokens/{id}", Who::Socket, "", "", "Written id:text", "removes a join token", remove_join_token},
-    {"GET", "/v1/cluster/plan", Who::Socket, "revoke:text joined_since_ms:number|text", "", "MemberPlan", "returns what securing the cluster or revoking nodes would do", show_member_plan},
-    {"POST", "/v1/cluster/secure", Who::Socket, "", "members?:[text]", "MemberPlan changed:flag unconfirmed:[text]", "gives the cluster a member list", secure_cluster},
-    {"POST", "/v1/cluster/revoke", Who::Socket, "", "nodes:[text] members?:[text]", "MemberPlan changed:flag unconfirmed:[text]", "revokes nodes, and ends all tokens", revoke_nodes},
-    {"POST", "/v1/cluster/recover", Who::Socket, "", "{}", "members:[text]", "starts a new member list with this node alone", recover_cluster},
-});
-
-// clang-format on
+constexpr std::array kMemberRoutes{
+    route<api::kCreateCluster, create_cluster>(),
+    route<api::kJoinCluster, join_existing_cluster>(),
+    route<api::kShowJoinToken, show_join_token>(),
+    route<api::kListJoinTokens, list_join_tokens>(),
+    route<api::kAddJoinToken, add_join_token>(),
+    route<api::kRemoveJoinToken, remove_join_token>(),
+    route<api::kShowMemberPlan, show_member_plan>(),
+    route<api::kSecureCluster, secure_cluster>(),
+    route<api::kRevokeNodes, revoke_nodes>(),
+    route<api::kRecoverCluster, recover_cluster>(),
+};
 
 }  // namespace
 
-std::optional<http::Response> refuse_outsider(const Call& call, Audience audience) {
-    if (!allow(call.caller, call.request.method, {call.request.path, audience})) {
-        const bool is_token = call.request.path.starts_with("/v1/token");
+std::optional<http::Response> refuse_outsider(const Call& call, const api::Operation& operation,
+                                              Audience audience) {
+    if (!allow(call.caller, operation, call.name, {.audience = audience})) {
+        const bool is_token = call.request.path.starts_with(api::kShowJoinToken.path);
         return error(Errc::Denied,
                      is_token ? "join tokens are shown to root only: they give every right"
                               : "the member list is available to root only",
@@ -155,7 +141,7 @@ OperationResult<void> require_listed(const Member& member) {
 }
 
 MembersFeature::MembersFeature(asio::io_context& loop, Node& node)
-    : Feature(kMemberRoutes, kMemberShapes), joiner_(loop, node) {}
+    : Feature(kMemberRoutes), joiner_(loop, node) {}
 
 api::Warnings MembersFeature::warnings(const Member& member) const {
     api::Warnings out;

@@ -7,8 +7,6 @@
 #include "node/host/core/request_audit.h"
 #include "node/host/features/members/routes.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
-#include "node/host/router/requests.h"
 
 #include <asio/steady_timer.hpp>
 
@@ -23,8 +21,6 @@
 
 namespace shoal::host {
 namespace {
-
-using nlohmann::json;
 
 // How long a response waits for the other members to confirm a new list.
 constexpr std::chrono::seconds kConfirmationTimeout{2};
@@ -119,19 +115,17 @@ OperationResult<MemberPlan> plan_members(const Member& member,
     return plan;
 }
 
-json listed_nodes_json(const ClusterView& cluster, const std::set<NodeId>& nodes) {
-    std::vector<json> out;
+std::vector<api::ListedNode> describe_listed_nodes(const ClusterView& cluster,
+                                                   const std::set<NodeId>& nodes) {
+    std::vector<api::ListedNode> out;
     for (const NodeId& node : nodes) {
-        json one{{"name", display_name(cluster, node)},
-                 {"id", to_hex(node)},
-                 {"standing", std::string{to_string(standing_of(cluster, node))}},
-                 {"first_seen", nullptr}};
         const auto* history = cluster.trust().list().history_of(node);
-        if (history != nullptr) one["first_seen"] = show_time(history->first_seen);
-        out.push_back(std::move(one));
+        out.push_back({.name = display_name(cluster, node),
+                       .id = to_hex(node),
+                       .standing = std::string{to_string(standing_of(cluster, node))},
+                       .first_seen = history == nullptr ? "" : show_time(history->first_seen)});
     }
-    std::sort(out.begin(), out.end(),
-              [](const json& a, const json& b) { return a.at("name") < b.at("name"); });
+    std::ranges::sort(out, {}, &api::ListedNode::name);
     return out;
 }
 
@@ -162,7 +156,7 @@ void add_exposure(const ClusterView& cluster, const NodeId& node, Exposure& out)
     }
 }
 
-json member_plan_json(const ClusterView& cluster, const MemberPlan& plan) {
+api::MemberPlan describe_member_plan(const ClusterView& cluster, const MemberPlan& plan) {
     Exposure exposure;
     for (const NodeId& node : plan.revoked) {
         add_exposure(cluster, node, exposure);
@@ -172,20 +166,20 @@ json member_plan_json(const ClusterView& cluster, const MemberPlan& plan) {
         if (plan.members.contains(node) || plan.revoked.contains(node)) continue;
         left_out.push_back(display_name(cluster, node));
     }
-    return {{"members", listed_nodes_json(cluster, plan.members)},
-            {"revoked", listed_nodes_json(cluster, plan.revoked)},
-            {"left_out", left_out},
-            {"volumes", exposure.volumes},
-            {"secrets", exposure.secrets},
-            {"logins", exposure.logins},
-            {"webhooks", exposure.webhooks}};
+    return {.members = describe_listed_nodes(cluster, plan.members),
+            .revoked = describe_listed_nodes(cluster, plan.revoked),
+            .left_out = left_out,
+            .volumes = {exposure.volumes.begin(), exposure.volumes.end()},
+            .secrets = {exposure.secrets.begin(), exposure.secrets.end()},
+            .logins = {exposure.logins.begin(), exposure.logins.end()},
+            .webhooks = {exposure.webhooks.begin(), exposure.webhooks.end()}};
 }
 
 // Responds once all present members have shown this node's list, or at the deadline.
-void await_confirmations(asio::io_context& loop, Node& node, Instant deadline, json out,
-                         const Respond& respond) {
+void await_confirmations(asio::io_context& loop, Node& node, Instant deadline,
+                         api::SignedMemberPlan out, const Reply<api::SignedMemberPlan>& reply) {
     if (node.member() == nullptr) {
-        return respond(error(Errc::Unavailable, "this node is no longer in a cluster"));
+        return reply.respond(error(Errc::Unavailable, "this node is no longer in a cluster"));
     }
     const ClusterView& cluster = node.member()->cluster();
     std::vector<std::string> unconfirmed;
@@ -196,29 +190,21 @@ void await_confirmations(asio::io_context& loop, Node& node, Instant deadline, j
         is_waiting = is_waiting || present(standing_of(cluster, other));
     }
     if (!is_waiting || node.clock().now() >= deadline) {
-        out["unconfirmed"] = unconfirmed;
-        return respond(answer(out));
+        out.unconfirmed = unconfirmed;
+        return reply(std::move(out));
     }
     const auto timer = std::make_shared<asio::steady_timer>(loop, kConfirmationPoll);
     timer->async_wait([&loop, &node, timer, deadline, body = std::move(out),
-                       respond](const std::error_code& /*error*/) {
-        await_confirmations(loop, node, deadline, body, respond);
+                       reply](const std::error_code& /*error*/) {
+        await_confirmations(loop, node, deadline, body, reply);
     });
 }
 
-// If the body has `members`, they are the IDs that the operator has confirmed.
-OperationResult<MemberPlan> confirmed_plan(const Call& call, bool revokes) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto names = revokes ? body.texts("nodes") : std::vector<std::string>{};
-    if (revokes && names.empty()) body.refuse("nodes", "expected at least one name or ID");
-    const auto confirmed = body.texts("members");
-    body.refuse_unread();
-    if (!wrong.empty()) return reject(Errc::Malformed, wrong);
-    auto plan = plan_members(call.member(), names, 0);
-    if (!plan || body.value("members").is_null()) return plan;
+OperationResult<MemberPlan> confirmed_plan(const Member& member, const api::Revocation& request) {
+    auto plan = plan_members(member, request.nodes, 0);
+    if (!plan || !request.members) return plan;
     std::set<NodeId> expected;
-    for (const auto& id : confirmed) {
+    for (const auto& id : *request.members) {
         expected.insert(parse_id<NodeTag>(id).value_or(NodeId{}));
     }
     if (expected == plan->members) return plan;
@@ -226,24 +212,23 @@ OperationResult<MemberPlan> confirmed_plan(const Call& call, bool revokes) {
                   "run the command again; nothing was changed");
 }
 
-void sign_member_plan(const Call& call, bool revokes) {
-    if (auto refused = refuse_outsider(call, Audience::Owner)) {
-        return call.respond(std::move(*refused));
-    }
-    const auto plan = confirmed_plan(call, revokes);
+// A request that revokes no node secures the cluster.
+template <class Declared>
+void sign_member_plan(const TypedCall<Declared>& call, const api::Revocation& request) {
+    const bool revokes = !request.nodes.empty();
+    const auto plan = confirmed_plan(call.member(), request);
     if (!plan) return call.respond(error(plan.error()));
     const ClusterView& cluster = call.member().cluster();
     const bool changes = revokes || !cluster.trust().list().exists();
-    json out = member_plan_json(cluster, *plan);
-    out["changed"] = changes;
+    const api::SignedMemberPlan out{describe_member_plan(cluster, *plan), changes};
     for (const NodeId& node : plan->revoked) {
         if (!call.caller.audit) break;
         call.caller.audit->note("POST", "/v1/cluster/revoke/" + display_name(cluster, node));
     }
     const auto done = [&loop = call.loop, &node = call.node, out,
-                       respond = call.respond](const Result<void>& signed_epoch) {
-        if (!signed_epoch) return respond(error(signed_epoch.error()));
-        await_confirmations(loop, node, node.clock().now() + kConfirmationTimeout, out, respond);
+                       reply = call.reply](const Result<void>& signed_epoch) {
+        if (!signed_epoch) return reply.respond(error(signed_epoch.error()));
+        await_confirmations(loop, node, node.clock().now() + kConfirmationTimeout, out, reply);
     };
     if (!changes) return done(Result<void>{});
     const ClusterId id = call.node.cluster().value();
@@ -256,35 +241,46 @@ void sign_member_plan(const Call& call, bool revokes) {
 
 }  // namespace
 
-void show_member_plan(const Call& call) {
-    if (auto refused = refuse_outsider(call, Audience::Owner)) {
+void show_member_plan(const CallOf<api::kShowMemberPlan>& call) {
+    if (auto refused = refuse_outsider(call, api::kShowMemberPlan, Audience::Owner)) {
         return call.respond(std::move(*refused));
     }
-    const auto since = milliseconds_of(call.request, "joined_since_ms");
-    if (!since) {
-        return call.respond(error(Errc::Malformed, "joined_since_ms: a number, or a duration"));
-    }
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
     std::vector<std::string> names;
-    if (const auto named = call.request.query.find("revoke"); named != call.request.query.end()) {
-        for (const auto name : split(named->second, ',')) {
+    if (query->revoke) {
+        for (const auto name : split(*query->revoke, ',')) {
             names.emplace_back(name);
         }
     }
-    const auto plan = plan_members(call.member(), names, *since);
+    const auto plan = plan_members(call.member(), names, query->joined_since_ms.value_or(0));
     if (!plan) return call.respond(error(plan.error()));
-    call.respond(answer(member_plan_json(call.member().cluster(), *plan)));
+    call.reply(describe_member_plan(call.member().cluster(), *plan));
 }
 
-void secure_cluster(const Call& call) {
-    sign_member_plan(call, false);
+void secure_cluster(const CallOf<api::kSecureCluster>& call) {
+    if (auto refused = refuse_outsider(call, api::kSecureCluster, Audience::Owner)) {
+        return call.respond(std::move(*refused));
+    }
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    sign_member_plan(call, {.members = body->members});
 }
 
-void revoke_nodes(const Call& call) {
-    sign_member_plan(call, true);
+void revoke_nodes(const CallOf<api::kRevokeNodes>& call) {
+    if (auto refused = refuse_outsider(call, api::kRevokeNodes, Audience::Owner)) {
+        return call.respond(std::move(*refused));
+    }
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    if (body->nodes.empty()) {
+        return call.respond(error(Errc::Malformed, "nodes: expected at least one name or ID"));
+    }
+    sign_member_plan(call, *body);
 }
 
-void recover_cluster(const Call& call) {
-    if (auto refused = refuse_outsider(call, Audience::Owner)) {
+void recover_cluster(const CallOf<api::kRecoverCluster>& call) {
+    if (auto refused = refuse_outsider(call, api::kRecoverCluster, Audience::Owner)) {
         return call.respond(std::move(*refused));
     }
     MemberTrust& link = call.member().peers().trust();
@@ -297,11 +293,11 @@ void recover_cluster(const Call& call) {
         return call.respond(
             error(Errc::Conflict, "the cluster has no member list", "shoal cluster secure"));
     }
-    json out;
-    out["members"].push_back(display_name(cluster, cluster.self()));
+    const api::RecoveredCluster out{.members = {display_name(cluster, cluster.self())}};
     link.request(trust::Recover{.line = ClusterId{random_u64(), random_u64()}},
-                 [respond = call.respond, out](const Result<void>& done) {
-                     respond(done ? answer(out) : error(done.error()));
+                 [reply = call.reply, out](const Result<void>& done) {
+                     if (!done) return reply.respond(error(done.error()));
+                     reply(out);
                  });
 }
 

@@ -1,20 +1,17 @@
 // The routes for join tokens. Without a member list, the only token is the cluster key.
-#include "node/api/values.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/call_backs.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/members/routes.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/platform/sys/lowered_limit.h"
 #include "trust/join_token.h"
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
-#include <cstdint>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,10 +19,7 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
 constexpr std::size_t kJoinTokensMax = 1000;
-constexpr std::uint32_t kJoinTokenUsesMax = 10'000;
 constexpr const char* kDefaultTokenName = "default";
 
 std::vector<trust::IssuedTicket> all_tickets(const Member& member) {
@@ -40,25 +34,21 @@ std::optional<trust::IssuedTicket> ticket_named(const Member& member, const std:
     return std::nullopt;
 }
 
-json ticket_json(const Member& member, const trust::IssuedTicket& issued) {
+api::JoinToken describe_ticket(const Member& member, const trust::IssuedTicket& issued) {
     const trust::Ticket& ticket = issued.ticket;
-    json out{{"id", trust::token_name(issued.token)},
-             {"created", show_time(ticket.created)},
-             {"expires", nullptr},
-             {"expired", ticket.is_expired(member.clock().wall())},
-             {"uses", nullptr},
-             {"used", issued.used},
-             {"made_on", display_name(member.cluster(), issued.maker)}};
-    if (ticket.is_default) out["id"] = kDefaultTokenName;
-    if (ticket.expires) out["expires"] = show_time(*ticket.expires);
-    if (ticket.uses != 0) out["uses"] = ticket.uses;
-    return out;
+    return {.id = ticket.is_default ? kDefaultTokenName : trust::token_name(issued.token),
+            .created = show_time(ticket.created),
+            .expires = ticket.expires ? show_time(*ticket.expires) : "",
+            .expired = ticket.is_expired(member.clock().wall()),
+            .uses = ticket.uses == 0 ? std::nullopt : std::optional{ticket.uses},
+            .used = issued.used,
+            .made_on = display_name(member.cluster(), issued.maker)};
 }
 
-json ticket_secret_json(const Node& node, const trust::IssuedTicket& issued) {
+api::JoinSecret ticket_secret(const Node& node, const trust::IssuedTicket& issued) {
     trust::JoinToken token{.cluster = node.cluster().value(), .id = issued.token};
     std::copy_n(issued.ticket.secret.view().begin(), token.secret.size(), token.secret.begin());
-    return {{"token", trust::format_join_token(token)}, {"address", to_string(node.advertised())}};
+    return {trust::format_join_token(token), to_string(node.advertised())};
 }
 
 void write_ticket(Member& member, trust::TokenId token, std::optional<Blob> entry,
@@ -86,7 +76,8 @@ bool make_room_for_ticket(Member& member) {
     return kept < lowered_in_tests(kJoinTokensMax);
 }
 
-void issue_ticket(const Call& call, trust::Ticket ticket) {
+void issue_ticket(const Call& call, trust::Ticket ticket,
+                  const std::function<void(const api::AddedJoinToken&)>& reply) {
     Member& member = call.member();
     if (!make_room_for_ticket(member)) {
         return call.respond(error(Errc::Conflict, "a cluster has at most 1000 join tokens",
@@ -105,31 +96,34 @@ void issue_ticket(const Call& call, trust::Ticket ticket) {
     auto entry =
         trust::sign_ticket(machine.list(), issued.token, issued.ticket, member.sight().signer);
     if (!entry) return call.respond(error(entry.error()));
-    json out = ticket_secret_json(call.node, issued);
-    if (!issued.ticket.is_default) out.update(ticket_json(member, issued));
-    write_ticket(member, issued.token, Blob{std::move(*entry)},
-                 [respond = call.respond, out](const OperationResult<WriteReceipt>& written) {
-                     respond(written ? answer(out) : error(written.error()));
-                 });
+    const api::AddedJoinToken out{describe_ticket(member, issued),
+                                  ticket_secret(call.node, issued)};
+    write_ticket(
+        member, issued.token, Blob{std::move(*entry)},
+        [respond = call.respond, reply, out](const OperationResult<WriteReceipt>& written) {
+            if (!written) return respond(error(written.error()));
+            reply(out);
+        });
 }
 
 // Nodes that did not see one another can each have made a default token, so this repeats until no
 // token has the name.
 void remove_tickets(Member& member, trust::TokenId token, const std::string& name,
-                    const Respond& respond) {
+                    const WriteCallback& done) {
     write_ticket(member, token, std::nullopt,
-                 [&member, token, name, respond](const OperationResult<WriteReceipt>& written) {
+                 [&member, token, name, done](const OperationResult<WriteReceipt>& written) {
                      const auto next = ticket_named(member, name);
                      if (written && next && next->token != token) {
-                         return remove_tickets(member, next->token, name, respond);
+                         return remove_tickets(member, next->token, name, done);
                      }
-                     respond(answer_write(written, "id", name));
+                     done(written);
                  });
 }
 
-std::optional<http::Response> refuse_token_call(const Call& call, bool needs_list) {
+std::optional<http::Response> refuse_token_call(const Call& call, const api::Operation& operation,
+                                                bool needs_list = true) {
     const auto audience = call.node.options().token_to_group ? Audience::Socket : Audience::Owner;
-    if (auto refused = refuse_outsider(call, audience)) return refused;
+    if (auto refused = refuse_outsider(call, operation, audience)) return refused;
     if (const auto listed = require_listed(call.member()); !listed) return error(listed.error());
     if (!needs_list || call.member().cluster().trust().list().exists()) return std::nullopt;
     return error(Errc::Conflict,
@@ -137,22 +131,15 @@ std::optional<http::Response> refuse_token_call(const Call& call, bool needs_lis
                  "shoal cluster secure");
 }
 
-Result<trust::Ticket> requested_ticket(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    trust::Ticket out{.uses = body.number("uses", kJoinTokenUsesMax)};
-    if (out.uses == 0 && !body.value("uses").is_null()) body.refuse("uses", "expected at least 1");
-    if (const json& given = body.value("lifetime_ms"); !given.is_null()) {
-        const auto text = given.is_string() ? given.get<std::string>() : given.dump() + "ms";
-        const auto lifetime = api::parse_duration(text, std::chrono::days{3650});
-        if (lifetime && lifetime->count() > 0) {
-            out.expires = WallTime{call.clock().wall().ms + lifetime->count()};
-        } else {
-            body.refuse("lifetime_ms", "expected a duration from 1ms to 3650d");
-        }
+Result<trust::Ticket> requested_ticket(const CallOf<api::kAddJoinToken>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    if (body->uses == 0U) return fail(Errc::Malformed, "uses: expected at least 1");
+    if (body->lifetime_ms == 0) {
+        return fail(Errc::Malformed, std::string{"lifetime_ms: "} + api::kExpectedTokenLifetime);
     }
-    body.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    trust::Ticket out{.uses = body->uses.value_or(0)};
+    if (body->lifetime_ms) out.expires = WallTime{call.clock().wall().ms + *body->lifetime_ms};
     return out;
 }
 
@@ -170,41 +157,47 @@ LimitUses MembersFeature::limits(const Member& member) const {
 }
 
 // Released clients send a GET, so this route also creates the default token.
-void show_join_token(const Call& call) {
-    if (auto refused = refuse_token_call(call, false)) return call.respond(std::move(*refused));
+void show_join_token(const CallOf<api::kShowJoinToken>& call) {
+    if (auto refused = refuse_token_call(call, api::kShowJoinToken, false))
+        return call.respond(std::move(*refused));
     if (!call.member().cluster().trust().list().exists()) {
-        return call.respond(answer({{"token", call.node.token().value()},
-                                    {"address", to_string(call.node.advertised())}}));
+        return call.reply({call.node.token().value(), to_string(call.node.advertised())});
     }
     const auto issued = ticket_named(call.member(), kDefaultTokenName);
-    if (!issued) return issue_ticket(call, trust::Ticket{.is_default = true});
-    call.respond(answer(ticket_secret_json(call.node, *issued)));
+    if (issued) return call.reply(ticket_secret(call.node, *issued));
+    issue_ticket(call, trust::Ticket{.is_default = true},
+                 [reply = call.reply](const api::AddedJoinToken& added) { reply(added.secret); });
 }
 
-void list_join_tokens(const Call& call) {
-    if (auto refused = refuse_token_call(call, true)) return call.respond(std::move(*refused));
+void list_join_tokens(const CallOf<api::kListJoinTokens>& call) {
+    if (auto refused = refuse_token_call(call, api::kListJoinTokens))
+        return call.respond(std::move(*refused));
     auto tickets = all_tickets(call.member());
     std::sort(tickets.begin(), tickets.end(),
               [](const auto& a, const auto& b) { return a.ticket.created < b.ticket.created; });
-    auto out = json::array();
+    std::vector<api::JoinToken> out;
+    out.reserve(tickets.size());
     for (const auto& issued : tickets) {
-        out.push_back(ticket_json(call.member(), issued));
+        out.push_back(describe_ticket(call.member(), issued));
     }
-    call.respond(answer(out));
+    call.reply(std::move(out));
 }
 
-void add_join_token(const Call& call) {
-    if (auto refused = refuse_token_call(call, true)) return call.respond(std::move(*refused));
+void add_join_token(const CallOf<api::kAddJoinToken>& call) {
+    if (auto refused = refuse_token_call(call, api::kAddJoinToken))
+        return call.respond(std::move(*refused));
     auto ticket = requested_ticket(call);
     if (!ticket) return call.respond(error(ticket.error()));
-    issue_ticket(call, std::move(*ticket));
+    issue_ticket(call, std::move(*ticket), call.reply);
 }
 
-void remove_join_token(const Call& call) {
-    if (auto refused = refuse_token_call(call, true)) return call.respond(std::move(*refused));
+void remove_join_token(const CallOf<api::kRemoveJoinToken>& call) {
+    if (auto refused = refuse_token_call(call, api::kRemoveJoinToken))
+        return call.respond(std::move(*refused));
     const auto issued = ticket_named(call.member(), call.name);
     if (!issued) return call.respond(not_found("there is no such join token", "shoal token ls"));
-    remove_tickets(call.member(), issued->token, call.name, call.respond);
+    remove_tickets(call.member(), issued->token, call.name,
+                   call.reply.after_write({.id = call.name}));
 }
 
 }  // namespace shoal::host

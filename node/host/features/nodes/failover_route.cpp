@@ -2,7 +2,6 @@
 
 #include "membership/expected_verdict.h"
 #include "node/api/image_name.h"
-#include "node/api/responses/failover.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/images/records.h"
@@ -138,16 +137,15 @@ void forecast_addresses(const ClusterView& cluster, api::Failover& out) {
 
 }  // namespace
 
-void show_failover(const Call& call) {
+void show_failover(const CallOf<api::kShowFailover>& call) {
     const auto& cluster = call.member().cluster();
     const auto& view = cluster.view();
     std::optional<NodeId> only;
-    if (const auto named = call.request.query.find("of"); named != call.request.query.end()) {
-        const auto node = find_node(cluster, named->second);
+    if (const auto named = call.read_query().value().of) {
+        const auto node = find_node(cluster, *named);
         if (!node) return call.respond(error(node.error()));
         if (!view.is_present(*node)) {
-            return call.respond(
-                error(Errc::Conflict, "node " + named->second + " is already down"));
+            return call.respond(error(Errc::Conflict, "node " + *named + " is already down"));
         }
         only = *node;
     }
@@ -169,7 +167,7 @@ void show_failover(const Call& call) {
         }
     }
     forecast_addresses(cluster, out);
-    call.respond(answer(api::write_response(std::move(out))));
+    call.reply(std::move(out));
 }
 
 }  // namespace shoal::host

@@ -1,10 +1,11 @@
 // The route that forecasts the failure of nodes.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/failover.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host {
 
-void show_failover(const Call& call);
+void show_failover(const CallOf<api::kShowFailover>& call);
 
 }  // namespace shoal::host

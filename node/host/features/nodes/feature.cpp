@@ -19,42 +19,33 @@
 namespace shoal::host {
 namespace {
 
-// clang-format off
-
-constexpr auto kNodeShapes = std::to_array<Shape>({
-    {"Event", "sequence:number at:text kind:text subject:subject text:status Cause"},
-    {"Move", "job:text index:number epoch:number from:text to:text"},
-});
-
-constexpr auto kNodeRoutes = std::to_array<Route>({
-    {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
-    {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
-    {"GET", "/v1/status", Who::Everybody, "", "", "Status", "returns the status of the node and its view of the cluster", show_status},
-    {"GET", "/v1/ready", Who::Everybody, "", "", "ready:flag", "tells a load balancer whether to send requests to this node", show_ready},
-    {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
-    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "moves or stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
-    {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "deletes all data of the cluster from this node", reset_node},
-    {"POST", "/v1/shutdown/drain", Who::NoNode, "", "drain_ms?:number|text", "id:text|null drain_ms:number", "drains this node until its agent restarts", drain_for_shutdown},
-    {"GET", "/v1/nodes", Who::Member, "", "", "[Node]", "lists the nodes, this one first", list_nodes},
-    {"GET", "/v1/nodes/{name}/drain", Who::Member, "", "", "Drain", "returns the progress of a drain", show_drain},
-    {"POST", "/v1/nodes/{name}/drain", Who::Member, kOfWrite, "deadline_ms?:number|text", "Written name:text", "cordons a node and moves its replicas to other nodes", drain_node},
-    {"POST", "/v1/nodes/{name}/cordon", Who::Member, kOfWrite, "{}", "Written name:text", "stops placing new replicas on a node", cordon_node},
-    {"POST", "/v1/nodes/{name}/uncordon", Who::Member, kOfWrite, "{}", "Written name:text", "ends the cordon or the drain of a node", uncordon_node},
-    {"POST", "/v1/nodes/{name}/labels", Who::Member, kOfWrite, "set?:{text} remove?:[text]", "Written name:text", "sets and removes labels of a node", label_node},
-    {"GET", "/v1/nodes/{name}", Who::Member, "", "", "NodeDetails", "returns a node and its replicas", show_node},
-    {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "forgets a node that will not come back", forget_node},
-    {"GET", "/v1/links", Who::Member, "", "", "NodeLinks", "lists this node's connections to the other nodes", list_links},
-    {"GET", "/v1/failover", Who::Member, "of:text", "", "Failover", "forecasts what the failure of each node would do", show_failover},
-    {"GET", "/v1/rebalance", Who::Member, "jobs:text", "", "moves:[Move] truncated:flag skipped:[text]", "returns the moves that would load the nodes evenly", show_rebalance_plan},
-    {"POST", "/v1/rebalance/moves", Who::Member, kOfWrite, "job:text index:number epoch:number to:text from?:text", "Written name:text", "moves one replica to another node", move_replica},
-});
-
-// clang-format on
+constexpr std::array kNodeRoutes{
+    route<api::kShowOpenApi, show_openapi>(),
+    route<api::kShowVersion, show_version>(),
+    route<api::kShowStatus, show_status>(),
+    route<api::kShowReady, show_ready>(),
+    route<api::kListEvents, show_events>(),
+    route<api::kLeaveCluster, leave_cluster>(),
+    route<api::kResetNode, reset_node>(),
+    route<api::kDrainForShutdown, drain_for_shutdown>(),
+    route<api::kListNodes, list_nodes>(),
+    route<api::kShowDrain, show_drain>(),
+    route<api::kDrainNode, drain_node>(),
+    route<api::kCordonNode, cordon_node>(),
+    route<api::kUncordonNode, uncordon_node>(),
+    route<api::kLabelNode, label_node>(),
+    route<api::kShowNode, show_node>(),
+    route<api::kForgetNode, forget_node>(),
+    route<api::kListLinks, list_links>(),
+    route<api::kShowFailover, show_failover>(),
+    route<api::kShowRebalancePlan, show_rebalance_plan>(),
+    route<api::kMoveReplica, move_replica>(),
+};
 
 }  // namespace
 
 NodesFeature::NodesFeature(asio::io_context& loop, Node& node)
-    : Feature(kNodeRoutes, kNodeShapes), loop_(loop), node_(node) {}
+    : Feature(kNodeRoutes), loop_(loop), node_(node) {}
 
 void NodesFeature::begin(Member& /*member*/) {
     address_ = std::make_shared<AddressWatch>(loop_, node_);

@@ -28,7 +28,7 @@ Result<NodeId> find_node_to_forget(const ClusterView& cluster, const std::string
 
 }  // namespace
 
-void forget_node(const Call& call) {
+void forget_node(const CallOf<api::kForgetNode>& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_node_to_forget(cluster, call.name);
     const auto options = write_options_of(call.request);
@@ -53,7 +53,7 @@ void forget_node(const Call& call) {
                          .wall = call.clock().wall(),
                          .acks = options->acks},
                         completing(cluster, options->submission, "name '" + shown + "'",
-                                   answering(call, "name", shown)));
+                                   call.reply.after_write({.name = shown})));
 }
 
 }  // namespace shoal::host

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "membership/roster_view.h"
-#include "node/api/responses/nodes.h"
+#include "node/api/endpoints/status.h"
 #include "node/host/core/sight.h"
 
 namespace shoal::host {

@@ -6,7 +6,6 @@
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "placement/model/level.h"
 #include "placement/rules/occupancy.h"
@@ -23,7 +22,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using placement::NodeMode;
 
 OperationResult<void> require_maintenance_at(const ClusterView& cluster, const NodeId& node) {
@@ -51,7 +49,8 @@ OperationResult<NodeId> find_member(const ClusterView& cluster, const std::strin
     return reject(Errc::Conflict, "node " + display_name(cluster, *node) + " has left the cluster");
 }
 
-void write_node_settings(const Call& call, const NodeId& node, std::string key,
+template <class Declared>
+void write_node_settings(const TypedCall<Declared>& call, const NodeId& node, std::string key,
                          const placement::NodeSettings& settings) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
@@ -63,25 +62,24 @@ void write_node_settings(const Call& call, const NodeId& node, std::string key,
                          .wall = call.clock().wall(),
                          .acks = options->acks},
                         completing(cluster, options->submission, "node '" + shown + "'",
-                                   answering(call, "name", shown)));
+                                   call.reply.after_write({.name = shown})));
 }
 
-void set_node_mode(const Call& call, NodeMode mode) {
+template <class Declared>
+void set_node_mode(const TypedCall<Declared>& call, NodeMode mode) {
     const auto& cluster = call.member().cluster();
     const auto node = find_member(cluster, call.name);
     if (!node) return call.respond(error(node.error()));
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
     placement::ModeSetting setting{.value = mode};
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    if (mode == NodeMode::Drained) {
+    if constexpr (requires { body->deadline_ms; }) {
         // A repeated drain keeps its deadline unless it sets a new one.
         setting.deadline = agent::read_settings(cluster.store(), *node).mode.deadline;
-        if (!body.value("deadline_ms").is_null()) {
-            setting.deadline = WallTime{call.clock().wall().ms + body.milliseconds("deadline_ms")};
+        if (body->deadline_ms) {
+            setting.deadline = WallTime{call.clock().wall().ms + *body->deadline_ms};
         }
     }
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
     if (mode != NodeMode::Open) {
         auto supported = require_maintenance_at(cluster, *node);
         if (supported) supported = require_maintenance_everywhere(call);
@@ -117,13 +115,8 @@ Result<void> check_label_change(const placement::LabelSettings& change,
 // A removal is stored, because the label may also be in the node's configuration.
 Result<placement::LabelSettings> changed_labels(placement::LabelSettings labels,
                                                 const placement::NodeFacts* facts,
-                                                const json& body) {
-    std::string wrong;
-    FieldReader reader{body, wrong};
-    const auto added = reader.text_map("set");
-    const auto removed = reader.texts("remove");
-    reader.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+                                                const api::LabelChange& change) {
+    const auto& [added, removed] = change;
     if (added.empty() && removed.empty()) {
         return fail(Errc::Malformed, R"(expected {"set": {KEY: VALUE}, "remove": [KEY]})");
     }
@@ -182,67 +175,67 @@ OperationResult<NodeId> source_of_move(const ClusterView& cluster,
 
 }  // namespace
 
-void cordon_node(const Call& call) {
+void cordon_node(const CallOf<api::kCordonNode>& call) {
     set_node_mode(call, NodeMode::Cordoned);
 }
 
-void drain_node(const Call& call) {
+void drain_node(const CallOf<api::kDrainNode>& call) {
     set_node_mode(call, NodeMode::Drained);
 }
 
-void uncordon_node(const Call& call) {
+void uncordon_node(const CallOf<api::kUncordonNode>& call) {
     set_node_mode(call, NodeMode::Open);
 }
 
-void label_node(const Call& call) {
+void label_node(const CallOf<api::kLabelNode>& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_member(cluster, call.name);
     if (!node) return call.respond(error(node.error()));
     const auto supported = require_maintenance_at(cluster, *node);
     if (!supported) return call.respond(error(supported.error()));
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
     const auto known = cluster.view().facts.find(*node);
     const auto* facts = known == cluster.view().facts.end() ? nullptr : &known->second;
-    auto labels =
-        changed_labels(agent::read_settings(cluster.store(), *node).labels, facts, call.body);
+    auto labels = changed_labels(agent::read_settings(cluster.store(), *node).labels, facts, *body);
     if (!labels) return call.respond(error(labels.error()));
     write_node_settings(call, *node, agent::labels_key(*node), {.labels = std::move(*labels)});
 }
 
-void show_drain(const Call& call) {
+void show_drain(const CallOf<api::kShowDrain>& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_node(cluster, call.name);
-    call.respond(node ? typed_answer(view_drain(cluster, *node)) : error(node.error()));
+    if (!node) return call.respond(error(node.error()));
+    call.reply(view_drain(cluster, *node));
 }
 
-void drain_for_shutdown(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto drain_ms = body.milliseconds("drain_ms", call.node.options().drain_on_shutdown_ms);
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
-    json out{{"id", nullptr}, {"drain_ms", drain_ms}};
+void drain_for_shutdown(const CallOf<api::kDrainForShutdown>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    const auto drain_ms = body->drain_ms.value_or(call.node.options().drain_on_shutdown_ms);
+    api::ShutdownDrain out{.drain_ms = static_cast<std::uint32_t>(drain_ms)};
     if (Member* member = call.node.member()) {
-        member->prepare_shutdown(drain_ms);
-        out["id"] = to_hex(member->cluster().self());
+        member->prepare_shutdown(out.drain_ms);
+        out.id = to_hex(member->cluster().self());
     }
-    call.respond(answer(out, 202));
+    call.reply(std::move(out), 202);
 }
 
-void show_ready(const Call& call) {
+void show_ready(const CallOf<api::kShowReady>& call) {
     call.respond(answer_ready(call.node));
 }
 
-void show_rebalance_plan(const Call& call) {
+void show_rebalance_plan(const CallOf<api::kShowRebalancePlan>& call) {
     const auto supported = require_maintenance_everywhere(call);
     if (!supported) return call.respond(error(supported.error()));
     const auto& cluster = call.member().cluster();
     std::set<std::string> jobs;
-    if (const auto named = call.request.query.find("jobs"); named != call.request.query.end()) {
-        for (const auto name : split(named->second, ',')) {
+    if (const auto named = call.read_query().value().jobs) {
+        for (const auto name : split(*named, ',')) {
             jobs.emplace(name);
         }
     }
-    json skipped = json::array();
+    api::RebalancePlan out;
     for (const auto& name : jobs) {
         const job::Spec* spec = cluster.view().spec(name);
         if (spec == nullptr) {
@@ -250,39 +243,36 @@ void show_rebalance_plan(const Call& call) {
                 not_found(fmt::format("there is no job '{}'", name), "shoal ls", Cause::NoSuchJob));
         }
         const auto why = placement::rebalance_obstacle(cluster.view(), *spec);
-        if (!why.empty()) skipped.push_back(fmt::format("{} stays: it {}", name, why));
+        if (!why.empty()) out.skipped.push_back(fmt::format("{} stays: it {}", name, why));
     }
     const auto plan = placement::plan_rebalance(cluster.view(), jobs);
-    json moves = json::array();
+    out.truncated = plan.truncated;
     for (const auto& move : plan.moves) {
-        moves.push_back({{"job", move.slot.job},
-                         {"index", move.slot.index},
-                         {"epoch", move.epoch},
-                         {"from", display_name(cluster, move.from)},
-                         {"to", display_name(cluster, move.to)}});
+        out.moves.push_back({.job = move.slot.job,
+                             .index = move.slot.index,
+                             .epoch = move.epoch,
+                             .from = display_name(cluster, move.from),
+                             .to = display_name(cluster, move.to)});
     }
-    call.respond(answer({{"moves", moves}, {"truncated", plan.truncated}, {"skipped", skipped}}));
+    call.reply(std::move(out));
 }
 
-void move_replica(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    placement::ReplicaMove move{.slot = {body.text("job"), body.number("index", job::kReplicasMax)},
-                                .requested = call.clock().wall()};
-    const auto& epoch = body.value("epoch");
-    const auto target = body.text("to");
-    body.skip({"from"});  // so that a move of the plan can be sent as it is
-    body.refuse_unread();
-    if (wrong.empty() && (move.slot.job.empty() || target.empty() || !epoch.is_number_unsigned())) {
-        wrong = R"(expected {"job": NAME, "index": NUMBER, "epoch": NUMBER, "to": NODE})";
+void move_replica(const CallOf<api::kMoveReplica>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    if (body->job.empty() || body->to.empty() || !body->epoch) {
+        return call.respond(
+            error(Errc::Malformed,
+                  R"(expected {"job": NAME, "index": NUMBER, "epoch": NUMBER, "to": NODE})"));
     }
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
     const auto supported = require_maintenance_everywhere(call);
     if (!supported) return call.respond(error(supported.error()));
-    const auto to = find_member(call.member().cluster(), target);
+    const auto to = find_member(call.member().cluster(), body->to);
     if (!to) return call.respond(error(to.error()));
-    move.epoch = epoch.get<std::uint64_t>();
-    move.to = *to;
+    placement::ReplicaMove move{.slot = {body->job, body->index},
+                                .epoch = *body->epoch,
+                                .to = *to,
+                                .requested = call.clock().wall()};
     const auto from = source_of_move(call.member().cluster(), move);
     if (!from) return call.respond(error(from.error()));
     write_node_settings(call, *from, agent::move_key(*from), {.move = std::move(move)});

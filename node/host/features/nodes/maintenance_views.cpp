@@ -1,6 +1,7 @@
 #include "node/host/features/nodes/maintenance_views.h"
 
 #include "node/agent/node_settings.h"
+#include "node/api/endpoints/status.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
@@ -91,7 +92,8 @@ api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
 
 http::Response answer_ready(const Node& node) {
     const auto why = why_not_ready(node);
-    return why.empty() ? answer({{"ready", true}}) : error(Errc::Unavailable, "this node " + why);
+    if (!why.empty()) return error(Errc::Unavailable, "this node " + why);
+    return answer(api::write_json(api::Readiness{.ready = true}));
 }
 
 api::Warnings maintenance_warnings(const ClusterView& cluster) {

@@ -1,7 +1,7 @@
 // Cordons, drains and readiness, as the JSON of docs/reference/api.md.
 #pragma once
 
-#include "node/api/responses/progress.h"
+#include "node/api/progress.h"
 #include "node/api/warning.h"
 #include "node/host/core/node.h"
 #include "node/platform/http/message.h"

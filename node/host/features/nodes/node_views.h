@@ -1,7 +1,7 @@
 // The nodes of the cluster as one of them sees them, as the JSON of docs/reference/api.md.
 #pragma once
 
-#include "node/api/responses/nodes.h"
+#include "node/api/endpoints/nodes.h"
 #include "node/host/core/sight.h"
 #include "node/platform/view/cluster_view.h"
 

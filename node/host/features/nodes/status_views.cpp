@@ -1,6 +1,5 @@
 #include "node/host/features/nodes/status_views.h"
 
-#include "node/api/responses/status_json.h"
 #include "node/base/version.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
@@ -10,15 +9,7 @@
 #include "node/host/features/nodes/node_views.h"
 #include "node/platform/sys/clock.h"
 
-#include <utility>
-
 namespace shoal::host {
-
-using nlohmann::json;
-
-json view_version() {
-    return {{"version", build_version()}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
-}
 
 api::Status view_status(const Node& node, const Features& features) {
     const auto& options = node.options();
@@ -69,17 +60,16 @@ api::Status view_status(const Node& node, const Features& features) {
     return out;
 }
 
-json view_events(const EventLog& log, std::uint64_t since) {
-    json all = json::array();
-    const std::uint64_t next = log.last_sequence() == 0 ? since : log.last_sequence();
+api::EventPage view_events(const EventLog& log, std::uint64_t since) {
+    api::EventPage out{.next = log.last_sequence() == 0 ? since : log.last_sequence()};
     for (const Event& event : log.after(since)) {
-        all.push_back({{"sequence", event.sequence},
-                       {"at", show_time(event.at)},
-                       {"kind", event.kind},
-                       {"subject", event.subject}});
-        api::put_status(all.back(), "text", {event.text, event.code});
+        out.events.push_back({.sequence = event.sequence,
+                              .at = show_time(event.at),
+                              .kind = event.kind,
+                              .subject = event.subject,
+                              .text = {event.text, event.code}});
     }
-    return {{"next", next}, {"events", std::move(all)}};
+    return out;
 }
 
 }  // namespace shoal::host

@@ -1,7 +1,7 @@
-// The version, the status and the events of this node, as the JSON of docs/reference/api.md.
+// The status and the events of this node, as the JSON of docs/reference/api.md.
 #pragma once
 
-#include "node/api/responses/nodes.h"
+#include "node/api/endpoints/status.h"
 #include "node/host/core/node.h"
 #include "node/host/router/feature.h"
 
@@ -9,8 +9,7 @@
 
 namespace shoal::host {
 
-[[nodiscard]] nlohmann::json view_version();
 [[nodiscard]] api::Status view_status(const Node& node, const Features& features);
-[[nodiscard]] nlohmann::json view_events(const EventLog& log, std::uint64_t since);
+[[nodiscard]] api::EventPage view_events(const EventLog& log, std::uint64_t since);
 
 }  // namespace shoal::host

@@ -1,5 +1,6 @@
 // Accepting an offer: writes the job, waits for the node's claim, and removes the job without one.
 #include "node/agent/facts.h"
+#include "node/api/endpoints/jobs.h"
 #include "node/api/job_json.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
@@ -21,8 +22,6 @@
 namespace shoal::host::offers {
 namespace {
 
-using nlohmann::json;
-
 constexpr std::chrono::seconds kClaimTimeout{5};
 // By then the node has bid or declined, and there is time left to fetch its reasons.
 constexpr std::chrono::seconds kExplainAfter{2};
@@ -33,7 +32,7 @@ constexpr std::chrono::milliseconds kRecheckInterval{200};
 struct PendingAccept {
     Node& node;
     Caller caller;
-    Respond respond;
+    Reply<api::AcceptedOffer> reply;
     Ask ask;
     http::Request credentials;
     std::string name;
@@ -46,7 +45,7 @@ struct PendingAccept {
 
 using Pending = std::shared_ptr<PendingAccept>;
 
-Result<job::Spec> parse_task(json body) {
+Result<job::Spec> parse_task(nlohmann::json body) {
     if (!body.contains("restart")) body["restart"] = "never";
     auto spec = api::parse_job(body);
     if (!spec) return spec;
@@ -66,18 +65,16 @@ http::Response declined(const ClusterView& cluster, const NodeId& node, const st
 // Only the coordinator of the job knows the bids.
 void fetch_reasons(const ClusterView& cluster, const Pending& pending) {
     auto request = pending->credentials;
-    request.path = "/v1/jobs/" + pending->name + "/explain";
+    request.path = api::kExplainJob.path_for(pending->name);
     if (!pending->caller.is_node()) {  // A relayed request is not relayed again.
         request.query["node"] = to_hex(coordinator_of(cluster.view(), pending->name));
     }
-    const json target = display_name(cluster, pending->target);
+    const auto target = display_name(cluster, pending->target);
     pending->ask(request, [pending, target](const http::Response& response) {
-        const auto body = json::parse(response.body, nullptr, false);
-        if (!body.contains("nodes")) return;
-        for (const auto& bid : body["nodes"]) {
-            if (bid.value("node", json{}) != target || bid.value("bids", true)) continue;
-            const auto reasons = bid.value("reasons", std::vector<std::string>{});
-            pending->timeout_reason = "has declined the task: " + join(reasons, "; ");
+        const auto body = nlohmann::ordered_json::parse(response.body, nullptr, false);
+        for (const auto& bid : api::read_response<api::Explanation>(body).nodes) {
+            if (bid.node != target || bid.bids) continue;
+            pending->timeout_reason = "has declined the task: " + join(bid.reasons, "; ");
         }
     });
 }
@@ -85,8 +82,8 @@ void fetch_reasons(const ClusterView& cluster, const Pending& pending) {
 void withdraw(Member& member, const Pending& pending, const std::string& why) {
     const auto done = [pending, refusal = declined(member.cluster(), pending->target, why)](
                           const OperationResult<WriteReceipt>& removed) {
-        if (removed) return pending->respond(refusal);
-        pending->respond(error(
+        if (removed) return pending->reply.respond(refusal);
+        pending->reply.respond(error(
             removed.error().code,
             "the task was not claimed, and its job could not be removed: " + removed.error().detail,
             "shoal job rm " + pending->name));
@@ -97,24 +94,25 @@ void withdraw(Member& member, const Pending& pending, const std::string& why) {
 void await_claim(const Pending& pending) {
     Member* member = pending->node.member();
     if (member == nullptr) {
-        return pending->respond(error(Errc::Unavailable, "this node is no longer in a cluster"));
+        return pending->reply.respond(
+            error(Errc::Unavailable, "this node is no longer in a cluster"));
     }
     const auto& cluster = member->cluster();
     const auto& name = pending->name;
     const auto* spec = cluster.view().spec(name);
     const auto* version = cluster.store().find(job::key_of(name));
     if (spec == nullptr || version == nullptr) {
-        return pending->respond(declined(cluster, pending->target,
-                                         "does not run the task, whose job has been removed"));
+        return pending->reply.respond(declined(
+            cluster, pending->target, "does not run the task, whose job has been removed"));
     }
     if (version->submission != pending->receipt.submission) {
-        return pending->respond(
+        return pending->reply.respond(
             error(Errc::Conflict, "job '" + name + "' has been changed meanwhile"));
     }
     for (const auto& [owner, claim] : cluster.view().claims_at({name, 0})) {
         if (!placement::is_of(claim, *spec)) continue;
-        return pending->respond(answer_write(pending->receipt, "name", name,
-                                             {{"node", display_name(cluster, owner.first)}}));
+        return pending->reply(
+            {written_of(pending->receipt), name, display_name(cluster, owner.first)});
     }
     const auto waited = member->clock().now() - pending->written_at;
     auto why = obstacle(cluster, pending->target, placement::reserved(*spec));
@@ -128,7 +126,7 @@ void await_claim(const Pending& pending) {
                   [pending] { await_claim(pending); });
 }
 
-void submit_task(const Call& call, job::Spec spec, const NodeId& target,
+void submit_task(const CallOf<api::kAcceptOffer>& call, job::Spec spec, const NodeId& target,
                  const SubmissionId& submission) {
     const http::Request credentials{.method = "GET",
                                     .peer = call.request.peer,
@@ -136,10 +134,10 @@ void submit_task(const Call& call, job::Spec spec, const NodeId& target,
                                     .has_api_token = call.request.has_api_token,
                                     .caller = call.request.caller};
     const auto pending = std::make_shared<PendingAccept>(PendingAccept{
-        call.node, call.caller, call.respond, call.ask, credentials, spec.name, target});
+        call.node, call.caller, call.reply, call.ask, credentials, spec.name, target});
     const auto done = [pending](const OperationResult<WriteReceipt>& written,
                                 const std::vector<std::string>& /*unkept*/) {
-        if (!written) return pending->respond(error(written.error()));
+        if (!written) return pending->reply.respond(error(written.error()));
         pending->receipt = *written;
         pending->written_at = pending->node.clock().now();
         await_claim(pending);
@@ -150,7 +148,7 @@ void submit_task(const Call& call, job::Spec spec, const NodeId& target,
 
 }  // namespace
 
-void accept(const Call& call) {
+void accept(const CallOf<api::kAcceptOffer>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     auto spec = parse_task(call.body);

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 namespace shoal::host::offers {
@@ -47,15 +46,15 @@ std::string obstacle_with(const ClusterView& cluster, const NodeId& node, job::R
     return {};
 }
 
-Result<job::Resources> requested_need(const http::Fields& query) {
+Result<job::Resources> requested_need(const api::OfferQuery& query) {
     auto need = job::kDefaultNeed;
-    if (query.contains("cpus")) {
-        const auto cpus = api::parse_cpus(query.at("cpus"));
+    if (query.cpus) {
+        const auto cpus = api::parse_cpus(*query.cpus);
         if (!cpus) return fail(Errc::Malformed, "cpus: expected a number of cores, such as 0.5");
         need.cpu_milli = *cpus;
     }
-    if (query.contains("memory")) {
-        const auto memory = api::parse_memory(query.at("memory"));
+    if (query.memory) {
+        const auto memory = api::parse_memory(*query.memory);
         if (!memory) return fail(Errc::Malformed, "memory: expected a size, such as 64MiB");
         need.memory_bytes = *memory;
     }
@@ -68,23 +67,19 @@ std::string obstacle(const ClusterView& cluster, const NodeId& node, job::Resour
     return obstacle_with(cluster, node, need, free_resources(cluster.view())[node]);
 }
 
-void list(const Call& call) {
-    const auto need = requested_need(call.request.query);
+void list(const CallOf<api::kListOffers>& call) {
+    const auto need = call.read_query().and_then(requested_need);
     if (!need) return call.respond(error(need.error()));
     const auto& cluster = call.member().cluster();
-    auto out = nlohmann::json::array();
+    std::vector<api::Offer> out;
     for (const auto& [node, left] : free_resources(cluster.view())) {
         if (standing_of(cluster, node) != Standing::Alive) continue;
         if (!obstacle_with(cluster, node, *need, left).empty()) continue;
         const auto& facts = cluster.view().facts.at(node);
-        out.push_back({{"node", facts.name},
-                       {"zone", facts.zone},
-                       {"labels", facts.labels},
-                       {"free", api::write_response(view_resources(left))}});
+        out.push_back({facts.name, facts.zone, facts.labels, view_resources(left)});
     }
-    std::sort(out.begin(), out.end(),
-              [](const auto& a, const auto& b) { return a.at("node") < b.at("node"); });
-    call.respond(answer(out));
+    std::ranges::sort(out, {}, &api::Offer::node);
+    call.reply(std::move(out));
 }
 
 }  // namespace shoal::host::offers

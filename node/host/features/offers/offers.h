@@ -2,7 +2,8 @@
 // one creates a job that is bound to the node, whose ledger has the last word.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/offers.h"
+#include "node/host/router/typed_call.h"
 
 #include <string>
 
@@ -12,7 +13,7 @@ namespace shoal::host::offers {
 [[nodiscard]] std::string obstacle(const ClusterView& cluster, const NodeId& node,
                                    job::Resources need);
 
-void list(const Call& call);
-void accept(const Call& call);
+void list(const CallOf<api::kListOffers>& call);
+void accept(const CallOf<api::kAcceptOffer>& call);
 
 }  // namespace shoal::host::offers

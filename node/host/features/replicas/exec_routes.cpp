@@ -1,6 +1,5 @@
 #include "node/host/features/replicas/exec_routes.h"
 
-#include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
@@ -9,9 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,60 +18,15 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
+constexpr api::BodyRules kExecBodyRules{.is_exact = true, .ignores_unknown = true};
 
 tl::unexpected<Error> malformed(const std::string& what) {
     return fail(Errc::Malformed, what);
 }
 
 // No program can be given a NUL.
-bool is_word(const json& value) {
-    return value.is_string() && value.get_ref<const std::string&>().find('\0') == std::string::npos;
-}
-
-Result<std::vector<std::string>> words_in(const json& body, const char* name) {
-    const auto found = body.find(name);
-    if (found == body.end()) return std::vector<std::string>{};
-    const bool good = found->is_array() && std::all_of(found->begin(), found->end(), is_word);
-    if (!good) return malformed(std::string{name} + ": expected a list of strings");
-    return found->get<std::vector<std::string>>();
-}
-
-Result<std::string> word_in(const json& body, const char* name) {
-    const auto found = body.find(name);
-    if (found == body.end()) return std::string{};
-    if (!is_word(*found)) return malformed(std::string{name} + ": expected a string");
-    return found->get<std::string>();
-}
-
-Result<bool> flag_in(const json& body, const char* name) {
-    const auto found = body.find(name);
-    if (found == body.end()) return false;
-    if (!found->is_boolean()) return malformed(std::string{name} + ": true or false");
-    return found->get<bool>();
-}
-
-Result<std::optional<std::uint64_t>> number_in(const json& body, const char* name,
-                                               std::uint64_t max) {
-    const auto found = body.find(name);
-    if (found == body.end()) return std::nullopt;
-    if (!found->is_number_unsigned() || found->get<std::uint64_t>() > max) {
-        return malformed(std::string{name} + ": a whole number up to " + std::to_string(max));
-    }
-    return found->get<std::uint64_t>();
-}
-
-Result<std::optional<api::TerminalSize>> terminal_in(const json& body) {
-    constexpr std::uint64_t kMost = 65'535;
-    const auto wished = flag_in(body, "terminal");
-    if (!wished) return fail(wished.error());
-    const auto rows = number_in(body, "rows", kMost);
-    if (!rows) return fail(rows.error());
-    const auto columns = number_in(body, "columns", kMost);
-    if (!columns) return fail(columns.error());
-    if (!*wished) return std::nullopt;
-    return api::TerminalSize{static_cast<std::uint16_t>(rows->value_or(0)),
-                             static_cast<std::uint16_t>(columns->value_or(0))};
+bool has_nul(const std::string& text) {
+    return text.find('\0') != std::string::npos;
 }
 
 // Of all that this node has promised to run in the slot, the latest.
@@ -91,35 +43,29 @@ std::optional<placement::ContainerId> find_container(const Member& member, const
     return out;
 }
 
-Result<ExecWish> read_wish(const json& body) {
-    auto command = words_in(body, "command");
-    if (!command) return fail(command.error());
-    if (command->empty() || command->front().empty()) {
+Result<ExecWish> read_wish(const api::ExecCommand& body) {
+    if (std::ranges::any_of(body.command, has_nul))
+        return malformed("command: expected a list of strings");
+    if (body.command.empty() || body.command.front().empty()) {
         return malformed("command: a program and its arguments");
     }
-    auto environment = words_in(body, "environment");
-    if (!environment) return fail(environment.error());
-    for (const auto& line : *environment) {
+    for (const auto& line : body.environment) {
+        if (has_nul(line)) return malformed("environment: expected a list of strings");
         const auto equals = line.find('=');
         if (equals == 0 || equals == std::string::npos) return malformed("environment: NAME=value");
     }
-    auto user = word_in(body, "user");
-    if (!user) return fail(user.error());
-    auto directory = word_in(body, "directory");
-    if (!directory) return fail(directory.error());
-    if (!directory->empty() && directory->front() != '/') {
+    if (has_nul(body.user)) return malformed("user: expected a string");
+    if (has_nul(body.directory)) return malformed("directory: expected a string");
+    if (!body.directory.empty() && body.directory.front() != '/') {
         return malformed("directory: a path that begins with '/'");
     }
-    const auto input = flag_in(body, "input");
-    if (!input) return fail(input.error());
-    const auto terminal = terminal_in(body);
-    if (!terminal) return fail(terminal.error());
-    return ExecWish{.command = std::move(*command),
-                    .user = std::move(*user),
-                    .directory = std::move(*directory),
-                    .environment = std::move(*environment),
-                    .input = *input,
-                    .terminal = *terminal};
+    const api::TerminalSize size{body.rows.value_or(0), body.columns.value_or(0)};
+    return ExecWish{.command = body.command,
+                    .user = body.user,
+                    .directory = body.directory,
+                    .environment = body.environment,
+                    .input = body.input,
+                    .terminal = body.terminal ? std::optional{size} : std::nullopt};
 }
 
 http::Response refusal(const Error& why, const std::string& slot) {
@@ -165,14 +111,12 @@ Result<void> check_exec_target(const Call& call, const job::Spec& spec) {
 }
 
 // Returns the replica that the call may enter. Otherwise it answers the call.
-const placement::Promise* replica_to_enter(const Call& call) {
+const placement::Promise* replica_to_enter(const Call& call, const api::ExecTarget& target) {
     const auto refuse = [&](http::Response response) -> const placement::Promise* {
         call.respond(std::move(response));
         return nullptr;
     };
-    const auto epoch = number_in(call.body, "epoch", std::numeric_limits<std::uint64_t>::max());
-    if (!epoch) return refuse(error(epoch.error()));
-    const auto id = find_container(call.member(), call.name, *epoch);
+    const auto id = find_container(call.member(), call.name, target.epoch);
     if (!id) return refuse(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
     const auto& promise = call.member().cluster().ledger().all().at(*id);
     const auto allowed = check_exec_target(call, promise.spec);
@@ -192,25 +136,30 @@ ExecAnswer upgrade_when_begun(const Call& call) {
 
 }  // namespace
 
-void run_command(const Call& call) {
+void run_command(const CallOf<api::kRunCommand>& call) {
     if (http::offered_upgrade(call.request) != api::kExecProtocol)
         return call.respond(not_offered(call));
-    auto wish = read_wish(call.body);
+    const auto body = call.read_body(kExecBodyRules);
+    auto wish = body.and_then(read_wish);
     if (!wish) return call.respond(error(wish.error()));
-    const auto* replica = replica_to_enter(call);
+    const auto* replica = replica_to_enter(call, body->target);
     if (replica == nullptr) return;
-    const auto container = word_in(call.body, "container").and_then([&](const std::string& name) {
-        return job::container_key(replica->spec, name);
-    });
+    // The table tolerates an invalid container, because the replica is checked first.
+    const bool is_text = !call.body.contains("container") || call.body["container"].is_string();
+    const auto container = is_text && !has_nul(body->container)
+                               ? job::container_key(replica->spec, body->container)
+                               : malformed("container: expected a string");
     if (!container) return call.respond(error(container.error()));
     wish->id = {replica->slot, replica->epoch, *container};
     call.member().runtime()->exec(*wish, upgrade_when_begun(call));
 }
 
-void attach_input(const Call& call) {
+void attach_input(const CallOf<api::kAttachInput>& call) {
     if (http::offered_upgrade(call.request) != api::kExecProtocol)
         return call.respond(not_offered(call));
-    const auto* replica = replica_to_enter(call);
+    const auto body = call.read_body(kExecBodyRules);
+    if (!body) return call.respond(error(body.error()));
+    const auto* replica = replica_to_enter(call, *body);
     if (replica == nullptr) return;
     if (!replica->spec.container.process.attach_stdin) {
         return call.respond(

@@ -2,11 +2,12 @@
 // POST /v1/slots/NAME/input: the standard input of such a container's own program.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/replicas.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host {
 
-void run_command(const Call& call);
-void attach_input(const Call& call);
+void run_command(const CallOf<api::kRunCommand>& call);
+void attach_input(const CallOf<api::kAttachInput>& call);
 
 }  // namespace shoal::host

@@ -2,7 +2,6 @@
 
 #include "node/api/content.h"
 #include "node/api/quantities.h"
-#include "node/api/responses/replicas.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
@@ -10,7 +9,6 @@
 #include "node/host/features/replicas/container_choice.h"
 #include "node/host/features/replicas/merged_logs.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/requests.h"
 #include "node/job/spec.h"
 #include "node/platform/sys/clock.h"
 #include "node/runtime/logs/layout.h"
@@ -19,7 +17,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -31,8 +28,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr std::uint64_t kWaitMax = 30'000;
-constexpr std::uint64_t kTailMax = 10'000;
 constexpr std::uint64_t kTimeMax = 253'402'300'799'999;  // the last moment of the year 9999
 constexpr milliseconds kLookAgain{200};                  // while somebody waits for the next line
 
@@ -41,67 +36,43 @@ struct Asked {
     milliseconds wait{};
 };
 
-// Nothing: not given.
-Result<std::optional<std::uint64_t>> number(const http::Request& request, const std::string& name,
-                                            std::uint64_t max) {
-    const auto found = request.query.find(name);
-    if (found == request.query.end()) return std::nullopt;
-    const auto value = parse_number<std::uint64_t>(found->second);
-    if (value && *value <= max) return value;
-    return fail(Errc::Malformed, name + ": a whole number from 0 to " + std::to_string(max));
-}
-
 // Milliseconds since 1970, a time in RFC 3339, or a duration before `now`.
-Result<std::optional<std::uint64_t>> since_of(const http::Request& request, WallTime now) {
-    if (auto ms = number(request, "since", kTimeMax)) return ms;
-    const auto& text = request.query.at("since");
+Result<std::int64_t> since_of(const std::string& text, WallTime now) {
+    const auto ms = parse_number<std::uint64_t>(text);
+    if (ms && *ms <= kTimeMax) return static_cast<std::int64_t>(*ms);
     if (const auto ago = api::parse_duration(text)) {
-        return static_cast<std::uint64_t>(std::max<std::int64_t>(0, now.ms - ago->count()));
+        return std::max<std::int64_t>(0, now.ms - ago->count());
     }
     const auto time = api::parse_time(text);
-    if (time && time->ms >= 0) return static_cast<std::uint64_t>(time->ms);
+    if (time && time->ms >= 0) return time->ms;
     return fail(
         Errc::Malformed,
         "since: milliseconds since 1970, a time as 2026-01-31T10:00:00Z, or a duration as 1h30m");
-}
-
-Result<void> read_epoch_range(const http::Request& request, logs::Question& question) {
-    const auto first = number(request, "first_epoch", std::numeric_limits<placement::Epoch>::max());
-    if (!first) return fail(first.error());
-    const auto last = number(request, "last_epoch", std::numeric_limits<placement::Epoch>::max());
-    if (!last) return fail(last.error());
-    question.first_epoch = *first;
-    question.last_epoch = *last;
-    return {};
 }
 
 Result<Asked> read_question(const http::Request& request, const std::string& name, WallTime now) {
     if (!job::is_name(name)) {
         return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is not a valid job name");
     }
-    const auto slot = number(request, "slot", std::numeric_limits<std::uint32_t>::max());
-    if (!slot) return fail(slot.error());
-    const auto tail = number(request, "tail", kTailMax);
-    if (!tail) return fail(tail.error());
-    const auto epoch = number(request, "epoch", std::numeric_limits<placement::Epoch>::max());
-    if (!epoch) return fail(epoch.error());
-    const auto raw = flag_of(request, "raw");
-    if (!raw) return fail(raw.error());
-    const auto per_replica = flag_of(request, "per_replica");
-    if (!per_replica) return fail(per_replica.error());
-    const auto since = since_of(request, now);
-    if (!since) return fail(since.error());
-    const auto wait = milliseconds_of(request, "wait_ms");
-    if (!wait || *wait > kWaitMax) return fail(Errc::Malformed, "wait_ms: at most 30000, or 30s");
-
-    Asked out{.question = {.job = name, .epoch = *epoch, .raw = *raw, .per_replica = *per_replica},
-              .wait = milliseconds{*wait}};
-    if (*slot) out.question.slot = static_cast<std::uint32_t>(**slot);
-    if (*tail) out.question.tail = static_cast<std::size_t>(**tail);
-    if (*since) out.question.since_ms = static_cast<std::int64_t>(**since);
-    if (const auto read = read_epoch_range(request, out.question); !read) return fail(read.error());
-    if (const auto cursor = request.query.find("cursor"); cursor != request.query.end()) {
-        auto decoded = logs::decode_cursor(cursor->second);
+    api::LogQuery query;
+    const auto read = api::read_query(api::table_of(query), request.query);
+    if (!read) return fail(read.error());
+    Asked out{.question = {.job = name,
+                           .slot = query.slot,
+                           .tail = query.range.tail,
+                           .epoch = query.epoch,
+                           .raw = query.raw,
+                           .per_replica = query.range.per_replica,
+                           .first_epoch = query.first_epoch,
+                           .last_epoch = query.last_epoch},
+              .wait = milliseconds{query.range.wait_ms}};
+    if (query.range.since) {
+        const auto since = since_of(*query.range.since, now);
+        if (!since) return fail(since.error());
+        out.question.since_ms = *since;
+    }
+    if (query.range.cursor) {
+        auto decoded = logs::decode_cursor(*query.range.cursor);
         if (!decoded) return fail(decoded.error());
         out.question.cursor = std::move(*decoded);
     }
@@ -147,12 +118,12 @@ api::LogPage view_page(const std::string& node, const logs::Question& question,
 // One question until it has an answer: something to show, or the end of the wait.
 class Reading : public std::enable_shared_from_this<Reading> {
 public:
-    Reading(asio::io_context& loop, Node& node, Asked asked, Respond respond)
+    Reading(asio::io_context& loop, Node& node, Asked asked, Reply<api::JobLogs> reply)
         : node_(node),
           timer_(loop),
           question_(std::move(asked.question)),
           deadline_(steady_clock::now() + asked.wait),
-          respond_(std::move(respond)) {}
+          reply_(std::move(reply)) {}
 
     void look() {
         node_.logs().read(
@@ -167,7 +138,7 @@ private:
             const auto name = member == nullptr
                                   ? std::string{}
                                   : display_name(member->cluster(), member->cluster().self());
-            respond_(typed_answer(view_page(name, question_, page)));
+            reply_({view_page(name, question_, page)});
             return;
         }
         // What was asked of the beginning is answered: it is the next line that is waited for.
@@ -185,7 +156,7 @@ private:
     asio::steady_timer timer_;
     logs::Question question_;
     steady_clock::time_point deadline_;
-    Respond respond_;
+    Reply<api::JobLogs> reply_;
 };
 
 }  // namespace
@@ -195,14 +166,14 @@ Result<milliseconds> log_wait_of(http::Request request, WallTime now) {
     return read_question(request, "any", now).map([](const Asked& asked) { return asked.wait; });
 }
 
-void show_logs(const Call& call) {
+void show_logs(const CallOf<api::kShowLogs>& call) {
     if (call.request.query.contains("nodes")) return show_logs_of_all_nodes(call);
     auto asked = read_question(call.request, call.name, call.clock().wall());
     if (!asked) return call.respond(error(asked.error()));
     const auto container = chosen_container(call, call.name);
     if (!container) return call.respond(error(container.error()));
     asked->question.container = *container;
-    std::make_shared<Reading>(call.loop, call.node, std::move(*asked), call.respond)->look();
+    std::make_shared<Reading>(call.loop, call.node, std::move(*asked), call.reply)->look();
 }
 
 }  // namespace shoal::host

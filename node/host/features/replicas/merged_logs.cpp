@@ -1,5 +1,6 @@
 #include "node/host/features/replicas/merged_logs.h"
 
+#include "node/api/endpoints/logs.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/replicas/all_nodes.h"
 #include "node/host/features/replicas/container_choice.h"
@@ -122,7 +123,7 @@ private:
              ++i) {
             const auto& source = round_.sources[i];
             auto& request = requests.emplace_back(request_to(call_.request, source.second));
-            request.path = "/v1/logs/" + source.first;
+            request.path = api::kShowLogs.path_for(source.first);
             if (positions_.cursors.contains(source))
                 request.query["cursor"] = positions_.cursors[source];
         }

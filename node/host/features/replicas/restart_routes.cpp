@@ -6,14 +6,12 @@
 #include "node/host/copies/copy_files.h"
 #include "node/host/core/required_level.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/drain_status.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
-#include <limits>
 
 namespace shoal::host {
 namespace {
@@ -107,12 +105,12 @@ Result<copies::Volumes> replica_volumes_to_empty(const Call& call, const Restart
 }
 
 void use_empty_copy(Member& member, const placement::CopyRequest& use,
-                    const http::Response& success, const decltype(Call::respond)& respond) {
-    const auto finish = [&member, use, success, respond](const placement::CopyResponse& result) {
-        if (result.status == placement::CopyStatus::Accepted) return respond(success);
+                    const api::EmptiedReplica& success, const Reply<api::EmptiedReplica>& reply) {
+    const auto finish = [&member, use, success, reply](const placement::CopyResponse& result) {
+        if (result.status == placement::CopyStatus::Accepted) return reply(success);
         member.copies().request({.action = placement::CopyAction::Remove, .copy = use.copy},
                                 [](const placement::CopyResponse& /*removed*/) {});
-        respond(error(Errc::Conflict, result.message));
+        reply.respond(error(Errc::Conflict, result.message));
     };
     member.copies().adopt(use.copy, use.volumes, [&member, use, finish](const auto& adopted) {
         if (adopted.status != placement::CopyStatus::Accepted) return finish(adopted);
@@ -122,12 +120,9 @@ void use_empty_copy(Member& member, const placement::CopyRequest& use,
 
 }  // namespace
 
-void restart_replica(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto epoch = body.number("epoch", std::numeric_limits<std::uint32_t>::max());
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void restart_replica(const CallOf<api::kRestartReplica>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
     Member& member = call.member();
     const auto target = find_restart_target(member, call.name);
     if (!target) return call.respond(error(target.error()));
@@ -140,22 +135,19 @@ void restart_replica(const Call& call) {
                                   "shoal ps " + target->slot.job));
     }
     const placement::ContainerId id{target->slot, claims.empty() ? 0 : claims.front().claim.epoch};
-    if (epoch == 0 || epoch == id.epoch) member.restart_replica(id);
+    if (body->epoch == 0 || body->epoch == id.epoch) member.restart_replica(id);
     const auto* promise = member.cluster().ledger().find(id);
     if (promise == nullptr || !promise->draining) {
         return call.respond(http::json_error(409, "not-running",
                                              call.name + ": it does not run on this node now",
                                              "shoal ps " + id.slot.job));
     }
-    call.respond(answer({{"name", call.name}, {"epoch", id.epoch}}));
+    call.reply({.name = call.name, .epoch = id.epoch});
 }
 
-void empty_replica(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const bool is_dry_run = body.flag("dry_run");
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void empty_replica(const CallOf<api::kEmptyReplica>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
     Member& member = call.member();
     const auto target = find_restart_target(member, call.name);
     if (!target) return call.respond(error(target.error()));
@@ -164,12 +156,11 @@ void empty_replica(const Call& call) {
     const auto level = require_level(member.cluster(), member.clock().now(),
                                      placement::kCopiesLevel, "does not know copies of volumes");
     if (!level) return call.respond(error(level.error()));
-    nlohmann::json result{{"name", call.name},
-                          {"epoch", member.cluster().view().highest_epoch(target->slot)}};
+    api::EmptiedReplica result{{call.name, member.cluster().view().highest_epoch(target->slot)}};
     for (const auto& id : *volumes) {
-        result["volumes"].push_back(to_string(id));
+        result.volumes.push_back(to_string(id));
     }
-    if (is_dry_run) return call.respond(answer(result));
+    if (body->dry_run) return call.reply(result);
     const placement::CopyRequest use{.action = placement::CopyAction::Use,
                                      .volumes = *volumes,
                                      .copy = copies::Copies::new_id(),
@@ -178,9 +169,9 @@ void empty_replica(const Call& call) {
     member.birth().disks->run(
         {copies::copy_path(root, use.copy), "creating empty volumes"},
         [root, use] { return copies::make_empty_copy(root, use.copy, use.volumes); },
-        [&member, use, success = answer(result), respond = call.respond](const Result<void>& made) {
-            if (!made) return respond(error(made.error()));
-            use_empty_copy(member, use, success, respond);
+        [&member, use, result, reply = call.reply](const Result<void>& made) {
+            if (!made) return reply.respond(error(made.error()));
+            use_empty_copy(member, use, result, reply);
         });
 }
 

@@ -2,14 +2,15 @@
 // the coordinator then fills its slot like any other that has no replica.
 #pragma once
 
-#include "node/host/router/call.h"
+#include "node/api/endpoints/replicas.h"
+#include "node/host/router/typed_call.h"
 
 namespace shoal::host {
 
-void restart_replica(const Call& call);
+void restart_replica(const CallOf<api::kRestartReplica>& call);
 
 // Installs an empty copy, as a restore installs a backup. So the data and its standbys become kept
 // copies, and its backups are never pruned.
-void empty_replica(const Call& call);
+void empty_replica(const CallOf<api::kEmptyReplica>& call);
 
 }  // namespace shoal::host

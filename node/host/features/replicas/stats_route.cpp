@@ -5,7 +5,6 @@
 #include "node/host/features/replicas/all_nodes.h"
 #include "node/host/features/replicas/container_choice.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/requests.h"
 #include "node/job/pod.h"
 
 #include <chrono>
@@ -67,45 +66,38 @@ void show_stats_of_all_nodes(const Call& call) {
 
 }  // namespace
 
-void show_stats(const Call& call) {
-    const auto& query = call.request.query;
-    const auto job = query.find("job");
-    if (job != query.end()) {
+void show_stats(const CallOf<api::kShowStats>& call) {
+    if (const auto job = call.request.query.find("job"); job != call.request.query.end()) {
         const auto known = chosen_container(call, job->second);
         if (!known) return call.respond(error(known.error()));
     }
-    const auto with_hosts = flag_of(call.request, "hosts");
-    if (!with_hosts) return call.respond(error(with_hosts.error()));
-    if (query.contains("nodes")) return show_stats_of_all_nodes(call);
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    if (query->nodes) return show_stats_of_all_nodes(call);
     Member& member = call.member();
     Runtime* runtime = member.runtime();
-    const std::string name = query.contains("container") ? query.at("container") : "";
-    json containers = json::array();
+    api::Stats out{.node = display_name(member.cluster(), member.cluster().self())};
     for (const auto& [id, promise] : member.cluster().ledger().all()) {
-        if (job != query.end() && id.slot.job != job->second) continue;
+        if (query->job && id.slot.job != *query->job) continue;
         const auto usage =
-            runtime == nullptr ? std::nullopt : replica_usage(*runtime, promise, name);
+            runtime == nullptr ? std::nullopt : replica_usage(*runtime, promise, query->container);
         if (!usage) continue;
-        containers.push_back({{"job", id.slot.job},
-                              {"index", id.slot.index},
-                              {"epoch", id.epoch},
-                              {"cpu_ns", usage->cpu_ns},
-                              {"memory_bytes", usage->memory_bytes},
-                              {"memory_limit_bytes", usage->memory_limit_bytes},
-                              {"processes", usage->processes},
-                              {"received_bytes", usage->received_bytes},
-                              {"sent_bytes", usage->sent_bytes},
-                              {"read_bytes", usage->read_bytes},
-                              {"written_bytes", usage->written_bytes}});
+        out.containers.push_back({.job = id.slot.job,
+                                  .index = id.slot.index,
+                                  .epoch = id.epoch,
+                                  .cpu_ns = usage->cpu_ns,
+                                  .memory_bytes = usage->memory_bytes,
+                                  .memory_limit_bytes = usage->memory_limit_bytes,
+                                  .processes = usage->processes,
+                                  .received_bytes = usage->received_bytes,
+                                  .sent_bytes = usage->sent_bytes,
+                                  .read_bytes = usage->read_bytes,
+                                  .written_bytes = usage->written_bytes});
     }
-    // From a clock that never jumps, so that a client can compute the share of a core from two
-    // answers.
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    json out = {{"node", display_name(member.cluster(), member.cluster().self())},
-                {"at_ns", std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()},
-                {"containers", std::move(containers)}};
-    if (*with_hosts) out["hosts"] = api::write_response(std::vector{host_usage(member)});
-    call.respond(answer(out));
+    out.at_ns = std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
+    if (query->hosts) out.hosts.push_back(host_usage(member));
+    call.reply(std::move(out));
 }
 
 }  // namespace shoal::host

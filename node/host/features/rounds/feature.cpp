@@ -1,5 +1,6 @@
 #include "node/host/features/rounds/feature.h"
 
+#include "node/api/endpoints/volume_copies.h"
 #include "node/base/ascii.h"
 #include "node/host/copies/copies.h"
 #include "node/host/router/answers.h"
@@ -11,15 +12,13 @@
 namespace shoal::host {
 namespace {
 
-void serve_round(const Call& call) {
-    const auto id_in = [&query = call.request.query](const char* name) {
-        return placement::parse_copy_id(query.contains(name) ? query.at(name) : "");
-    };
-    const auto copy = id_in("copy");
-    const auto history = id_in("history");
+void serve_round(const CallOf<api::kServeRound>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto copy = placement::parse_copy_id(query->copy);
+    const auto history = placement::parse_copy_id(query->history);
     const auto round = parse_number<std::uint64_t>(call.name);
-    if (!copy || !history || !round ||
-        http::offered_upgrade(call.request) != http::kRoundProtocol) {
+    if (!copy || !history || !round || http::offered_upgrade(call.request) != api::kRoundProtocol) {
         return call.respond(error(
             Errc::Malformed, "a round needs a number, a history, a copy and a protocol upgrade"));
     }
@@ -29,16 +28,12 @@ void serve_round(const Call& call) {
     if (!connect) return call.respond(error(connect.error()));
     call.respond({.status = 101,
                   .upgrade = std::make_shared<const http::Upgrade>(
-                      http::Upgrade{http::kRoundProtocol, std::move(*connect)})});
+                      http::Upgrade{api::kRoundProtocol, std::move(*connect)})});
 }
 
-// clang-format off
-
-constexpr auto kRoundRoutes = std::to_array<Route>({
-    {"GET", "/v1/rounds/{id}", Who::Peer, "history:text copy:text", "", http::kRoundProtocol, "sends the changes of volumes to a standby", serve_round, true},
-});
-
-// clang-format on
+constexpr std::array kRoundRoutes{
+    route<api::kServeRound, serve_round>(),
+};
 
 }  // namespace
 

@@ -2,6 +2,7 @@
 #include "node/host/features/secrets/feature.h"
 
 #include "node/agent/secret_content.h"
+#include "node/api/endpoints/secrets.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/secrets/secret_requests.h"
@@ -20,7 +21,6 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
 using placement::SecretRecord;
 
 // A job still contains its previous version after the release has proven good, but never runs it.
@@ -60,26 +60,20 @@ std::vector<std::string> mounting_jobs(const ClusterView& cluster, const std::st
     return out;
 }
 
-json secret_json(const ClusterView& cluster, const std::string& name, const SecretRecord& record) {
+std::vector<std::string> secret_nodes(const ClusterView& cluster, const SecretRecord& record) {
     std::vector<std::string> nodes;
     nodes.reserve(record.boxes.size());
     for (const auto& box : record.boxes) {
         nodes.push_back(display_name(cluster, box.node));
     }
     std::sort(nodes.begin(), nodes.end());
-    return {{"name", name},
-            {"project", record.project},
-            {"constraints", secret_constraints(record)},
-            {"nodes", nodes},
-            {"used_by", secret_users(cluster, name, record)}};
+    return nodes;
 }
 
 // Returns an empty string if the query names no project.
-Result<std::string> secret_project_of(const http::Request& request) {
-    const auto found = request.query.find("project");
-    if (found == request.query.end()) return std::string{};
-    const std::string& project = found->second;
-    if (job::is_name(project) && project.find('/') == std::string::npos) return project;
+Result<std::string> secret_project_of(const std::optional<std::string>& project) {
+    if (!project) return std::string{};
+    if (job::is_name(*project) && project->find('/') == std::string::npos) return *project;
     return fail(Errc::Malformed,
                 "project: expected lower-case letters, digits, '-' and '_', such as shop");
 }
@@ -89,9 +83,10 @@ struct SecretWrite {
     std::string project{};
 };
 
-Result<SecretWrite> secret_write_of(const Call& call) {
+Result<SecretWrite> secret_write_of(const Call& call,
+                                    const std::optional<std::string>& named_project) {
     if (job::is_provider_secret(call.name)) {
-        if (!call.caller.grant.is_admin() || call.request.query.contains("project")) {
+        if (!call.caller.grant.is_admin() || named_project) {
             return fail(Errc::Denied,
                         "a provider's secret needs the role admin, and belongs to no project");
         }
@@ -100,7 +95,7 @@ Result<SecretWrite> secret_write_of(const Call& call) {
     }
     const auto options = write_options_of(call.request);
     if (!options) return fail(options.error());
-    auto project = secret_project_of(call.request);
+    auto project = secret_project_of(named_project);
     if (!project) return fail(project.error());
     return SecretWrite{*options, std::move(*project)};
 }
@@ -117,38 +112,44 @@ void write_secret(const Call& call, std::optional<Blob> body, const WriteOptions
                                    "secret '" + call.name + "'", std::move(done)));
 }
 
-void list_secrets(const Call& call) {
-    const auto project = secret_project_of(call.request);
+void list_secrets(const CallOf<api::kListSecrets>& call) {
+    const auto project = secret_project_of(call.read_query().value().project);
     if (!project) return call.respond(error(project.error()));
     const auto& cluster = call.member().cluster();
-    json out = json::array();
+    std::vector<api::ListedSecret> out;
     for (const auto& [name, scope] : cluster.view().secrets.all()) {
         const bool is_asked_for = project->empty() || scope.project == *project;
         if (!is_asked_for || name.starts_with(job::kReservedSecretPrefix)) continue;
         const auto record = agent::find_secret(cluster.store(), name);
         if (!record) continue;
-        json one = secret_json(cluster, name, *record);
-        one["updated"] = show_time(cluster.store().find(agent::secret_key(name))->wall);
-        out.push_back(std::move(one));
+        out.push_back({.name = name,
+                       .project = record->project,
+                       .constraints = secret_constraints(*record),
+                       .nodes = secret_nodes(cluster, *record),
+                       .used_by = secret_users(cluster, name, *record),
+                       .updated = show_time(cluster.store().find(agent::secret_key(name))->wall)});
     }
-    call.respond(answer(out));
+    call.reply(std::move(out));
 }
 
-void put_secret(const Call& call) {
-    const auto request = secret_write_of(call);
+void put_secret(const CallOf<api::kPutSecret>& call) {
+    const auto request = secret_write_of(call, call.read_query().value().project);
     if (!request) return call.respond(error(request.error()));
     const auto& cluster = call.member().cluster();
     const auto known = agent::find_secret(cluster.store(), call.name);
-    const auto record = requested_secret(call, request->project);
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    const auto record = requested_secret(call, *body, request->project);
     if (!record) return call.respond(error(record.error()));
-    json details = secret_json(cluster, call.name, *record);
-    details["replaced"] = known.has_value();
-    details["mounted_by"] = mounting_jobs(cluster, call.name, *record);
-    write_secret(call, Blob{placement::encode_secret(*record)}, request->options,
-                 [respond = call.respond, name = call.name,
-                  details](const OperationResult<WriteReceipt>& written) {
-                     respond(answer_write(written, "name", name, details));
-                 });
+    const auto done =
+        call.reply.after_write({.name = call.name,
+                                .project = record->project,
+                                .constraints = secret_constraints(*record),
+                                .nodes = secret_nodes(cluster, *record),
+                                .used_by = secret_users(cluster, call.name, *record),
+                                .mounted_by = mounting_jobs(cluster, call.name, *record),
+                                .replaced = known.has_value()});
+    write_secret(call, Blob{placement::encode_secret(*record)}, request->options, done);
 }
 
 OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& request) {
@@ -169,32 +170,24 @@ OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& 
                   "succeeded");
 }
 
-void delete_secret(const Call& call) {
-    auto request = secret_write_of(call);
+void delete_secret(const CallOf<api::kRemoveSecret>& call) {
+    auto request = secret_write_of(call, call.read_query().value().project);
     if (!request) return call.respond(error(request.error()));
     request->options.if_absent = false;
     if (const auto good = check_secret_removal(call, *request); !good) {
         return call.respond(error(good.error()));
     }
-    write_secret(call, std::nullopt, request->options, answering(call, "name", call.name));
+    write_secret(call, std::nullopt, request->options, call.reply.after_write({.name = call.name}));
 }
 
-// clang-format off
-
-constexpr auto kSecretShapes = std::to_array<Shape>({
-    {"Secret", "name:text project:project constraints:[text] nodes:[text] used_by:[text] updated:text"},
-});
-
-constexpr auto kSecretRoutes = std::to_array<Route>({
-    {"GET", "/v1/secrets", Who::Member, "project:text", "", "[Secret]", "lists the secrets, without their values", list_secrets},
-    {"PUT", "/v1/secrets/{name}", Who::Member, "acks:number submission:text if_absent:number project:text", "value?:text value_base64?:text constraints?:[text]", "Written name:text project:text constraints:[text] nodes:[text] used_by:[text] mounted_by?:[text] replaced:flag", "stores or replaces a secret", put_secret},
-    {"DELETE", "/v1/secrets/{name}", Who::Member, "acks:number submission:text project:text", "", "Written name:text", "removes a secret", delete_secret},
-});
-
-// clang-format on
+constexpr std::array kSecretRoutes{
+    route<api::kListSecrets, list_secrets>(),
+    route<api::kPutSecret, put_secret>(),
+    route<api::kRemoveSecret, delete_secret>(),
+};
 
 }  // namespace
 
-SecretsFeature::SecretsFeature() : Feature(kSecretRoutes, kSecretShapes) {}
+SecretsFeature::SecretsFeature() : Feature(kSecretRoutes) {}
 
 }  // namespace shoal::host

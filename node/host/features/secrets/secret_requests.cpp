@@ -6,7 +6,6 @@
 #include "node/base/ascii.h"
 #include "node/host/core/member.h"
 #include "node/host/core/required_level.h"
-#include "node/host/router/field_reader.h"
 #include "node/job/text.h"
 #include "node/platform/identity/limited_secret.h"
 #include "placement/rules/slots.h"
@@ -16,27 +15,25 @@ namespace {
 
 using placement::SecretRecord;
 
-std::string read_secret_value(FieldReader& body) {
-    auto text = body.text("value");
-    const auto coded = body.text("value_base64");
-    if (text.empty() == coded.empty()) {
-        body.refuse("value", "expected exactly one of value and value_base64, and not empty");
+Result<Blob> read_secret_value(const api::SecretBody& body) {
+    if (body.value.empty() == body.value_base64.empty()) {
+        return fail(Errc::Malformed,
+                    "value: expected exactly one of value and value_base64, and not empty");
     }
-    if (coded.empty()) return text;
-    auto bytes = api::from_base64(coded);
-    if (!bytes) body.refuse("value_base64", "expected base64");
-    return std::move(bytes).value_or("");
+    if (body.value_base64.empty()) return to_blob(body.value);
+    const auto bytes = api::from_base64(body.value_base64);
+    if (!bytes) return fail(Errc::Malformed, "value_base64: expected base64");
+    return to_blob(*bytes);
 }
 
-std::vector<job::Constraint> read_secret_constraints(FieldReader& body) {
+Result<std::vector<job::Constraint>> read_secret_constraints(const api::SecretBody& body) {
     std::vector<job::Constraint> out;
-    for (const auto& text : body.texts("constraints")) {
+    for (const auto& text : api::or_empty(body.constraints)) {
         auto constraint = job::parse_constraint(text);
         if (!constraint || text.size() > job::kConstraintBytesMax) {
-            body.refuse("constraints",
-                        "expected ATTRIBUTE == VALUE, ATTRIBUTE != VALUE or ATTRIBUTE alone, of at "
-                        "most 512 characters, such as node.labels.vault");
-            break;
+            return fail(Errc::Malformed,
+                        "constraints: expected ATTRIBUTE == VALUE, ATTRIBUTE != VALUE or ATTRIBUTE "
+                        "alone, of at most 512 characters, such as node.labels.vault");
         }
         out.push_back(std::move(*constraint));
     }
@@ -45,16 +42,16 @@ std::vector<job::Constraint> read_secret_constraints(FieldReader& body) {
 
 // A secret that is replaced keeps its project, and its constraints unless the body has some: a
 // rotation must not widen who can read it.
-OperationResult<SecretRecord> secret_of_call(const Call& call, const std::string& project,
+OperationResult<SecretRecord> secret_of_call(const Call& call, const api::SecretBody& body,
+                                             const std::string& project,
                                              const std::optional<SecretRecord>& known) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
+    const auto constraints = read_secret_constraints(body);
+    if (!constraints) return reject(constraints.error());
+    auto value = read_secret_value(body);
+    if (!value) return reject(value.error());
     SecretRecord out{.project = known ? known->project : project,
-                     .constraints = read_secret_constraints(body),
-                     .value = to_blob(read_secret_value(body))};
-    if (known && body.value("constraints").is_null()) out.constraints = known->constraints;
-    body.refuse_unread();
-    if (!wrong.empty()) return reject(Errc::Malformed, wrong);
+                     .constraints = known && !body.constraints ? known->constraints : *constraints,
+                     .value = std::move(*value)};
     if (out.value.size() > job::kSecretBytesMax) {
         return reject(Errc::TooLarge, "value: a secret can have at most 64 KiB (65536 bytes)");
     }
@@ -127,9 +124,10 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
     return out;
 }
 
-OperationResult<SecretRecord> requested_secret(const Call& call, const std::string& project) {
+OperationResult<SecretRecord> requested_secret(const Call& call, const api::SecretBody& body,
+                                               const std::string& project) {
     const auto known = agent::find_secret(call.member().cluster().store(), call.name);
-    auto record = secret_of_call(call, project, known);
+    auto record = secret_of_call(call, body, project, known);
     if (!record) return record;
     auto good = known ? OperationResult<void>{} : check_new_secret(call);
     if (good) good = limit_secret(call, *record);

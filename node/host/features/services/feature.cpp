@@ -11,25 +11,14 @@
 namespace shoal::host {
 namespace {
 
-// clang-format off
-
-constexpr auto kServiceShapes = std::to_array<Shape>({
-    {"Door", "port:number protocol:text at:number published:flag"},
-    {"Check", "kind:text target?:text every_ms?:number|text timeout_ms?:number|text drop_after_ms?:number|text headers?:[text] insecure?:flag"},
-    {"Instance", "replica:text node:text zone:text address:text ports:[Door] answers:flag state:text since:text tags:[text] labels:{text} weight:number detail:secret"},
-    {"Service", "name:service plain_name:text registered:flag labels:{text} instances:[Instance]"},
-});
-
-constexpr auto kServiceRoutes = std::to_array<Route>({
-    {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "lists the services and their endpoints", list_services},
-    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "reports the health of a registered service", tell_health, true},
-    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check more_checks?:[Check]", "id:text checks?:number", "registers an external service with this node", register_service},
-    {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "deregisters a service from this node", deregister_service},
-    {"DELETE", "/v1/absent-services/{id}", Who::Member, "holder:text", "", "id:text", "deregisters a service of an absent node", deregister_absent_service},
-    {"GET", "/v1/watch", Who::Member, "prefix:text prefixes:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[entry] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},
-});
-
-// clang-format on
+constexpr std::array kServiceRoutes{
+    route<api::kListServices, list_services>(),
+    route<api::kReportHealth, tell_health>(),
+    route<api::kRegisterService, register_service>(),
+    route<api::kDeregisterService, deregister_service>(),
+    route<api::kDeregisterAbsentService, deregister_absent_service>(),
+    route<api::kWatch, watch_registry>(),
+};
 
 ServicesFeature::Names names_in(const catalog::ServiceFacts& all) {
     ServicesFeature::Names out;
@@ -42,7 +31,7 @@ ServicesFeature::Names names_in(const catalog::ServiceFacts& all) {
 }  // namespace
 
 ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
-    : Feature(kServiceRoutes, kServiceShapes),
+    : Feature(kServiceRoutes),
       node_(node),
       reader_(loop, "reading the names of services"),
       directory_(loop, node),

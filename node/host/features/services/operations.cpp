@@ -1,13 +1,11 @@
 #include "node/host/features/services/operations.h"
 
+#include "node/api/endpoints/services.h"
+
 #include <utility>
 
 namespace shoal::host::services {
 namespace {
-
-std::string service_path(const std::string& id) {
-    return "/v1/services/" + id;
-}
 
 OperationResult<void> require_registered(bool is_registered_here, const std::string& id) {
     if (is_registered_here) return {};
@@ -16,9 +14,10 @@ OperationResult<void> require_registered(bool is_registered_here, const std::str
 }
 
 // Passes the request to allow(), and checks the owner if the service is registered with this node.
-OperationResult<void> allow_change(const Leases& leases, const Caller& caller, const char* verb,
-                                   const std::string& id, const AccessObject& object) {
-    if (auto allowed = allow(caller, verb, object); !allowed) return allowed;
+OperationResult<void> allow_change(const Leases& leases, const Caller& caller,
+                                   const api::Operation& operation, const std::string& id,
+                                   const AccessObject& object = {}) {
+    if (auto allowed = allow(caller, operation, id, object); !allowed) return allowed;
     const auto* known = leases.find(id);
     return known == nullptr ? OperationResult<void>{} : check_owner(caller, *known);
 }
@@ -53,8 +52,7 @@ OperationResult<void> check_owner(const Caller& caller, const catalog::Registrat
 OperationResult<std::string> add(Leases& leases, const Caller& caller,
                                  catalog::Registration registration) {
     if (registration.id.empty()) registration.id = registration.name;
-    auto allowed =
-        allow_change(leases, caller, "PUT", registration.id, {service_path(registration.id)});
+    auto allowed = allow_change(leases, caller, api::kRegisterService, registration.id);
     if (allowed) allowed = check_owners_elsewhere(leases, caller, registration);
     if (!allowed) return reject(allowed.error());
     const auto* known = leases.find(registration.id);
@@ -65,29 +63,29 @@ OperationResult<std::string> add(Leases& leases, const Caller& caller,
 }
 
 OperationResult<void> remove(Leases& leases, const Caller& caller, const std::string& id) {
-    if (auto allowed = allow_change(leases, caller, "DELETE", id, {service_path(id)}); !allowed)
+    if (auto allowed = allow_change(leases, caller, api::kDeregisterService, id); !allowed)
         return allowed;
     return require_registered(leases.drop(id), id);
 }
 
 OperationResult<void> report_health(Leases& leases, const Caller& caller, const std::string& id,
                                     const catalog::CheckResult& result, std::size_t check) {
-    const AccessObject object{.path = service_path(id) + "/health",
-                              .is_heartbeat = !changes_result(leases.find(id), check, result)};
-    if (auto allowed = allow_change(leases, caller, "POST", id, object); !allowed) return allowed;
+    const AccessObject object{.is_heartbeat = !changes_result(leases.find(id), check, result)};
+    if (auto allowed = allow_change(leases, caller, api::kReportHealth, id, object); !allowed)
+        return allowed;
     return require_registered(leases.hear(id, result.health, result.output, check), id);
 }
 
 OperationResult<void> set_maintenance(Leases& leases, const Caller& caller, const std::string& id,
                                       bool on, const std::string& reason) {
-    if (auto allowed = allow_change(leases, caller, "PUT", id, {service_path(id)}); !allowed)
+    if (auto allowed = allow_change(leases, caller, api::kRegisterService, id); !allowed)
         return allowed;
     return require_registered(leases.set_maintenance(id, on, reason), id);
 }
 
 OperationResult<void> revoke(Leases& leases, const Caller& caller,
                              const catalog::Registration& registration) {
-    if (auto allowed = allow(caller, "DELETE", {service_path(registration.id)}); !allowed)
+    if (auto allowed = allow(caller, api::kDeregisterService, registration.id); !allowed)
         return allowed;
     if (auto owned = check_owner(caller, registration); !owned) return owned;
     if (leases.revoke(registration)) return {};

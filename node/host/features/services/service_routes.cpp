@@ -11,13 +11,11 @@
 #include "node/host/features/services/operations.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "node/platform/sys/clock.h"
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -26,65 +24,68 @@
 namespace shoal::host {
 namespace {
 
-using nlohmann::json;
-
-constexpr std::uint64_t kWatchWaitMost = 30'000;
-
-json view_door(const catalog::Door& door) {
-    return {{"port", door.port.number},
-            {"protocol", door.port.protocol == job::Protocol::Udp ? "udp" : "tcp"},
-            {"at", door.at},
-            {"published", door.published}};
+api::ServicePort view_door(const catalog::Door& door) {
+    return {.port = door.port.number,
+            .protocol = door.port.protocol == job::Protocol::Udp ? "udp" : "tcp",
+            .at = door.at,
+            .published = door.published};
 }
 
-json view_instance(const catalog::Instance& instance) {
-    json doors = json::array();
+api::ServiceInstance view_instance(const catalog::Instance& instance) {
+    std::vector<api::ServicePort> doors;
+    doors.reserve(instance.doors.size());
     for (const auto& door : instance.doors) {
         doors.push_back(view_door(door));
     }
-    return {{"replica", instance.slot},  {"node", instance.node_name},
-            {"zone", instance.zone},     {"address", instance.address},
-            {"ports", std::move(doors)}, {"answers", instance.answers},
-            {"state", instance.state},   {"since", show_time(instance.since)},
-            {"tags", instance.tags},     {"labels", instance.labels},
-            {"weight", instance.weight}, {"detail", instance.detail}};
+    return {.replica = instance.slot,
+            .node = instance.node_name,
+            .zone = instance.zone,
+            .address = instance.address,
+            .ports = std::move(doors),
+            .answers = instance.answers,
+            .state = instance.state,
+            .since = show_time(instance.since),
+            .tags = instance.tags,
+            .labels = instance.labels,
+            .weight = instance.weight,
+            .detail = instance.detail};
 }
 
-catalog::Check check_in(FieldReader from) {
+Result<catalog::Check> check_in(const api::ServiceCheck& from) {
     using Kind = catalog::Check::Kind;
     const std::map<std::string, Kind> kinds{
         {"none", Kind::None}, {"ttl", Kind::Ttl}, {"http", Kind::Http}, {"tcp", Kind::Tcp}};
-    catalog::Check out;
-    if (const auto kind = kinds.find(from.text("kind")); kind != kinds.end()) {
-        out.kind = kind->second;
-    } else {
-        from.refuse("kind", "expected none, ttl, http or tcp");
-    }
-    out.target = from.text("target");
-    out.every_ms = from.milliseconds("every_ms", out.every_ms);
-    out.timeout_ms = from.milliseconds("timeout_ms", out.timeout_ms);
-    out.drop_after_ms = from.milliseconds("drop_after_ms");
-    out.headers = from.texts("headers");
-    out.insecure = from.flag("insecure");
-    from.refuse_unread();
+    const auto kind = kinds.find(from.kind);
+    if (kind == kinds.end()) return fail(Errc::Malformed, "kind: expected none, ttl, http or tcp");
+    catalog::Check out{.kind = kind->second,
+                       .target = from.target,
+                       .drop_after_ms = from.drop_after_ms,
+                       .headers = api::or_empty(from.headers),
+                       .insecure = from.insecure.value_or(false)};
+    if (from.every_ms) out.every_ms = static_cast<std::uint32_t>(*from.every_ms);
+    if (from.timeout_ms) out.timeout_ms = *from.timeout_ms;
     return out;
 }
 
 // Adds the checks of "more_checks" to that of "check".
-void read_more_checks(FieldReader& from, std::string& error, catalog::Registration& out) {
-    const json& more = from.value("more_checks");
-    if (more.is_null() || more == json::array()) return;
-    if (!more.is_array() || !std::all_of(more.begin(), more.end(), std::mem_fn(&json::is_object))) {
-        return from.refuse("more_checks", "expected a list of checks");
-    }
+Result<void> read_more_checks(const api::NewService& from, catalog::Registration& out) {
+    if (from.more_checks.empty()) return {};
     auto all = out.checks();
-    for (const json& one : more) {
-        all.push_back(check_in(FieldReader{one, error, "more_checks."}));
+    for (const auto& item : from.more_checks) {
+        if (!item.is_object())
+            return fail(Errc::Malformed, std::string{"more_checks: "} + api::kExpectedChecks);
+        api::ServiceCheck fields;
+        const auto read = api::read_body(api::table_of(fields), item, {});
+        const auto check = read ? check_in(fields) : fail(read.error());
+        if (!check) return fail(Errc::Malformed, "more_checks." + check.error().detail);
+        all.push_back(*check);
     }
     if (std::ranges::count(all, catalog::Check::Kind::None, &catalog::Check::kind) > 0) {
-        return from.refuse("more_checks", "each check, also 'check', must be ttl, http or tcp");
+        return fail(Errc::Malformed,
+                    "more_checks: each check, also 'check', must be ttl, http or tcp");
     }
     out.set_checks(all, std::vector<catalog::CheckResult>(all.size()));
+    return {};
 }
 
 // A service reports to its first TTL check, or else to its first check.
@@ -95,54 +96,55 @@ std::size_t reported_check(const catalog::Registration* known) {
     return ttl == all.end() ? 0 : static_cast<std::size_t>(ttl - all.begin());
 }
 
-Result<catalog::Registration> registration_in(const json& body, const std::string& id) {
-    std::string wrong;
-    FieldReader from{body, wrong};
-    catalog::Registration out{.id = id,
-                              .name = from.text("name"),
-                              .address = from.text("address"),
-                              .port = static_cast<std::uint16_t>(from.number("port", UINT16_MAX)),
-                              .tags = from.texts("tags"),
-                              .labels = from.text_map("labels"),
-                              .weight = from.number("weight", UINT16_MAX, 1)};
-    if (!from.value("check").is_null()) out.check = check_in(from.nested("check"));
-    read_more_checks(from, wrong, out);
-    if (const auto own = from.text("id"); !own.empty() && own != id) {
-        from.refuse("id", "expected the one in the path");
-    }
-    from.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+Result<catalog::Registration> registration_in(const CallOf<api::kRegisterService>& call) {
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
+    const auto check = body->check ? check_in(*body->check) : catalog::Check{};
+    if (!check) return fail(Errc::Malformed, "check: " + check.error().detail);
+    catalog::Registration out{.id = call.name,
+                              .name = body->name,
+                              .address = body->address,
+                              .port = body->port,
+                              .tags = body->tags,
+                              .labels = body->labels,
+                              .weight = body->weight.value_or(1),
+                              .check = *check};
+    if (const auto read = read_more_checks(*body, out); !read) return fail(read.error());
+    if (!body->id.empty() && body->id != call.name)
+        return fail(Errc::Malformed, "id: expected the one in the path");
     return out;
 }
 
-json view_service(const catalog::Service& service) {
-    json instances = json::array();
+api::Service view_service(const catalog::Service& service) {
+    std::vector<api::ServiceInstance> instances;
+    instances.reserve(service.instances.size());
     for (const auto& instance : service.instances) {
         instances.push_back(view_instance(instance));
     }
-    return {{"name", service.name},
-            {"plain_name", plain_name(service)},
-            {"registered", service.registered},
-            {"labels", service.labels},
-            {"instances", std::move(instances)}};
+    return {.name = service.name,
+            .plain_name = plain_name(service),
+            .registered = service.registered,
+            .labels = service.labels,
+            .instances = std::move(instances)};
 }
 
 // What has changed since the number that the token has; without one, that all has to be read anew.
 // A number says nothing to another node, so it stands behind the node's id.
-json view_changes(const NodeId& self, const Changes& changes, const Changes::Prefixes& prefixes,
-                  std::optional<std::uint64_t> since) {
+api::ChangedKeys view_changes(const NodeId& self, const Changes& changes,
+                              const Changes::Prefixes& prefixes,
+                              std::optional<std::uint64_t> since) {
     const auto keys = since ? changes.after(prefixes, *since) : std::nullopt;
-    return {{"next", to_short(self) + "-" + std::to_string(changes.now())},
-            {"reset", !keys},
-            {"changed", keys.value_or(std::vector<std::string>{})}};
+    return {.next = to_short(self) + "-" + std::to_string(changes.now()),
+            .reset = !keys,
+            .changed = keys.value_or(std::vector<std::string>{})};
 }
 
-Result<Changes::Prefixes> watched_prefixes(const http::Request& request) {
+Result<Changes::Prefixes> watched_prefixes(const api::WatchQuery& query) {
     constexpr std::size_t kPrefixesMax = 16;
     Changes::Prefixes out;
-    if (request.query.contains("prefix")) out.push_back(request.query.at("prefix"));
-    if (request.query.contains("prefixes")) {
-        const auto listed = split(request.query.at("prefixes"), ',');
+    if (query.prefix) out.push_back(*query.prefix);
+    if (query.prefixes) {
+        const auto listed = split(*query.prefixes, ',');
         out.insert(out.end(), listed.begin(), listed.end());
     }
     if (out.size() > kPrefixesMax) return fail(Errc::Malformed, "prefixes: expected at most 16");
@@ -170,12 +172,13 @@ std::string service_id(const Call& call) {
 }
 
 void confirm_service(const Call& call, const std::string& id) {
-    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
+    answer_when_kept(call.node, id, answer(api::write_json(api::Identifier{call.name})),
+                     call.respond);
 }
 
-void list_services(const Call& call) {
+void list_services(const CallOf<api::kListServices>& call) {
     const auto render = [](const Listing& listing) {
-        json services = json::array();
+        std::vector<api::Service> services;
         for (const auto& service : listing.services()) {
             services.push_back(view_service(service));
             if (service.self_registered.empty()) continue;
@@ -183,10 +186,10 @@ void list_services(const Call& call) {
                                              .registered = true,
                                              .instances = service.self_registered}));
         }
-        return answer({{"services", std::move(services)}});
+        return answer({{"services", api::write_json(std::move(services))}});
     };
     // The members of the two objects are joined as text, so that the list is not parsed again.
-    auto date = answer(dated(call.node, json::object())).body;
+    auto date = answer(dated(call.node, nlohmann::json::object())).body;
     date.replace(date.rfind('}'), std::string::npos, ",");
     call.features.get<ServicesFeature>().directory().answer(
         "services", render, [date, respond = call.respond](http::Response response) {
@@ -195,38 +198,36 @@ void list_services(const Call& call) {
         });
 }
 
-void register_service(const Call& call) {
-    auto wish = registration_in(call.body, call.name);
+void register_service(const CallOf<api::kRegisterService>& call) {
+    auto wish = registration_in(call);
     if (!wish) return call.respond(error(wish.error()));
     const auto& cluster = call.member().cluster();
     if (wish->address.empty()) {
         const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
-    json receipt{{"id", call.name}};
-    // An agent of release 0.2.0 ignores "more_checks", which a client can tell by this field.
-    if (!wish->more_checks.empty()) receipt["checks"] = wish->checks().size();
+    api::RegisteredService receipt{.id = call.name};
+    if (!wish->more_checks.empty()) receipt.checks = wish->checks().size();
     const auto taken = services::add(leases_of(call), call.caller, std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
-    answer_when_kept(call.node, *taken, answer(receipt), call.respond);
+    answer_when_kept(call.node, *taken, answer(api::write_json(receipt)), call.respond);
 }
 
-void tell_health(const Call& call) {
-    const auto health = call.body.value("health", json{});
-    const auto output = call.body.value("output", json(""));
+void tell_health(const CallOf<api::kReportHealth>& call) {
+    const auto body = call.read_body({.is_exact = true, .ignores_unknown = true});
     for (const auto one :
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
-        if (health != std::string{to_string(one)} || !output.is_string()) continue;
+        if (!body || body->health != to_string(one)) continue;
         const auto id = service_id(call);
-        const auto heard = services::report_health(leases_of(call), call.caller, id,
-                                                   {one, output.get<std::string>()},
-                                                   reported_check(leases_of(call).find(id)));
+        const auto heard =
+            services::report_health(leases_of(call), call.caller, id, {one, body->output},
+                                    reported_check(leases_of(call).find(id)));
         return heard ? confirm_service(call, id) : call.respond(error(heard.error()));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
 }
 
-void deregister_service(const Call& call) {
+void deregister_service(const CallOf<api::kDeregisterService>& call) {
     const auto id = service_id(call);
     const auto removed = services::remove(leases_of(call), call.caller, id);
     if (!removed) return call.respond(error(removed.error()));
@@ -234,12 +235,12 @@ void deregister_service(const Call& call) {
 }
 
 // This has its own path, because a released agent ignores unknown parameters of the route above.
-void deregister_absent_service(const Call& call) {
-    const auto holder = call.request.query.find("holder");
-    if (holder == call.request.query.end()) {
+void deregister_absent_service(const CallOf<api::kDeregisterAbsentService>& call) {
+    const auto query = call.read_query();
+    if (!query || !query->holder) {
         return call.respond(error(Errc::Malformed, "holder: the name of the absent node"));
     }
-    const auto& node_name = holder->second;
+    const auto& node_name = *query->holder;
     const auto& cluster = call.member().cluster();
     const auto node = find_node(cluster, node_name);
     if (!node) return call.respond(error(node.error()));
@@ -262,28 +263,23 @@ void deregister_absent_service(const Call& call) {
     confirm_service(call, catalog::name_of({.node = lease->node, .id = lease->what.id}));
 }
 
-void watch_registry(const Call& call) {
-    const auto wait = milliseconds_of(call.request, "wait_ms");
-    if (!wait || *wait > kWatchWaitMost) {
-        return call.respond(error(Errc::Malformed, "wait_ms: at most 30000, or 30s"));
-    }
-    const auto word = [&](const char* name) {
-        const auto found = call.request.query.find(name);
-        return found == call.request.query.end() ? std::string{} : found->second;
-    };
+void watch_registry(const CallOf<api::kWatch>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
     auto& changes = call.node.changes();
-    const auto watched = watched_prefixes(call.request);
+    const auto watched = watched_prefixes(*query);
     if (!watched) return call.respond(error(watched.error()));
     const auto& prefixes = *watched;
     const auto self = call.member().cluster().self();
-    const auto since = number_in(word("since"), self);
+    const auto since = number_in(query->since, self);
     const auto known = view_changes(self, changes, prefixes, since);
-    if (*wait == 0 || known["reset"] == true || !known["changed"].empty()) {
-        return call.respond(answer(dated(call.node, known)));
+    if (query->wait_ms == 0 || known.reset || !known.changed.empty()) {
+        return call.respond(answer(dated(call.node, api::write_json(known))));
     }
-    changes.await(prefixes, *since, std::chrono::milliseconds{*wait},
+    changes.await(prefixes, *since, std::chrono::milliseconds{query->wait_ms},
                   [self, &node = call.node, &changes, prefixes, since, respond = call.respond] {
-                      respond(answer(dated(node, view_changes(self, changes, prefixes, since))));
+                      const auto news = view_changes(self, changes, prefixes, since);
+                      respond(answer(dated(node, api::write_json(news))));
                   });
 }
 

@@ -1,19 +1,20 @@
 // The part of the API about services: who answers for them, and news of all that a node knows.
 #pragma once
 
+#include "node/api/endpoints/services.h"
 #include "node/host/features/services/leases.h"
-#include "node/host/router/call.h"
+#include "node/host/router/typed_call.h"
 
 #include <string>
 
 namespace shoal::host {
 
-void list_services(const Call& call);
-void register_service(const Call& call);
-void tell_health(const Call& call);
-void deregister_service(const Call& call);
-void deregister_absent_service(const Call& call);
-void watch_registry(const Call& call);
+void list_services(const CallOf<api::kListServices>& call);
+void register_service(const CallOf<api::kRegisterService>& call);
+void tell_health(const CallOf<api::kReportHealth>& call);
+void deregister_service(const CallOf<api::kDeregisterService>& call);
+void deregister_absent_service(const CallOf<api::kDeregisterAbsentService>& call);
+void watch_registry(const CallOf<api::kWatch>& call);
 
 [[nodiscard]] Leases& leases_of(const Call& call);
 

@@ -16,8 +16,6 @@
 namespace shoal::host::ui {
 namespace {
 
-using nlohmann::json;
-
 constexpr const char* kOpenApiLabel = "shoal.openapi";
 
 std::string declared_location(const catalog::Service& service) {
@@ -62,7 +60,7 @@ Result<Endpoint> endpoint_of(const Member& member, const catalog::Service& servi
 http::Response document_response(const std::string& name, const Endpoint& endpoint,
                                  const Result<http::Response>& fetched) {
     if (fetched && fetched->status == 200)
-        return answer({{"name", name}, {"document", fetched->body}});
+        return answer(api::write_json(api::ApiDocument{name, fetched->body}));
     return error(Errc::Unavailable,
                  "cannot fetch the document of " + name + " from " + to_string(endpoint) + ": " +
                      (fetched ? "it responds with " + std::to_string(fetched->status)
@@ -113,22 +111,22 @@ void fetch_from_instance(const Call& call, const catalog::Service& service,
 
 }  // namespace
 
-void list_apis(const Call& call) {
+void list_apis(const CallOf<api::kListApis>& call) {
     const access::Grant& grant = call.caller.grant;
     const auto render = [grant](const Listing& listing) {
-        json out = json::array();
+        std::vector<api::DeclaredApi> out;
         for (const auto& service : listing.services()) {
             if (shows_api(grant, service))
-                out.push_back({{"name", service.name}, {"location", declared_location(service)}});
+                out.push_back({service.name, declared_location(service)});
         }
-        return answer(out);
+        return answer(api::write_json(std::move(out)));
     };
-    const json key{static_cast<int>(grant.role), grant.projects};
+    const nlohmann::json key{static_cast<int>(grant.role), grant.projects};
     call.features.get<ServicesFeature>().directory().answer("apis " + key.dump(), render,
                                                             call.respond);
 }
 
-void fetch_api(const Call& call) {
+void fetch_api(const CallOf<api::kFetchApi>& call) {
     const auto listing = call.features.get<ServicesFeature>().directory().current();
     const auto& services = listing->services();
     const auto service = std::ranges::find(services, call.name, &catalog::Service::name);

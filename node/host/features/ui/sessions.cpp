@@ -6,8 +6,6 @@
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/ui/feature.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
-#include "node/host/router/requests.h"
 
 #include <algorithm>
 
@@ -16,7 +14,6 @@ namespace {
 
 using access::Role;
 using access::TokenRecord;
-using nlohmann::json;
 
 constexpr std::chrono::seconds kCodeLifetime{60};
 constexpr std::uint32_t kDefaultSessionMs = 8 * 3'600'000;
@@ -38,22 +35,18 @@ std::vector<std::string> all_projects(const placement::View& view) {
 }
 
 // A session has at most the rights and the lifetime of its owner.
-Result<TokenRecord> requested_session(const Call& call) {
+Result<TokenRecord> requested_session(const CallOf<api::kCreateSession>& call) {
     const access::Grant& owner = call.caller.grant;
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto role_text = body.text("role");
+    const auto body = call.read_body();
+    if (!body) return fail(body.error());
     const auto role =
-        role_text.empty() ? owner.role : access::parse_role(role_text).value_or(Role::Service);
-    if (role == Role::Service) body.refuse("role", "expected admin, deploy or read");
-    const auto lifetime =
-        body.value("lifetime_ms").is_null() ? kDefaultSessionMs : body.milliseconds("lifetime_ms");
-    if (lifetime == 0) body.refuse("lifetime_ms", "expected more than 0");
-    body.refuse_unread();
-    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+        body->role.empty() ? owner.role : access::parse_role(body->role).value_or(Role::Service);
+    if (role == Role::Service) return fail(Errc::Malformed, "role: expected admin, deploy or read");
+    const auto lifetime = body->lifetime_ms.value_or(kDefaultSessionMs);
+    if (lifetime == 0) return fail(Errc::Malformed, "lifetime_ms: expected more than 0");
     if (access::is_session_name(owner.name)) return access::deny(owner, "create another session");
     if (!owner.is_admin() && role != owner.role && role != Role::Read) {
-        return access::deny(owner, "create a session with the role " + role_text);
+        return access::deny(owner, "create a session with the role " + body->role);
     }
     const auto now = call.clock().wall();
     TokenRecord out{
@@ -117,7 +110,7 @@ std::optional<LoginCodes::Login> LoginCodes::take(const std::string& code, Insta
     return std::move(login.mapped());
 }
 
-void create_session(const Call& call) {
+void create_session(const CallOf<api::kCreateSession>& call) {
     const auto record = requested_session(call);
     if (!record) return call.respond(error(record.error()));
     const auto& owner = call.caller.grant.name;
@@ -129,18 +122,17 @@ void create_session(const Call& call) {
         return call.respond(http::json_error(429, "overloaded",
                                              "too many links are unused; try again in a minute"));
     }
-    call.respond(answer({{"code", *code},
-                         {"name", record->grant.name},
-                         {"role", std::string{access::role_name(record->grant.role)}},
-                         {"expires", show_time(record->expires)},
-                         {"url", public_url(call)}}));
+    call.reply({.code = *code,
+                .name = record->grant.name,
+                .role = std::string{access::role_name(record->grant.role)},
+                .expires = show_time(record->expires),
+                .url = public_url(call)});
 }
 
-void redeem_code(const Call& call) {
-    const auto code = call.body.value("code", json{});
-    auto login = code.is_string()
-                     ? call.features.get<UiFeature>().codes().take(code, call.clock().now())
-                     : std::nullopt;
+void redeem_code(const CallOf<api::kRedeemCode>& call) {
+    const auto body = call.read_body({.is_exact = true, .ignores_unknown = true});
+    auto login = body ? call.features.get<UiFeature>().codes().take(body->code, call.clock().now())
+                      : std::nullopt;
     if (!login || (!login->owner.empty() && !find_access_token(call.member(), login->owner))) {
         return call.respond(http::json_error(
             401, "unauthorized", "this link has been used, or is older than a minute", "shoal ui"));
@@ -151,26 +143,26 @@ void redeem_code(const Call& call) {
     if (!issued) return call.respond(error(Errc::Conflict, issued.error().detail));
     write_access_token(call.member(), login->session.grant.name, std::move(issued->entry), {},
                        [token = std::move(issued->text),
-                        respond = call.respond](const OperationResult<WriteReceipt>& written) {
-                           respond(written ? answer({{"token", token}}) : error(written.error()));
+                        reply = call.reply](const OperationResult<WriteReceipt>& written) {
+                           if (!written) return reply.respond(error(written.error()));
+                           reply({token});
                        });
 }
 
-void show_session(const Call& call) {
+void show_session(const CallOf<api::kShowSession>& call) {
     const access::Grant& grant = call.caller.grant;
-    json out{{"name", grant.name},
-             {"role", std::string{access::role_name(grant.role)}},
-             {"projects", grant.projects}};
+    api::SessionRights out{grant.name, std::string{access::role_name(grant.role)}, grant.projects};
     const auto token = find_access_token(call.member(), grant.name);
-    if (token && token->expires.ms != 0) out["expires"] = show_time(token->expires);
-    call.respond(answer(out));
+    if (token && token->expires.ms != 0) out.expires = show_time(token->expires);
+    call.reply(std::move(out));
 }
 
-void end_session(const Call& call) {
+void end_session(const CallOf<api::kEndSession>& call) {
     const auto& name = call.caller.grant.name;
     if (!access::is_session_name(name))
         return call.respond(error(Errc::Conflict, "the caller is not a session of the web page"));
-    write_access_token(call.member(), name, std::nullopt, {}, answering(call, "name", name));
+    write_access_token(call.member(), name, std::nullopt, {},
+                       call.reply.after_write({.name = name}));
 }
 
 }  // namespace shoal::host::ui

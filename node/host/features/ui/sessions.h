@@ -2,8 +2,9 @@
 // code, so that no link in a history or a terminal stays valid.
 #pragma once
 
+#include "node/api/endpoints/ui.h"
 #include "node/host/core/access_tokens.h"
-#include "node/host/router/call.h"
+#include "node/host/router/typed_call.h"
 
 #include <map>
 #include <optional>
@@ -28,9 +29,9 @@ private:
     std::map<std::string, Login> logins_;
 };
 
-void create_session(const Call& call);
-void redeem_code(const Call& call);
-void show_session(const Call& call);
-void end_session(const Call& call);
+void create_session(const CallOf<api::kCreateSession>& call);
+void redeem_code(const CallOf<api::kRedeemCode>& call);
+void show_session(const CallOf<api::kShowSession>& call);
+void end_session(const CallOf<api::kEndSession>& call);
 
 }  // namespace shoal::host::ui

@@ -1,5 +1,7 @@
 #include "node/host/features/values/operations.h"
 
+#include "node/api/endpoints/values.h"
+
 #include <utility>
 
 namespace shoal::host::values {
@@ -45,7 +47,7 @@ void write_value(Member& member, const std::string& key, std::optional<Blob> bod
 
 void put(Member& member, const Caller& caller, PutRequest request, const WriteOptions& options,
          const WriteCallback& done) {
-    auto valid = allow(caller, "PUT", {"/v1/kv/" + request.key});
+    auto valid = allow(caller, api::kPutValue, request.key);
     if (valid) valid = check_size("key", request.key.size(), kKeyMax);
     if (valid) valid = check_size("value", request.value.size(), kValueMax);
     if (valid) valid = check_generation(member.cluster(), request, options.submission);
@@ -55,7 +57,7 @@ void put(Member& member, const Caller& caller, PutRequest request, const WriteOp
 
 void remove(Member& member, const Caller& caller, const std::string& key,
             const WriteOptions& options, const WriteCallback& done) {
-    const auto allowed = allow(caller, "DELETE", {"/v1/kv/" + key});
+    const auto allowed = allow(caller, api::kDeleteValue, key);
     if (!allowed) return done(reject(allowed.error()));
     const auto* known = member.cluster().store().find(stored_key(key));
     const bool has_value = known != nullptr && !known->tombstone;

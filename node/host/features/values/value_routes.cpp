@@ -22,12 +22,11 @@ namespace shoal::host {
 namespace {
 
 // Nothing: the body has no value, or something besides.
-std::optional<Bytes> value_in(const nlohmann::json& body) {
-    if (body.size() != 1 || !body.begin()->is_string()) return std::nullopt;
-    const auto text = body.begin()->get<std::string>();
-    if (body.contains("value")) return to_bytes(text);
-    if (!body.contains("value_base64")) return std::nullopt;
-    const auto plain = api::from_base64(text);
+std::optional<Bytes> value_in(const CallOf<api::kPutValue>& call) {
+    const auto body = call.read_body({.is_exact = true});
+    if (!body || body->value.has_value() == body->value_base64.has_value()) return std::nullopt;
+    if (body->value) return to_bytes(*body->value);
+    const auto plain = api::from_base64(*body->value_base64);
     return plain ? std::optional{to_bytes(*plain)} : std::nullopt;
 }
 
@@ -62,56 +61,51 @@ void recall(const Call& call, const std::string& key,
 
 }  // namespace
 
-void list_values(const Call& call) {
-    const auto& query = call.request.query;
-    const auto prefix = query.find("prefix");
-    call.respond(
-        answer(view_values(call.member().cluster(), prefix == query.end() ? "" : prefix->second)));
+void list_values(const CallOf<api::kListValues>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    call.reply(view_values(call.member().cluster(), query->prefix));
 }
 
-void show_value(const Call& call) {
-    const auto found = view_value(call.member().cluster(), call.name);
-    call.respond(found ? answer(*found) : error(values::no_such_value(call.name)));
+void show_value(const CallOf<api::kShowValue>& call) {
+    auto found = view_value(call.member().cluster(), call.name);
+    if (!found) return call.respond(error(values::no_such_value(call.name)));
+    call.reply(std::move(*found));
 }
 
-void show_history(const Call& call) {
+void show_history(const CallOf<api::kShowValueHistory>& call) {
     const auto key = std::string{agent::kKvPrefix} + call.name;
     if (call.member().cluster().store().find(key) == nullptr)
         return call.respond(error(values::no_such_value(call.name)));
-    recall(call, key, [node = &call.node, key, respond = call.respond](const auto& all) {
+    recall(call, key, [node = &call.node, key, reply = call.reply](const auto& all) {
         if (node->member() == nullptr) return;  // it left meanwhile
-        auto out = nlohmann::json::array();
+        std::vector<api::PastValue> out;
         for (const auto& version : all) {
             out.push_back(view_version(node->member()->cluster(), key, version));
         }
-        respond(answer(out));
+        reply(std::move(out));
     });
 }
 
-void put_value(const Call& call) {
+void put_value(const CallOf<api::kPutValue>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    auto value = value_in(call.body);
+    auto value = value_in(call);
     if (!value) {
         return call.respond(
             error(Errc::Malformed, "expected {\"value\": TEXT} or {\"value_base64\": BASE64}"));
     }
-    values::PutRequest request{call.name, std::move(*value)};
-    if (call.request.query.contains("if_generation")) {
-        request.if_generation = number_of(call.request, "if_generation");
-        if (!request.if_generation) {
-            return call.respond(error(Errc::Malformed, "if_generation: a number; 0 for a new key"));
-        }
-    }
-    values::put(call.member(), call.caller, std::move(request), *options,
-                answering(call, "key", call.name));
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    values::put(call.member(), call.caller, {call.name, std::move(*value), query->if_generation},
+                *options, call.reply.after_write({.key = call.name}));
 }
 
-void delete_value(const Call& call) {
+void delete_value(const CallOf<api::kDeleteValue>& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     values::remove(call.member(), call.caller, call.name, *options,
-                   answering(call, "key", call.name));
+                   call.reply.after_write({.key = call.name}));
 }
 
 }  // namespace shoal::host

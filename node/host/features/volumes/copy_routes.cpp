@@ -4,7 +4,6 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/volume_routes.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/standby_choice.h"
 
@@ -34,13 +33,13 @@ http::Response answer_copy_request(const std::string& name, const placement::Cop
         case CopyStatus::Accepted:
             break;
     }
-    nlohmann::json out = {{"name", name}};
+    api::VolumeChange out{.name = name};
     if (result.history != 0) {
-        out["group"] = placement::show_copy_id(result.history);
-        out["round"] = result.round;
+        out.group = placement::show_copy_id(result.history);
+        out.round = result.round;
     }
-    if (result.node != NodeId{}) out["to_id"] = to_hex(result.node);
-    return answer(out);
+    if (result.node != NodeId{}) out.to_id = to_hex(result.node);
+    return answer(api::write_json(out));
 }
 
 Result<void> check_copy_access(const Call& call, placement::CopyId copy) {
@@ -71,46 +70,41 @@ void submit_for_volume(const Call& call, CopyRequest request) {
 
 }  // namespace
 
-void move_volume(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto to = body.text("to");
-    const bool with_project = body.flag("with_project");
-    if (with_project && !to.empty()) body.refuse("with_project", "it cannot be combined with to");
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void move_volume(const CallOf<api::kMoveVolume>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    const auto to = body->to.value_or("");
+    if (body->with_project && !to.empty())
+        return call.respond(error(Errc::Malformed, "with_project: it cannot be combined with to"));
     const auto node = to.empty() ? NodeId{} : find_node(call.member().cluster(), to);
     if (!node) return call.respond(error(node.error()));
     CopyRequest request{.action = CopyAction::Move, .node = *node};
-    if (const auto id = parse_volume_name(call.name); id && with_project) {
+    if (const auto id = parse_volume_name(call.name); id && body->with_project) {
         request.volumes = placement::volumes_of_same_project(call.member().cluster().view(), *id);
     }
     submit_for_volume(call, std::move(request));
 }
 
-void cancel_volume_move(const Call& call) {
+void cancel_volume_move(const CallOf<api::kCancelVolumeMove>& call) {
     submit_for_volume(call, {.action = CopyAction::CancelMove});
 }
 
-void sync_volume(const Call& call) {
+void sync_volume(const CallOf<api::kSyncVolume>& call) {
     submit_for_volume(call, {.action = CopyAction::Sync});
 }
 
-void use_volume_copy(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto text = body.text("copy");
-    const bool force = body.flag("force");
-    const auto copy = placement::parse_copy_id(text).value_or(0);
-    if (copy == 0 && !text.empty()) body.refuse("copy", kCopyIdExpected);
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void use_volume_copy(const CallOf<api::kUseVolumeCopy>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
+    const auto copy = placement::parse_copy_id(body->copy).value_or(0);
+    if (copy == 0 && !body->copy.empty())
+        return call.respond(error(Errc::Malformed, std::string{"copy: "} + kCopyIdExpected));
     if (const auto may = check_copy_access(call, copy); !may)
         return call.respond(error(may.error()));
-    submit_for_volume(call, {.action = CopyAction::Use, .copy = copy, .force = force});
+    submit_for_volume(call, {.action = CopyAction::Use, .copy = copy, .force = body->force});
 }
 
-void delete_volume_copy(const Call& call) {
+void delete_volume_copy(const CallOf<api::kDeleteVolumeCopy>& call) {
     const auto copy = placement::parse_copy_id(call.name);
     const auto may = check_copy_access(call, copy.value_or(0));
     if (!may) return call.respond(error(may.error()));

@@ -1,7 +1,7 @@
 // What the API and the status say about the copies, the move and the backup of a volume.
 #pragma once
 
-#include "node/api/responses/volumes.h"
+#include "node/api/endpoints/volumes.h"
 #include "node/api/warning.h"
 #include "node/host/core/member.h"
 #include "placement/model/copy_records.h"

@@ -1,5 +1,6 @@
 #include "node/host/features/volumes/job_restart.h"
 
+#include "node/api/endpoints/job_writes.h"
 #include "node/host/router/answers.h"
 #include "placement/rules/copy_groups.h"
 
@@ -31,7 +32,7 @@ void restart_jobs(JobRestart restart, const http::Response& outcome, const Respo
     if (restart.jobs.empty()) return respond(outcome);
     const auto name = restart.jobs.back();
     restart.jobs.pop_back();
-    restart.request.path = "/v1/jobs/" + name + "/restart";
+    restart.request.path = api::kRestartJob.path_for(name);
     restart.ask(restart.request, [restart, name, outcome, respond](const http::Response& response) {
         const auto failure =
             error(Errc::Conflict,

@@ -9,7 +9,6 @@
 #include "node/host/features/volumes/job_restart.h"
 #include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
-#include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 #include "placement/model/level.h"
 #include "placement/rules/copy_queries.h"
@@ -21,7 +20,6 @@ namespace shoal::host {
 namespace {
 
 using job::VolumeId;
-using Respond = decltype(Call::respond);
 
 void finish_acceptance(Member& member, const VolumeId& id, WallTime since,
                        const JobRestart& restart, const Respond& respond) {
@@ -32,12 +30,11 @@ void finish_acceptance(Member& member, const VolumeId& id, WallTime since,
             !volume_decision(cluster.view(), cluster.self(), id, *record).empty())
             return respond(error(Errc::Conflict, "the volume was moved or removed meanwhile"));
         const auto due = record->since != since ? restart : JobRestart{};
-        restart_jobs(due,
-                     answer({{"name", to_string(id)},
-                             {"replaced", record->since != since},
-                             {"empty", !record->directory.has_content},
-                             {"restarted", due.jobs}}),
-                     respond);
+        const api::AcceptedVolume accepted{.name = to_string(id),
+                                           .replaced = record->since != since,
+                                           .empty = !record->directory.has_content,
+                                           .restarted = due.jobs};
+        restart_jobs(due, answer(api::write_json(accepted)), respond);
     });
 }
 
@@ -78,21 +75,21 @@ std::string restore_target_conflict(const Member& member, const VolumeId& target
 }
 
 void install_restored(Member& member, placement::CopyId copy, const VolumeId& target,
-                      const Respond& respond) {
-    const auto reply = [copy, target, respond](const placement::CopyResponse& result) {
+                      const Reply<api::RestoredVolume>& reply) {
+    const auto finish = [copy, target, reply](const placement::CopyResponse& result) {
         const auto id = placement::show_copy_id(copy);
-        if (result.status == placement::CopyStatus::Accepted)
-            return respond(answer({{"name", to_string(target)}, {"copy", id}}));
-        respond(error(Errc::Conflict, result.message + "; the data is now in the kept copy " + id,
-                      "shoal volume inspect " + to_string(target)));
+        if (result.status == placement::CopyStatus::Accepted) return reply({to_string(target), id});
+        reply.respond(error(Errc::Conflict,
+                            result.message + "; the data is now in the kept copy " + id,
+                            "shoal volume inspect " + to_string(target)));
     };
-    member.copies().adopt(copy, {target}, [&member, copy, target, reply](const auto& adopted) {
-        if (adopted.status != placement::CopyStatus::Accepted) return reply(adopted);
+    member.copies().adopt(copy, {target}, [&member, copy, target, finish](const auto& adopted) {
+        if (adopted.status != placement::CopyStatus::Accepted) return finish(adopted);
         member.copies().request({.action = placement::CopyAction::Use,
                                  .volumes = {target},
                                  .copy = copy,
                                  .force = true},
-                                reply);
+                                finish);
     });
 }
 
@@ -107,7 +104,7 @@ bool is_left_behind(const placement::View& view, const NodeId& node, const Volum
 
 }  // namespace
 
-void accept_volume(const Call& call) {
+void accept_volume(const CallOf<api::kAcceptVolume>& call) {
     Member& member = call.member();
     const auto& cluster = member.cluster();
     const auto id = parse_volume_name(call.name);
@@ -134,14 +131,11 @@ void accept_volume(const Call& call) {
         });
 }
 
-void restore_volume(const Call& call) {
-    std::string wrong;
-    FieldReader body{call.body, wrong};
-    const auto as = body.text("as");
-    body.refuse_unread();
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+void restore_volume(const CallOf<api::kRestoreVolume>& call) {
+    const auto body = call.read_body();
+    if (!body) return call.respond(error(body.error()));
     const auto source = parse_volume_name(call.name);
-    const auto target = as.empty() ? source : parse_volume_name(as);
+    const auto target = body->as.empty() ? source : parse_volume_name(body->as);
     if (!source || !target)
         return call.respond(error(Errc::Malformed, "expected a volume name such as shop_data.0"));
     Member& member = call.member();
@@ -163,32 +157,32 @@ void restore_volume(const Call& call) {
     const auto copy = copies::Copies::new_id();
     member.trash().move_into_copy(
         *source, copy, *target,
-        [&member, source, target, copy, respond = call.respond](const Result<void>& moved) {
-            if (!moved) return respond(error(moved.error()));
+        [&member, source, target, copy, reply = call.reply](const Result<void>& moved) {
+            if (!moved) return reply.respond(error(moved.error()));
             if (source != target) member.set_volume({.volume = *source});
-            install_restored(member, copy, *target, respond);
+            install_restored(member, copy, *target, reply);
         });
 }
 
-void list_deleted_volumes(const Call& call) {
+void list_deleted_volumes(const CallOf<api::kListDeletedVolumes>& call) {
     const auto& cluster = call.member().cluster();
-    auto rows = nlohmann::json::array();
+    std::vector<api::DeletedVolume> rows;
     for (const auto& [node, facts] : cluster.view().facts) {
         if (cluster.view().has_left(node)) continue;
         for (const auto& [name, size] : published_trash(cluster, node)) {
             const auto entry = volumes::TrashEntry::parse(name);
             if (!entry) continue;
             rows.push_back(
-                {{"name", to_string(entry->volume)},
-                 {"volume", entry->volume.name},
-                 {"node", display_name(cluster, node)},
-                 {"node_id", to_hex(node)},
-                 {"size", size},
-                 {"deleted", show_time(entry->deleted)},
-                 {"expires", show_time(WallTime{entry->deleted.ms + volumes::kTrashKeptMs})}});
+                {.name = to_string(entry->volume),
+                 .volume = entry->volume.name,
+                 .node = display_name(cluster, node),
+                 .node_id = to_hex(node),
+                 .size = size,
+                 .deleted = show_time(entry->deleted),
+                 .expires = show_time(WallTime{entry->deleted.ms + volumes::kTrashKeptMs})});
         }
     }
-    call.respond(answer(rows));
+    call.reply(std::move(rows));
 }
 
 api::Warnings volume_recovery_warnings(const Member& member) {

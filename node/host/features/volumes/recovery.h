@@ -9,9 +9,9 @@
 
 namespace shoal::host {
 
-void accept_volume(const Call& call);
-void restore_volume(const Call& call);
-void list_deleted_volumes(const Call& call);
+void accept_volume(const CallOf<api::kAcceptVolume>& call);
+void restore_volume(const CallOf<api::kRestoreVolume>& call);
+void list_deleted_volumes(const CallOf<api::kListDeletedVolumes>& call);
 
 [[nodiscard]] api::Warnings volume_recovery_warnings(const Member& member);
 

@@ -8,7 +8,6 @@
 #include "placement/rules/copy_rules.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <utility>
@@ -25,13 +24,13 @@ Response no_such_volume(const std::string& name) {
                      "shoal volume ls shows its node; select that node with --node NAME");
 }
 
-void purge_deleted_volume(const Call& call, const VolumeId& id) {
+void purge_deleted_volume(const CallOf<api::kDeleteVolume>& call, const VolumeId& id) {
     call.member().trash().purge(id, [&member = call.member(), name = call.name,
-                                     respond = call.respond](const Result<void>& purged) {
+                                     reply = call.reply](const Result<void>& purged) {
         member.volumes().empty();
-        if (purged) return respond(answer({{"name", name}, {"removed", true}}));
-        respond(purged.error().code == Errc::NotFound ? no_such_volume(name)
-                                                      : error(purged.error()));
+        if (purged) return reply({.name = name, .removed = true});
+        reply.respond(purged.error().code == Errc::NotFound ? no_such_volume(name)
+                                                            : error(purged.error()));
     });
 }
 
@@ -74,36 +73,33 @@ std::optional<VolumeId> parse_volume_name(const std::string& name) {
                                        name.substr(dot + 1));
 }
 
-void list_volumes(const Call& call) {
-    const auto measures =
-        call.request.query.contains("sizes") ? flag_of(call.request, "sizes") : true;
-    if (!measures) return call.respond(error(measures.error()));
-    if (!*measures) return call.respond(typed_answer(view_volumes(call.member(), {})));
+void list_volumes(const CallOf<api::kListVolumes>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    if (!query->sizes.value_or(true)) return call.reply(view_volumes(call.member(), {}));
     const auto& cluster = call.member().cluster();
     std::vector<VolumeId> own;
     for (const auto& [id, nodes] : cluster.view().volumes) {
         if (nodes.contains(cluster.self())) own.push_back(id);
     }
     call.member().volumes().measure(
-        std::move(own),
-        [&member = call.member(), respond = call.respond](const volumes::Sizes& sizes) {
-            respond(typed_answer(view_volumes(member, sizes)));
+        std::move(own), [&member = call.member(), reply = call.reply](const volumes::Sizes& sizes) {
+            reply(view_volumes(member, sizes));
         });
 }
 
 // A folder of this node becomes a volume, so that its replicas run here alone. Whoever may use the
 // UNIX socket is as good as root here; others need the folder to be among those the agent allows.
-void link_volume(const Call& call) {
+void link_volume(const CallOf<api::kLinkVolume>& call) {
     const auto& cluster = call.member().cluster();
     const auto id = parse_volume_name(call.name);
-    const auto path = call.body.find("path");
-    const bool has_path = path != call.body.end() && path->is_string();
-    if (!id || !has_path || !job::is_plain_path(path->get<std::string>())) {
+    const auto body = call.read_body({.is_exact = true, .ignores_unknown = true});
+    if (!id || !body || !job::is_plain_path(body->path)) {
         return call.respond(error(Errc::Malformed,
                                   "expected a volume name such as shop_data.0, and \"path\" as an "
                                   "absolute path without '.' and '..'"));
     }
-    const auto folder = path->get<std::string>();
+    const auto& folder = body->path;
     const std::vector<job::Mount> wish{{.kind = job::MountKind::Bind, .source = folder}};
     if (!call.caller.is_trusted() &&
         !job::forbidden_bind(wish, call.node.options().allow_bind).empty()) {
@@ -124,25 +120,25 @@ void link_volume(const Call& call) {
                                   "shoal volume ls shows it; use it with 'shoal volume use', or "
                                   "remove it with 'shoal volume rm --kept'"));
     }
-    const auto reply = [name = call.name, folder, node = display_name(cluster, cluster.self()),
-                        respond = call.respond](const Result<void>& held) {
-        respond(held ? answer({{"name", name}, {"node", node}, {"path", folder}})
-                     : error(held.error()));
+    const auto finish = [name = call.name, folder, node = display_name(cluster, cluster.self()),
+                         reply = call.reply](const Result<void>& held) {
+        if (!held) return reply.respond(error(held.error()));
+        reply({name, node, folder});
     };
     call.member().volumes().check_allowed(
         folder, call.node.options().allow_bind,
-        [&member = call.member(), id = *id, folder, reply](const Result<void>& allowed) {
-            if (!allowed) return reply(allowed);
+        [&member = call.member(), id = *id, folder, finish](const Result<void>& allowed) {
+            if (!allowed) return finish(allowed);
             member.volumes().link(id, folder,
-                                  [&member, id, folder, reply](const Result<void>& linked) {
+                                  [&member, id, folder, finish](const Result<void>& linked) {
                                       if (linked) member.set_volume({id, folder});
-                                      reply(linked);
+                                      finish(linked);
                                   });
         });
 }
 
 // Removes a volume of this node. Others are asked through the node that has them.
-void delete_volume(const Call& call) {
+void delete_volume(const CallOf<api::kDeleteVolume>& call) {
     const auto id = parse_volume_name(call.name);
     if (id && call.member().cluster().volumes().find(*id) == nullptr)
         return purge_deleted_volume(call, *id);
@@ -150,10 +146,10 @@ void delete_volume(const Call& call) {
         return call.respond(*refused);
     }
     call.member().set_volume({.volume = *id});
-    call.member().volumes().is_there(*id, [name = call.name, respond = call.respond](bool there) {
-        respond(
-            there ? error(Errc::Io, "volume " + name + " could not be removed; the events say why")
-                  : answer({{"name", name}, {"removed", true}}));
+    call.member().volumes().is_there(*id, [name = call.name, reply = call.reply](bool there) {
+        if (!there) return reply({.name = name, .removed = true});
+        reply.respond(
+            error(Errc::Io, "volume " + name + " could not be removed; the events say why"));
     });
 }
 

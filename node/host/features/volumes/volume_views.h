@@ -1,7 +1,7 @@
 // The JSON of volumes with their standbys, kept copies, moves and backups.
 #pragma once
 
-#include "node/api/responses/volumes.h"
+#include "node/api/endpoints/volumes.h"
 #include "node/host/core/member.h"
 
 #include <string>
