@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Configuring, building and formatting.
+# Configuring, building, generating and formatting.
 
 # locked_cmake PRESET ARGUMENT..: commands that run in parallel must not write one build directory at the same time.
 # The locale is fixed, because ccache finds nothing that was compiled under another one.
@@ -62,6 +62,12 @@ build() {
             return
         fi
     done
+}
+
+write_api_files() {
+    need test
+    compile dev shoal
+    as_owner env SHOAL="$root/build/dev/cli/shoal" PYTHONPATH="$root/tests/process" python3 -B scripts/dev/api_files.py
 }
 
 # By folder, not by git: an exported tree has no repository.

@@ -130,7 +130,7 @@ under_sanitizers() {
     fuzz_seed=1 fuzz_all 15 "${fuzzers[@]}"
 }
 
-# Threads exist in node/host only.
+# Only the daemon has threads.
 deep_threads() {
     compile tsan host_tests network_world_tests
     run_tests tsan unit -R '^host\.unit$'

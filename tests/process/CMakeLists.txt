@@ -20,6 +20,6 @@ foreach(file IN LISTS tests)
 endforeach()
 set_tests_properties(process.said_once PROPERTIES LABELS deep)
 # `./dev test` runs these, so they must need neither root nor a package outside the set `test`.
-set_tests_properties(process.cluster process.work PROPERTIES LABELS "process;quick")
+set_tests_properties(process.api_files process.cluster process.work PROPERTIES LABELS "process;quick")
 # restic spends half a second of processor time on each call, and these start beside the other long tests.
 set_tests_properties(process.backups process.backup_catalog PROPERTIES TIMEOUT 1200)

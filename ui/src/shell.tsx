@@ -5,7 +5,7 @@ import { clockTime, contextName } from "./core/format";
 import { lostSince, useApi, watchCluster } from "./core/live";
 import { href, type Place, usePlace } from "./core/location";
 import { useStore } from "./core/store";
-import type { ClusterNode, Session, Status } from "./core/types";
+import type { Session } from "./core/types";
 import { ActionDialog } from "./parts/action";
 import { Empty, Heading } from "./parts/basics";
 import { Dock } from "./parts/dock";
@@ -33,7 +33,7 @@ function Rail({ current }: { current: string }) {
 
 function Bands({ node }: { node: string }) {
   const lost = useStore(lostSince);
-  const silent = (useApi<ClusterNode[]>("/v1/nodes").data ?? [])
+  const silent = (useApi("/v1/nodes").data ?? [])
     .filter((one) => !["alive", "left"].includes(one.standing))
     .map((one) => one.name);
   const names = silent.length > 5 ? `${silent.length} nodes` : silent.join(", ");
@@ -77,7 +77,7 @@ function Content({ place }: { place: Place }) {
 
 export function Shell({ session }: { session: Session }) {
   const place = usePlace();
-  const status = useApi<Status>("/v1/status").data;
+  const status = useApi("/v1/status").data;
   const isLost = useStore(lostSince);
   const cluster = contextName() || status?.cluster?.slice(0, 8) || "";
   const section = place.screen === "services" ? "projects" : place.screen;

@@ -1,4 +1,5 @@
 // Requests to the API, and the session whose token they carry.
+import type { Responses } from "./api.gen";
 import { Store } from "./store";
 import type { Role, Session } from "./types";
 
@@ -13,13 +14,33 @@ export class ApiError extends Error {
   }
 }
 
-export interface Request {
-  method?: string;
-  path: string;
+type Method = keyof Responses;
+
+/** The path of an endpoint as it is declared, such as "/v1/jobs/{name}". */
+export type Pattern<M extends Method = Method> = M extends Method ? keyof Responses[M] : never;
+
+/** A result of path(). The property exists only for the compiler. */
+type Filled<P> = string & { pattern: P };
+
+/** Where a request to an endpoint goes. A pattern without a parameter needs no call of path(). */
+export type Target<P> = Filled<P> | Exclude<P, `${string}{${string}`>;
+
+type WithoutQuery<Text> = Text extends `${infer P}?${string}` ? P : Text;
+type ValuesFor<Text> = Text extends `${string}}${infer Rest}` ? [string | number | boolean, ...ValuesFor<Rest>] : [];
+
+interface Request<M = Method, Path = string> {
+  method?: M;
+  path: Path;
   body?: object;
   signal?: AbortSignal;
   timeoutMs?: number;
 }
+
+/** A request to any endpoint that changes something. Its method is POST unless it names another. */
+export type Change =
+  | Request<"POST", Target<Pattern<"POST">>>
+  | (Request<"PUT", Target<Pattern<"PUT">>> & { method: "PUT" })
+  | (Request<"DELETE", Target<Pattern<"DELETE">>> & { method: "DELETE" });
 
 /** A string says why there is no session. */
 export const session = new Store<Session | string | undefined>(undefined);
@@ -37,9 +58,9 @@ export function endSession(reason: string): void {
   session.set(reason);
 }
 
-/** The tag of a template for an API path. Each value is escaped. */
-export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
-  return String.raw({ raw: parts }, ...values.map((value) => encodeURIComponent(value)));
+/** Replaces each pair of braces in a pattern and its query with the next value, which is escaped. */
+export function path<Text extends Pattern | `${Pattern}?${string}`>(text: Text, ...values: ValuesFor<Text>) {
+  return text.replace(/{\w*}/g, () => encodeURIComponent(values.shift() as string)) as Filled<WithoutQuery<Text>>;
 }
 
 export async function requestText({ method, path, body, signal, timeoutMs = 30_000 }: Request): Promise<string> {
@@ -70,8 +91,15 @@ export async function requestText({ method, path, body, signal, timeoutMs = 30_0
     : new ApiError(`A proxy responds with ${response.status}.`);
 }
 
-export async function request<T>(what: Request): Promise<T> {
-  return JSON.parse(await requestText(what));
+export async function request<P extends keyof Responses[M], M extends Method = "GET">(
+  what: Request<M, Target<P>>,
+): Promise<Responses[M][P]> {
+  return JSON.parse(await requestText(what as Request));
+}
+
+/** The endpoint is known only at run time, so the caller names the response whose fields it looks for. */
+export async function requestChange<T>(change: Change): Promise<Partial<T>> {
+  return JSON.parse(await requestText({ method: "POST", ...change }));
 }
 
 /** Exchanges the code of a link for a token, or continues the session of this tab. */
@@ -82,11 +110,15 @@ export async function logIn(): Promise<void> {
     if (code) {
       history.replaceState(null, "", "#/");
       sessionStorage.setItem("cluster", link.get("cluster") ?? "");
-      const login = { method: "POST", path: path`/v1/sessions?node=${code.split("-")[0] ?? ""}`, body: { code } };
+      const login = {
+        method: "POST",
+        path: path("/v1/sessions?node={}", code.split("-")[0] ?? ""),
+        body: { code },
+      } as const;
       session.set(undefined);
-      sessionStorage.setItem("token", (await request<{ token: string }>(login)).token);
+      sessionStorage.setItem("token", (await request(login)).token);
     }
-    session.set(token() ? await request<Session>({ path: "/v1/sessions/current" }) : "");
+    session.set(token() ? await request({ path: "/v1/sessions/current" }) : "");
   } catch (error) {
     session.set((error as ApiError).message);
   }

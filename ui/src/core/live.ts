@@ -1,7 +1,9 @@
 // Keeps the responses that are on the screen current, with one watch for the whole tab.
 import { useEffect } from "preact/hooks";
-import { type ApiError, path, request, requestText, token } from "./api";
+import { type ApiError, type Pattern, path, request, requestText, type Target, token } from "./api";
+import type { Responses } from "./api.gen";
 import { Store, useStore } from "./store";
+import type { Slot } from "./types";
 
 export interface Loaded<T> {
   data?: T;
@@ -47,15 +49,18 @@ const resources = new Map<string, Resource>();
 const nothing = new Resource("");
 
 /** Reads a path of the API, and reads it again after each change unless `isLive` is false. */
-export function useApi<T>(path: string | undefined, isLive = true): Loaded<T> {
+export function useApi<P extends Pattern<"GET">>(path: Target<P> | undefined, isLive = true) {
   const resource = path === undefined ? nothing : (resources.get(path) ?? new Resource(path));
   if (path !== undefined) resources.set(path, resource);
   resource.isLive = isLive;
   useEffect(() => {
     if (resource !== nothing) void resource.load();
   }, [resource]);
-  return useStore(resource) as Loaded<T>;
+  return useStore(resource) as Loaded<Responses["GET"][P]>;
 }
+
+/** The list has ending slots only if the query asks for them. */
+export const useAllSlots = () => useApi("/v1/slots") as Loaded<Slot[]>;
 
 export function refresh(): void {
   for (const [path, resource] of resources) {
@@ -79,8 +84,8 @@ export async function watchCluster(signal: AbortSignal): Promise<void> {
     await whileHidden();
     try {
       const wait = lostSince.value ? 0 : WAIT_MS;
-      const watch = path`/v1/watch?prefixes=${PREFIXES}&since=${since}&wait_ms=${wait}`;
-      since = (await request<{ next: string }>({ path: watch, signal, timeoutMs: wait + 3000 })).next;
+      const watch = path("/v1/watch?prefixes={}&since={}&wait_ms={}", PREFIXES, since, wait);
+      since = (await request({ path: watch, signal, timeoutMs: wait + 3000 })).next;
       lastResponse = new Date();
       lostSince.set(undefined);
       refresh();

@@ -1,6 +1,7 @@
 // Changes of volumes that take time. Each is one request, which the agent completes by itself. The tab only watches,
 // and continues to do so after a reload.
-import { type ApiError, type Request, request, token } from "./api";
+import { type ApiError, type Change, requestChange, token } from "./api";
+import type { Responses } from "./api.gen";
 import { backupResult, POLL_MS } from "./backups";
 import type { Tone } from "./health";
 import { pause, refresh } from "./live";
@@ -105,17 +106,13 @@ async function follow(key: number): Promise<void> {
   }
 }
 
-export async function startOperation(title: string, change: Request, goal: Goal): Promise<void> {
+export async function startOperation(title: string, change: Change, goal: Goal): Promise<void> {
   const key = Date.now();
   const others = operations.value.filter((one) => one.phase !== "ended" || one.volume !== goal.volume);
   operations.set([...others, { ...goal, key, title, phase: "request", tone: "wait", notes: [] }]);
   try {
-    type Response = { id?: string; empty?: boolean; restarted?: string[] };
-    const {
-      id,
-      empty,
-      restarted = [],
-    } = await request<Response>({ method: "POST", timeoutMs: REQUEST_TIMEOUT_MS, ...change });
+    type Response = Responses["POST"]["/v1/backup/now"] & Responses["POST"]["/v1/volumes/{name}/accept"];
+    const { id, empty, restarted = [] } = await requestChange<Response>({ timeoutMs: REQUEST_TIMEOUT_MS, ...change });
     update(key, { phase: id ? "task" : "service", task: id, notes: empty ? ["The directory was empty."] : [] });
     // The replicas that are healthy now are about to be replaced.
     if (restarted.length > 0) update(key, ended("good", `Done. A restart of ${restarted.join(", ")} has begun.`));

@@ -1,147 +1,42 @@
-// The parts of the API's responses that the page reads. docs/reference/api.md describes them.
-import type { JobStatus } from "./responses.gen";
+// The page's names for the generated types of the API. docs/reference/api.md describes their fields.
+import type { JobChange, Responses, RollbackPlan, RollbackStep } from "./api.gen";
 
 export type {
+  AuditEntry,
+  BackupReport,
+  Block,
+  Certificate,
   DiskUsage as Disk,
   Explanation,
+  Failover,
   HostUsage,
   JobLine as Job,
   JobRun as Run,
   JobSlot as Slot,
   LinkTo as Link,
+  LogLine,
   Node as ClusterNode,
+  NodeFailover,
   PastRelease as Release,
+  PastValue as ValueVersion,
   Replica,
   Resources,
   Rollout,
   RolloutJob,
+  Route,
   Status,
+  Usage,
   Volume,
   VolumeCopy,
   Warning,
-} from "./responses.gen";
+  Weakness,
+  Written,
+} from "./api.gen";
 
 export type Role = "read" | "deploy" | "admin";
+export type Session = Responses["GET"]["/v1/sessions/current"];
+export type JobDetails = Responses["GET"]["/v1/jobs/{name}"];
+export type LogPage = Responses["GET"]["/v1/logs"];
 
-export interface Session {
-  name: string;
-  role: Role;
-  projects: string[];
-  expires?: string;
-}
-
-export interface JobDetails extends JobStatus {
-  labels: Record<string, string>;
-  container_name?: string;
-  containers?: { name: string; role: string }[];
-  manual?: string;
-  schedule?: { cron: string; timezone: string }[];
-}
-
-export interface Changes {
-  from: string;
-  to: string;
-  jobs: { name: string; action: string; reason?: string; changes: { text: string }[] }[];
-  removed?: string[];
-  secrets?: string[];
-}
-
-export interface ClusterEvent {
-  sequence: number;
-  at: string;
-  kind: string;
-  subject: string;
-  text: string;
-}
-
-export interface AuditEntry {
-  time: string;
-  who: string;
-  from: string;
-  action: string;
-  object: string;
-  program?: string;
-  target?: string;
-  result: string;
-}
-
-export interface Usage {
-  job: string;
-  index: number;
-  epoch: number;
-  node: string;
-  at_ns: number;
-  cpu_ns: number;
-  memory_bytes: number;
-}
-
-export interface LogLine {
-  job: string;
-  node: string;
-  slot: number;
-  stream?: string;
-  at: string;
-  text: string;
-}
-
-export interface LogPage {
-  lines: LogLine[];
-  gaps: { job: string; slot: number; bytes: number }[];
-  cursor: string;
-  missing: Record<string, string>;
-}
-
-export interface Route {
-  route: string;
-  host: string;
-  url: string;
-  job: string;
-  tls: string;
-  state: string;
-  maintenance: boolean;
-  services: { job: string }[];
-  replicas: object[];
-  settings: Record<string, unknown>;
-  problems: string[];
-}
-
-export interface Certificate {
-  host: string;
-  source: string;
-  problem: string;
-  issuer?: string;
-  expires?: string;
-}
-
-export interface Block {
-  range: string;
-  expires?: string;
-}
-
-export interface Image {
-  name: string;
-  digest: string;
-  size: number;
-  nodes: string[];
-  jobs: string[];
-  platforms: string[];
-}
-
-export interface Value {
-  key: string;
-  size: number;
-  generation: number;
-  author: string;
-  at: string;
-  conflict: boolean;
-}
-
-export interface ValueVersion {
-  generation: number;
-  author: string;
-  at: string;
-  deleted: boolean;
-  current: boolean;
-  value?: string;
-  value_base64?: string;
-}
+/** The difference between two releases, or the plan of a rollback, which has more fields. */
+export type Changes = Partial<Omit<RollbackPlan, "jobs">> & { jobs: (JobChange & Partial<RollbackStep>)[] };

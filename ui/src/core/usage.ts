@@ -12,6 +12,9 @@ export interface UsageSample {
   history: Resources[];
 }
 
+/** A response has the node and the time either once or in each container. */
+type Reading = Usage & { node: string; at_ns: number };
+
 const HISTORY_LENGTH = 100;
 
 export const usageKey = (one: { job: string; index: number; epoch: number }): string =>
@@ -22,7 +25,7 @@ const sum = (a: Resources | undefined, b: Resources): Resources => ({
   memory: (a?.memory ?? 0) + b.memory,
 });
 
-function sampleOf(containers: Usage[], earlier: Map<string, Usage>, history: Resources[]): UsageSample {
+function sampleOf(containers: Reading[], earlier: Map<string, Reading>, history: Resources[]): UsageSample {
   const sample: UsageSample = { byReplica: new Map(), byNode: new Map(), history };
   for (const now of containers) {
     const before = earlier.get(usageKey(now));
@@ -43,17 +46,16 @@ export function useUsage({ job, node }: { job?: string; node?: string } = {}): U
   useEffect(() => {
     const stop = new AbortController();
     const where = node
-      ? path`/v1/stats?node=${node}&hosts=true`
+      ? path("/v1/stats?node={}&hosts=true", node)
       : job
-        ? path`/v1/stats?nodes=all&job=${job}`
-        : "/v1/stats?nodes=all&hosts=true";
+        ? path("/v1/stats?nodes=all&job={}", job)
+        : path("/v1/stats?nodes=all&hosts=true");
     void (async () => {
-      let earlier = new Map<string, Usage>();
+      let earlier = new Map<string, Reading>();
       let history: Resources[] = [];
       while (!stop.signal.aborted) {
         await whileHidden();
-        type Stats = { node?: string; at_ns?: number; containers: Usage[]; hosts?: HostUsage[] };
-        const stats = await request<Stats>({ path: where, signal: stop.signal }).catch(() => undefined);
+        const stats = await request({ path: where, signal: stop.signal }).catch(() => undefined);
         if (!stats) {
           await pause(2000);
           continue;
@@ -62,7 +64,7 @@ export function useUsage({ job, node }: { job?: string; node?: string } = {}): U
           ...one,
           node: stats.node ?? one.node,
           at_ns: stats.at_ns ?? one.at_ns,
-        }));
+        })) as Reading[];
         const next = sampleOf(containers, earlier, history);
         if (!stop.signal.aborted) setSample({ ...next, hosts: new Map(stats.hosts?.map((one) => [one.node, one])) });
         history = next.history;

@@ -14,7 +14,7 @@ export interface Volume extends VolumeRow {
   copies: Copy[];
 }
 
-const VOLUMES = "/v1/volumes?sizes=false";
+const VOLUMES = path("/v1/volumes?sizes=false");
 const REPORT_INTERVAL_MS = 5000;
 
 export const isPresent = ({ standing }: { standing: string }): boolean => ["alive", "suspect"].includes(standing);
@@ -48,7 +48,7 @@ function mergeRows(rows: VolumeRow[]): Volume[] {
 }
 
 export async function readVolume(name: string): Promise<Volume | undefined> {
-  return mergeRows(await request<VolumeRow[]>({ path: VOLUMES })).find((one) => one.name === name);
+  return mergeRows(await request({ path: VOLUMES })).find((one) => one.name === name);
 }
 
 /** Each node's own rows. The nodes are asked in turn, because a browser has few connections. */
@@ -61,8 +61,8 @@ function useOwnRows(nodes: string[], withSizes: boolean): Record<string, VolumeR
       while (list && !stop.signal.aborted) {
         await whileHidden();
         for (const node of list.split(",")) {
-          const where = path`/v1/volumes?node=${node}&sizes=${String(withSizes)}`;
-          const all = await request<VolumeRow[]>({ path: where, signal: stop.signal, timeoutMs: 5000 }).catch(() => {});
+          const where = path("/v1/volumes?node={}&sizes={}", node, withSizes);
+          const all = await request({ path: where, signal: stop.signal, timeoutMs: 5000 }).catch(() => {});
           if (all) setRows((known) => ({ ...known, [node]: all.filter((row) => row.node_id === node) }));
         }
         await pause(REPORT_INTERVAL_MS);
@@ -75,7 +75,7 @@ function useOwnRows(nodes: string[], withSizes: boolean): Record<string, VolumeR
 
 /** Only a volume's own node knows its size, and whether it is isolated, which holds its replicas back. */
 export function useVolumes({ withSizes }: { withSizes: boolean }): Loaded<Volume[]> {
-  const { data, error } = useApi<VolumeRow[]>(VOLUMES);
+  const { data, error } = useApi(VOLUMES);
   const mayBeIsolated = (row: VolumeRow) => row.replicas.some(isHeldBack);
   const nodes = (data ?? [])
     .filter((row) => isPresent(row) && (withSizes || mayBeIsolated(row)))

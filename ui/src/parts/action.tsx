@@ -1,17 +1,17 @@
 // Each change is confirmed in one dialog, which also shows it as a command.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type ApiError, can, type Request, request } from "../core/api";
+import { type ApiError, type Change, can, requestChange } from "../core/api";
 import { contextName } from "../core/format";
 import { type Loaded, refresh } from "../core/live";
 import { type Goal, startOperation } from "../core/operations";
 import { Store, useStore } from "../core/store";
-import type { Role } from "../core/types";
+import type { Role, Written } from "../core/types";
 import { Problem } from "./basics";
 import { type Field, FieldInput } from "./fields";
 
 /** With a goal, the page follows the change to its outcome. */
-type Plan = Request & { command: string; goal?: Goal };
+type Plan = Change & { command: string; goal?: Goal };
 
 interface Preview {
   effect: ComponentChildren;
@@ -80,10 +80,7 @@ function Confirmation({ action }: { action: Action }) {
         void startOperation(`${action.label} ${action.subject}`, plan, plan.goal);
         return dialog.current.close();
       }
-      const { warnings = [], missing = [] } = await request<{ warnings?: string[]; missing?: string[] }>({
-        method: "POST",
-        ...plan,
-      });
+      const { warnings = [], missing = [] } = await requestChange<Written & { warnings: string[] }>(plan);
       if (missing.length > 0) warnings.push(`${missing.join(", ")} may not have the change yet`);
       lastResult.set([`Accepted: ${plan.command}`, ...warnings].join("; "));
       refresh();

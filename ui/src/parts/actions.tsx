@@ -5,8 +5,10 @@ import type { Changes, ClusterNode, JobDetails, Route } from "../core/types";
 import type { Action } from "./action";
 import { Empty } from "./basics";
 
-function jobAction(job: string, label: string, effect: string, isDangerous = false): Action {
-  const verb = label.split(" ")[0]?.toLowerCase() ?? "";
+type JobVerb = "Start" | "Stop" | "Restart" | "Pause" | "Resume" | "Promote" | "Run";
+
+function jobAction(job: string, label: JobVerb | `${JobVerb} now`, effect: string, isDangerous = false): Action {
+  const verb = label.split(" ")[0]?.toLowerCase() as Lowercase<JobVerb>;
   const words = verb === "run" ? ["job", "run"] : [verb];
   return {
     label,
@@ -14,7 +16,7 @@ function jobAction(job: string, label: string, effect: string, isDangerous = fal
     role: "deploy",
     effect,
     isDangerous,
-    plan: () => ({ path: path`/v1/jobs/${job}/${verb}`, body: {}, command: command(...words, job) }),
+    plan: () => ({ path: path(`/v1/jobs/{name}/${verb}`, job), body: {}, command: command(...words, job) }),
   };
 }
 
@@ -29,7 +31,7 @@ function scale({ name, replicas }: JobDetails): Action {
     effect: "Surplus replicas are stopped, and their volumes are kept.",
     fields: [{ label: "Replicas", value: String(replicas), kind: "number" }],
     plan: (count = "") => ({
-      path: path`/v1/jobs/${name}/scale`,
+      path: path("/v1/jobs/{name}/scale", name),
       body: { replicas: Number(count) },
       command: command("scale", `${name}=${count}`),
     }),
@@ -38,7 +40,7 @@ function scale({ name, replicas }: JobDetails): Action {
 
 function promote({ name, release }: JobDetails): Action {
   const check = async () => {
-    const { release: now } = await request<JobDetails>({ path: path`/v1/jobs/${name}` });
+    const { release: now } = await request({ path: path("/v1/jobs/{name}", name) });
     if (now?.number !== release?.number) throw new ApiError(`The canaries now run release ${now?.number}.`, 409);
   };
   return { ...jobAction(name, "Promote", `Release ${release?.number} replaces all replicas.`), check };
@@ -111,7 +113,7 @@ export function rollBack(subject: string, to: string): Action {
     ["restore", `Restore the values of release ${to}`],
   ]);
   const plan = (secrets = "") => ({
-    path: path`/v1/rollbacks/${subject}`,
+    path: path("/v1/rollbacks/{name}", subject),
     body: { to, secrets: !!secrets },
     command: command("rollback", name, "--to", to, ...(secrets ? ["--secrets"] : [])),
   });
@@ -124,8 +126,8 @@ export function rollBack(subject: string, to: string): Action {
     fields: [{ label: "Secrets", value: "", choices }],
     plan,
     preview: async (secrets) => {
-      const changes = await request<Changes>({
-        path: path`/v1/rollbacks/${subject}?to=${to}&secrets=${String(!!secrets)}`,
+      const changes = await request({
+        path: path("/v1/rollbacks/{name}?to={}&secrets={}", subject, to, !!secrets),
       });
       return {
         plan: plan(secrets),
@@ -141,14 +143,14 @@ export function rollBack(subject: string, to: string): Action {
 }
 
 export function nodeActions({ name, mode }: ClusterNode): Action[] {
-  const action = (label: string, effect: string): Action => ({
+  const action = (label: "Cordon" | "Uncordon" | "Drain", effect: string): Action => ({
     label,
     effect,
     subject: name,
     role: "admin",
     isDangerous: label === "Drain",
     plan: () => ({
-      path: path`/v1/nodes/${name}/${label.toLowerCase()}`,
+      path: path(`/v1/nodes/{name}/${label.toLowerCase() as Lowercase<typeof label>}`, name),
       body: {},
       command: command("node", label.toLowerCase(), name),
     }),
@@ -177,7 +179,7 @@ export function maintenance({ host, maintenance: isOn }: Route): Action {
     effect: isOn ? "The host is served again." : "All routes of the host respond with 503 and a maintenance page.",
     plan: () => ({
       method: isOn ? "DELETE" : "PUT",
-      path: path`/v1/routes/${host}/maintenance`,
+      path: path("/v1/routes/{host}/maintenance", host),
       body: isOn ? undefined : {},
       command: command("route", "maintenance", host, isOn ? "off" : "on"),
     }),
@@ -196,7 +198,7 @@ export const block: Action = {
   ],
   plan: (range = "", time = "") => ({
     method: "PUT",
-    path: path`/v1/blocks/${range}`,
+    path: path("/v1/blocks/{range}", range),
     body: time ? { for_ms: time } : {},
     command: command("block", range, ...(time ? ["--for", time] : [])),
   }),
@@ -208,7 +210,7 @@ export function unblock(range: string): Action {
     subject: range,
     role: "admin",
     effect: "The gateways serve these clients again.",
-    plan: () => ({ method: "DELETE", path: path`/v1/blocks/${range}`, command: command("unblock", range) }),
+    plan: () => ({ method: "DELETE", path: path("/v1/blocks/{range}", range), command: command("unblock", range) }),
   };
 }
 
@@ -225,7 +227,7 @@ export function changeValue(key: string, value: string, generation: number): Act
       const text = value.includes("\r\n") ? edited.replace(/\r?\n/g, "\r\n") : edited;
       return {
         method: "PUT",
-        path: path`/v1/kv/${key}?if_generation=${generation}`,
+        path: path("/v1/kv/{key}?if_generation={}", key, generation),
         body: { value: text },
         command: `${text === "-" ? "printf - | " : ""}${command("kv", "put", "--", key, text)}`,
       };

@@ -106,7 +106,7 @@ function remedies(volume: Volume, nodes: ClusterNode[]): Action[] {
 }
 
 export function Decisions({ decisions }: { decisions: Decision[] }) {
-  const nodes = useApi<ClusterNode[]>("/v1/nodes").data;
+  const nodes = useApi("/v1/nodes").data;
   if (decisions.length === 0 || !nodes) return null;
   const mayDecide =
     can("admin") || decisions.some(({ volume }) => volume.copies.some((copy) => can(roleToUse(volume, copy))));

@@ -28,13 +28,13 @@ function close(pane: Pane): void {
   document.querySelector("main")?.focus();
 }
 
-export const jobLogs = (job: string): string => path`/v1/logs/${job}?nodes=all`;
+export const jobLogs = (job: string): string => path("/v1/logs/{name}?nodes=all", job);
 
 /** The container of a pod that the buttons for logs and terminals open. Empty means the main container. */
 export const ChosenContainer = createContext("");
 
 export const containerLogs = (source: string, container: string): string =>
-  container ? source + path`&container=${container}` : source;
+  container ? `${source}&container=${encodeURIComponent(container)}` : source;
 
 const withContainer = (title: string, container: string): string => (container ? `${title} (${container})` : title);
 

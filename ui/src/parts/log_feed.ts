@@ -1,5 +1,5 @@
 // Follows the merged logs of a project, a job or a replica.
-import { type ApiError, request } from "../core/api";
+import { type ApiError, request, type Target } from "../core/api";
 import { size } from "../core/format";
 import { pause, whileHidden } from "../core/live";
 import { Store } from "../core/store";
@@ -34,8 +34,8 @@ export class LogFeed extends Store<Feed> {
     while (!signal.aborted) {
       await whileHidden();
       try {
-        const page = await request<LogPage>({
-          path: `${this.source}&${this.since || `tail=${tail}`}${this.cursor}`,
+        const page = await request({
+          path: `${this.source}&${this.since || `tail=${tail}`}${this.cursor}` as Target<"/v1/logs">,
           signal,
         });
         this.cursor = `&cursor=${page.cursor}&wait_ms=${Object.keys(page.missing).length > 0 ? 2000 : 10_000}`;
@@ -61,7 +61,8 @@ export class LogFeed extends Store<Feed> {
       at,
       text: `(${size(gap.bytes)} were dropped before they were read)`,
     }));
-    const added = [...dropped, ...lines].map((line: Omit<LogLine, "node">) => ({
+    // Each line of a merged log names its job.
+    const added = ([...dropped, ...lines] as (LogLine & { job: string })[]).map((line) => ({
       number: this.count++,
       at: line.at,
       source: `${line.job.slice(line.job.indexOf("/") + 1)}.${line.slot}`,

@@ -3,7 +3,6 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { matches, projectOf } from "../core/format";
 import { useApi } from "../core/live";
 import { href } from "../core/location";
-import type { ClusterNode, Job } from "../core/types";
 
 const SHOWN = 10;
 
@@ -11,8 +10,8 @@ export function Search({ screens }: { screens: { path: string; title: string }[]
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useState("");
   const [chosen, setChosen] = useState(0);
-  const jobs = useApi<Job[]>(text ? "/v1/jobs" : undefined).data ?? [];
-  const nodes = useApi<ClusterNode[]>(text ? "/v1/nodes" : undefined).data ?? [];
+  const jobs = useApi(text ? "/v1/jobs" : undefined).data ?? [];
+  const nodes = useApi(text ? "/v1/nodes" : undefined).data ?? [];
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const isTyping = (event.target as HTMLElement).matches("input, textarea");

@@ -118,7 +118,7 @@ export function openTerminal(element: HTMLElement, slot: Slot, container: string
     rows: terminal.rows,
     columns: terminal.cols,
   });
-  const target = path`/v1/slots/${slot.job}.${slot.index}/exec?node=${slot.node}&body=${body}`;
+  const target = path("/v1/slots/{name}/exec?node={}&body={}", `${slot.job}.${slot.index}`, slot.node, body);
   const socket = new WebSocket(location.origin.replace(/^http/, "ws") + target, ["shoal-exec", token()]);
   new Shell(socket, terminal);
   return () => {

@@ -1,9 +1,9 @@
 // The changes that the page can make to volumes. Each says what it loses.
 import { ApiError, path } from "../core/api";
-import { type BackupReport, queryBackups } from "../core/backups";
+import { queryBackups } from "../core/backups";
 import { command, duration, relativeTime } from "../core/format";
 import type { Goal } from "../core/operations";
-import type { ClusterNode, Role } from "../core/types";
+import type { BackupReport, ClusterNode, Role } from "../core/types";
 import { bestStandby, type Copy, groupOf, isPresent, readVolume, type Volume } from "../core/volumes";
 import type { Action } from "./action";
 import type { Choices } from "./fields";
@@ -93,7 +93,7 @@ export function takeOver(volume: Volume, copy: Copy): Action {
     ),
     consent: risk && `${risk} Use the copy anyway.`,
     plan: () => ({
-      path: path`/v1/volumes/${volume.name}/use?node=${copy.node_id}`,
+      path: path("/v1/volumes/{name}/use?node={}", volume.name, copy.node_id),
       body: { copy: copy.id, force: !!risk },
       command: command("volume", "use", volume.name, "--node", copy.node, ...flags),
       goal: replacement(volume, copy.node_id, `${copy.node} is verifying its copy.`),
@@ -116,7 +116,7 @@ export function undoMove(volume: Volume): Action {
       ? `Only the agent of ${move.to} is down, so its containers may still write. Undo the move anyway.`
       : undefined,
     plan: () => ({
-      path: path`/v1/volumes/${name}/use?node=${node_id}`,
+      path: path("/v1/volumes/{name}/use?node={}", name, node_id),
       body: { force },
       command: command("volume", "use", name, "--node", node, ...(force ? ["--force"] : [])),
       goal: replacement(volume, node_id, `${node} is opening the volume.`),
@@ -144,7 +144,7 @@ export function accept(volume: Volume): Action {
       />
     ),
     plan: () => ({
-      path: path`/v1/volumes/${name}/accept?node=${node_id}`,
+      path: path("/v1/volumes/{name}/accept?node={}", name, node_id),
       body: {},
       command: command("volume", "accept", name),
       goal: { volume: name, node: node_id, progress: `${node} is examining the directory.`, awaitsService: true },
@@ -159,7 +159,7 @@ export function backUp({ name, node, node_id }: Volume): Action {
     role: "admin",
     effect: "This saves the volume with the others of its group. Their containers may pause briefly.",
     plan: () => ({
-      path: path`/v1/backup/now?node=${node_id}`,
+      path: path("/v1/backup/now?node={}", node_id),
       body: { volume: name },
       command: command("backup", "now", name),
       goal: { volume: name, node: node_id, progress: `${node} is saving the data.` },
@@ -199,7 +199,7 @@ export function restore(volume: Volume, nodes: ClusterNode[]): Action {
     return new Map(backups.map((one) => [one.id, `${dated(one.time)}, ${one.id}`]));
   };
   const plan = (id = "", node = "") => ({
-    path: path`/v1/backup/restore?node=${node}`,
+    path: path("/v1/backup/restore?node={}", node),
     body: { volume: name, id, here: true },
     command: command("backup", "restore", name, ...(id ? ["--id", id] : []), "--node", targets.get(node) ?? node),
     goal: replacement(volume, node, `${targets.get(node)} is downloading and verifying backup ${id}.`),

@@ -1,16 +1,16 @@
 // The events that a node has seen, and the audit logs of all nodes.
 import { useEffect, useState } from "preact/hooks";
-import { path, request } from "../core/api";
+import { path, request, type Target } from "../core/api";
 import { byName, clockTime, matches } from "../core/format";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { AuditEntry, ClusterEvent, ClusterNode } from "../core/types";
+import type { AuditEntry } from "../core/types";
 import { Await, Empty, Filter, Heading, Panel, State, Time } from "../parts/basics";
 import { Table } from "../parts/table";
 
 export function EventTable({ limit, filter = "", node }: { limit?: number; filter?: string; node?: string }) {
   return (
-    <Await value={useApi<{ events: ClusterEvent[] }>(node ? path`/v1/events?node=${node}` : "/v1/events")}>
+    <Await value={useApi(node ? path("/v1/events?node={}", node) : "/v1/events")}>
       {({ events }) => (
         <Table
           rows={events
@@ -39,7 +39,7 @@ export function EventTable({ limit, filter = "", node }: { limit?: number; filte
 
 /** The responding node comes first. */
 const useNodeNames = (): string[] =>
-  useApi<ClusterNode[]>("/v1/nodes")
+  useApi("/v1/nodes")
     .data?.filter((one) => one.standing !== "left")
     .map((one) => one.name) ?? [];
 
@@ -63,12 +63,12 @@ export function Events() {
   );
 }
 
-async function readAudit(query: string, signal: AbortSignal): Promise<AuditEntry[]> {
+async function readAudit(query: Target<"/v1/audit">, signal: AbortSignal): Promise<AuditEntry[]> {
   const entries: AuditEntry[] = [];
   let cursor = "";
   do {
-    const page = await request<{ entries: AuditEntry[]; cursor: string }>({
-      path: query + (cursor && path`&cursor=${cursor}`),
+    const page = await request({
+      path: (query + (cursor && `&cursor=${encodeURIComponent(cursor)}`)) as typeof query,
       signal,
     });
     entries.push(...page.entries);
@@ -86,7 +86,7 @@ async function readAudits(nodes: string[], since: string, signal: AbortSignal): 
   const merged: MergedAudit = { entries: [], missing: [] };
   await Promise.all(
     nodes.map((node) =>
-      readAudit(path`/v1/audit?node=${node}&since=${since}`, signal).then(
+      readAudit(path("/v1/audit?node={}&since={}", node, since), signal).then(
         (entries) => {
           merged.entries = merged.entries.concat(entries.map((entry) => ({ ...entry, node })));
         },

@@ -5,8 +5,11 @@ import { href } from "../core/location";
 import { Await, Heading } from "../parts/basics";
 
 export function Apis({ name }: { name: string }) {
-  const declared = useApi<{ name: string }[]>("/v1/apis").data ?? [];
-  const document = useApi<{ document?: string }>(name ? path`/v1/apis/${name}` : "/v1/openapi.json", false);
+  const declared = useApi("/v1/apis").data ?? [];
+  const document = useApi<"/v1/apis/{name}" | "/v1/openapi.json">(
+    name ? path("/v1/apis/{name}", name) : "/v1/openapi.json",
+    false,
+  );
   return (
     <>
       <Heading

@@ -2,7 +2,7 @@ import { can } from "../core/api";
 import { clockTime, command, duration, matches } from "../core/format";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { Job, Run } from "../core/types";
+import type { Run } from "../core/types";
 import { ActionButton } from "../parts/action";
 import { runNow } from "../parts/actions";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Time } from "../parts/basics";
@@ -46,7 +46,7 @@ export function Cron() {
         <Filter />
       </Heading>
       <Panel>
-        <Await value={useApi<Job[]>("/v1/jobs")}>
+        <Await value={useApi("/v1/jobs")}>
           {(jobs) => (
             <Table
               rows={jobs.filter((job) => job.trigger && matches(filter, job.name))}

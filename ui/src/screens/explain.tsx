@@ -41,10 +41,10 @@ function Reasons({ nodes }: { nodes: Explanation["nodes"] }) {
 }
 
 export function Explain({ job }: { job: string }) {
-  const own = useApi<Explanation>(path`/v1/jobs/${job}/explain`);
+  const own = useApi(path("/v1/jobs/{name}/explain", job));
   // Only the coordinator of the job has the current responses of the nodes.
-  const current = useApi<Explanation>(
-    own.data?.coordinator ? path`/v1/jobs/${job}/explain?node=${own.data.coordinator}` : undefined,
+  const current = useApi(
+    own.data?.coordinator ? path("/v1/jobs/{name}/explain?node={}", job, own.data.coordinator) : undefined,
   );
   return (
     <Panel>

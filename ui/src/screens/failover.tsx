@@ -1,10 +1,10 @@
 // What would happen if a node failed, as a part of its row on the map.
 import { useEffect, useState } from "preact/hooks";
-import { path, request } from "../core/api";
+import { path, request, type Target } from "../core/api";
 import { counted } from "../core/format";
 import type { Tone } from "../core/health";
 import { pause, whileHidden } from "../core/live";
-import type { Failover, NodeFailover, Weakness } from "../core/responses.gen";
+import type { Failover, NodeFailover, Weakness } from "../core/types";
 import { Name, State } from "../parts/basics";
 
 // A forecast costs the agent more than a list, so it does not follow every change.
@@ -12,14 +12,14 @@ const FORECAST_INTERVAL_MS = 5000;
 const TONES: Record<string, Tone> = { waits: "bad", blocked: "bad", "starts-empty": "wait" };
 
 /** Has no value while the path is undefined, or while the request fails. */
-export function useForecast(where: string | undefined): Failover | undefined {
+export function useForecast(where: Target<"/v1/failover"> | undefined): Failover | undefined {
   const [forecast, setForecast] = useState<Failover>();
   useEffect(() => {
     const stop = new AbortController();
     void (async () => {
       while (where && !stop.signal.aborted) {
         await whileHidden();
-        const next = await request<Failover>({ path: where, signal: stop.signal }).catch(() => undefined);
+        const next = await request({ path: where, signal: stop.signal }).catch(() => undefined);
         if (!stop.signal.aborted) setForecast(next);
         await pause(FORECAST_INTERVAL_MS);
       }
@@ -52,7 +52,7 @@ function Summary({ forecast: { jobs, weaknesses } }: { forecast: NodeFailover })
 export function NodeForecast({ node, all }: { node: string; all: Failover }) {
   const [isOpen, setOpen] = useState(false);
   const isOmitted = all.omitted.includes(node);
-  const own = useForecast(isOpen && isOmitted ? path`/v1/failover?of=${node}` : undefined);
+  const own = useForecast(isOpen && isOmitted ? path("/v1/failover?of={}", node) : undefined);
   const forecast = (own ?? all).nodes.find((one) => one.node === node);
   if (!forecast && !isOmitted) return null;
   return (

@@ -1,7 +1,6 @@
 import { matches, size } from "../core/format";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { Image } from "../core/types";
 import { Await, Empty, Filter, Heading, Name, Panel } from "../parts/basics";
 import { Table } from "../parts/table";
 
@@ -13,7 +12,7 @@ export function Images() {
         <Filter />
       </Heading>
       <Panel>
-        <Await value={useApi<Image[]>("/v1/images")}>
+        <Await value={useApi("/v1/images")}>
           {(images) => (
             <Table
               rows={images.filter((one) => matches(filter, one.name, one.digest, ...one.jobs))}

@@ -1,8 +1,8 @@
 import { path } from "../core/api";
 import { byName, duration, matches, size } from "../core/format";
-import { useApi } from "../core/live";
+import { useAllSlots, useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { ClusterNode, HostUsage, Link, Resources, Slot } from "../core/types";
+import type { ClusterNode, HostUsage, Link, Resources } from "../core/types";
 import { useUsage } from "../core/usage";
 import { ActionButton } from "../parts/action";
 import { nodeActions } from "../parts/actions";
@@ -52,7 +52,7 @@ export function Nodes() {
         <Filter />
       </Heading>
       <Panel>
-        <Await value={useApi<ClusterNode[]>("/v1/nodes")}>
+        <Await value={useApi("/v1/nodes")}>
           {(nodes) => (
             <Table
               rows={nodes
@@ -94,10 +94,10 @@ export function Nodes() {
 }
 
 function Links({ node }: { node: ClusterNode }) {
-  const names = new Map(useApi<ClusterNode[]>("/v1/nodes").data?.map((one) => [one.id, one.name]));
+  const names = new Map(useApi("/v1/nodes").data?.map((one) => [one.id, one.name]));
   const nameOf = (link: Link) => names.get(link.id) ?? link.id.slice(0, 8);
   return (
-    <Await value={useApi<{ links: Link[] }>(path`/v1/links?node=${node.id}`)}>
+    <Await value={useApi(path("/v1/links?node={}", node.id))}>
       {({ links }) => (
         <Table
           rows={links.filter((link) => link.id !== node.id).sort((a, b) => byName(nameOf(a), nameOf(b)))}
@@ -126,8 +126,7 @@ function Links({ node }: { node: ClusterNode }) {
 }
 
 function Draining({ node }: { node: ClusterNode }) {
-  type Remaining = { job: string; index: number; state: string; detail: string };
-  const remaining = useApi<{ replicas: Remaining[] }>(path`/v1/nodes/${node.id}/drain`).data?.replicas ?? [];
+  const remaining = useApi(path("/v1/nodes/{name}/drain", node.id)).data?.replicas ?? [];
   if (remaining.length === 0) return null;
   return (
     <Panel title="Replicas that the drain has not moved">
@@ -145,9 +144,7 @@ function Draining({ node }: { node: ClusterNode }) {
 
 function Details({ node }: { node: ClusterNode }) {
   const usage = useUsage({ node: node.id });
-  const slots = withSuccessors(useApi<Slot[]>("/v1/slots").data ?? []).filter(
-    (slot) => (slot.node || slot.last_node) === node.name,
-  );
+  const slots = withSuccessors(useAllSlots().data ?? []).filter((slot) => (slot.node || slot.last_node) === node.name);
   const { verdict } = node;
   const host = usage.hosts?.get(node.name);
   return (
@@ -205,7 +202,7 @@ function Details({ node }: { node: ClusterNode }) {
 }
 
 export function NodeScreen({ name }: { name: string }) {
-  const node = useApi<ClusterNode>(path`/v1/nodes/${name}`);
+  const node = useApi(path("/v1/nodes/{name}", name));
   return (
     <>
       {!node.data && <Heading title={name} />}

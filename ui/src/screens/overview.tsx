@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import { counted, groupBy } from "../core/format";
 import { type Concern, concerns, slotState } from "../core/health";
-import { useApi } from "../core/live";
-import type { ClusterNode, Job, Route, Slot, Status } from "../core/types";
+import { useAllSlots, useApi } from "../core/live";
+import type { Job, Slot } from "../core/types";
 import { useVolumes } from "../core/volumes";
 import { Await, Empty, Heading, Panel } from "../parts/basics";
 import { type Decision, Decisions, decisionsOf } from "../parts/decisions";
@@ -53,14 +53,14 @@ function unexplained(jobs: Job[], slots: Slot[], decisions: Decision[]): Job[] {
 
 export function Overview() {
   const parts = [
-    useApi<Status>("/v1/status"),
-    useApi<ClusterNode[]>("/v1/nodes"),
-    useApi<Job[]>("/v1/jobs"),
-    useApi<Slot[]>("/v1/slots"),
+    useApi("/v1/status"),
+    useApi("/v1/nodes"),
+    useApi("/v1/jobs"),
+    useAllSlots(),
     useVolumes({ withSizes: false }),
   ] as const;
   const [{ data: status }, { data: nodes }, { data: jobs }, { data: slots }, { data: volumes }] = parts;
-  const routes = useApi<Route[]>("/v1/routes").data ?? [];
+  const routes = useApi("/v1/routes").data ?? [];
   const data = status && nodes && jobs && slots && volumes && { status, nodes, jobs, slots };
   const decisions = decisionsOf(volumes ?? []);
   const warnings = (status?.warning_details ?? []).filter(

@@ -1,9 +1,9 @@
 import { can, path } from "../core/api";
 import { byName, groupBy, matches, projectOf, shortImage } from "../core/format";
 import { jobState } from "../core/health";
-import { useApi } from "../core/live";
+import { useAllSlots, useApi } from "../core/live";
 import { href, useFilter } from "../core/location";
-import type { Job, Route, Slot } from "../core/types";
+import type { Job, Slot } from "../core/types";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Tabs, Time } from "../parts/basics";
 import { jobLogs, LogsButton } from "../parts/dock";
 import { Logs } from "../parts/logs";
@@ -12,12 +12,12 @@ import { Releases } from "./releases";
 import { RolloutPanel } from "./rollout";
 import { RouteLinks } from "./routes";
 
-const projectLogs = (project: string): string => path`/v1/logs?project=${project}`;
+const projectLogs = (project: string): string => path("/v1/logs?project={}", project);
 
 const ITEMS_SHOWN = 3;
 
 function useSlots(): (job: Job) => Slot[] {
-  const slots = groupBy(useApi<Slot[]>("/v1/slots").data ?? [], (slot) => slot.job);
+  const slots = groupBy(useAllSlots().data ?? [], (slot) => slot.job);
   return (job) => slots.get(job.name) ?? [];
 }
 
@@ -42,7 +42,7 @@ function portsOf({ ports }: Job, slots: Slot[]): string[] {
 }
 
 function ServiceTable({ jobs, slotsOf }: { jobs: Job[]; slotsOf: (job: Job) => Slot[] }) {
-  const routes = useApi<Route[]>("/v1/routes").data ?? [];
+  const routes = useApi("/v1/routes").data ?? [];
   return (
     <div class="services">
       <Table
@@ -114,7 +114,7 @@ export function Projects() {
       <Heading title="Projects">
         <Filter />
       </Heading>
-      <Await value={useApi<Job[]>("/v1/jobs")}>
+      <Await value={useApi("/v1/jobs")}>
         {(all) => {
           const projects = groupBy(
             all.filter((job) => matches(filter, job.name, job.image, jobState(job))),
@@ -151,7 +151,7 @@ export function Projects() {
 }
 
 export function Project({ name }: { name: string }) {
-  const jobs = useApi<Job[]>("/v1/jobs");
+  const jobs = useApi("/v1/jobs");
   const slotsOf = useSlots();
   return (
     <>

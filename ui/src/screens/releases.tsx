@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { can, path } from "../core/api";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { Changes, Release } from "../core/types";
+import type { Release } from "../core/types";
 import { ActionButton } from "../parts/action";
 import { ChangeList, rollBack } from "../parts/actions";
 import { Await, Empty, Panel, State, Time } from "../parts/basics";
@@ -10,7 +10,7 @@ import { Table } from "../parts/table";
 
 function Differences({ subject, release }: { subject: string; release: string }) {
   const [showsValues, setShowsValues] = useState(false);
-  const diff = useApi<Changes>(path`/v1/diffs/${subject}?to=${release}&show_values=${String(showsValues)}`, false);
+  const diff = useApi(path("/v1/diffs/{name}?to={}&show_values={}", subject, release, showsValues), false);
   const toggle = (
     <button type="button" aria-pressed={showsValues} onClick={() => setShowsValues(!showsValues)}>
       Show values
@@ -28,7 +28,7 @@ export function Releases({ subject }: { subject: string }) {
   const [chosen, choose] = useFilter("release");
   const changed = (release: Release) => [...new Set(release.jobs.flatMap((job) => job.changed))].join(", ");
   return (
-    <Await value={useApi<Release[]>(path`/v1/releases/${subject}`)}>
+    <Await value={useApi(path("/v1/releases/{name}", subject))}>
       {(releases) => {
         const shown = chosen || (releases.length > 1 && releases[0]?.release);
         return (

@@ -29,7 +29,7 @@ function abort(project: string, { id, number, rollback, jobs }: Rollout, existin
     effect: effects.filter(Boolean).join(" "),
     // The ID keeps an outdated dialog from aborting a later release.
     plan: () => ({
-      path: path`/v1/releases/${`${project}/`}/abort?id=${id}`,
+      path: path("/v1/releases/{name}/abort?id={}", `${project}/`, id),
       body: {},
       command: command("abort", project),
     }),

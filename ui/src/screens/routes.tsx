@@ -113,11 +113,7 @@ function BlockTable({ blocks }: { blocks: Block[] }) {
 
 export function Routes() {
   const [filter] = useFilter("q");
-  const [routes, certificates, blocks] = [
-    useApi<Route[]>("/v1/routes"),
-    useApi<Certificate[]>("/v1/certificates"),
-    useApi<Block[]>("/v1/blocks"),
-  ];
+  const [routes, certificates, blocks] = [useApi("/v1/routes"), useApi("/v1/certificates"), useApi("/v1/blocks")];
   return (
     <>
       <Heading title="Routes">

@@ -4,7 +4,7 @@ import { projectOf, shortImage } from "../core/format";
 import { jobState } from "../core/health";
 import { useApi } from "../core/live";
 import { href } from "../core/location";
-import type { JobDetails, Route, Slot } from "../core/types";
+import type { JobDetails } from "../core/types";
 import { useUsage } from "../core/usage";
 import { ActionButton } from "../parts/action";
 import { jobActions } from "../parts/actions";
@@ -18,8 +18,6 @@ import { Releases } from "./releases";
 import { ReplicaTable, withSuccessors } from "./replicas";
 import { RolloutLink } from "./rollout";
 import { RouteLinks } from "./routes";
-
-type JobWithSlots = JobDetails & { slots: Omit<Slot, "job">[] };
 
 const NOT_OF_THE_SPEC = ["slots", "release", "healthy", "runs", "last_run", "next_run", "before", "losing"];
 
@@ -67,14 +65,12 @@ function ContainerChoice({ job, onChoice }: { job: JobDetails; onChoice: (name: 
   ) : null;
 }
 
-function Details({ job }: { job: JobWithSlots }) {
+function Details({ job }: { job: JobDetails }) {
   const { name } = job;
   const project = projectOf(name);
   const slots = job.slots.map((slot) => ({ ...slot, job: name }));
   const usage = useUsage({ job: name });
-  const routes = (useApi<Route[]>("/v1/routes").data ?? []).filter((route) =>
-    route.services.some((one) => one.job === name),
-  );
+  const routes = (useApi("/v1/routes").data ?? []).filter((route) => route.services.some((one) => one.job === name));
   const parent = <a href={href("projects", project)}>{project || "Projects"}</a>;
   const [choice, setChoice] = useState("");
   const container = job.containers?.some((one) => one.name === choice) ? choice : "";
@@ -142,7 +138,7 @@ function Details({ job }: { job: JobWithSlots }) {
 }
 
 export function Service({ name }: { name: string }) {
-  const job = useApi<JobWithSlots>(path`/v1/jobs/${name}`);
+  const job = useApi(path("/v1/jobs/{name}", name));
   return (
     <>
       {!job.data && <Heading title={name} />}

@@ -2,7 +2,7 @@ import { can, path } from "../core/api";
 import { matches, size } from "../core/format";
 import { useApi } from "../core/live";
 import { useFilter } from "../core/location";
-import type { Value, ValueVersion } from "../core/types";
+import type { ValueVersion } from "../core/types";
 import { ActionButton } from "../parts/action";
 import { changeValue } from "../parts/actions";
 import { Await, Empty, Filter, Heading, Name, Panel, State, Time } from "../parts/basics";
@@ -16,7 +16,7 @@ export function Values() {
         <Filter />
       </Heading>
       <Panel>
-        <Await value={useApi<Value[]>("/v1/kv")}>
+        <Await value={useApi("/v1/kv")}>
           {(values) => (
             <Table
               rows={values.filter((one) => matches(filter, one.key))}
@@ -67,7 +67,7 @@ function Content({ version }: { version: ValueVersion }) {
 }
 
 export function ValueScreen({ name }: { name: string }) {
-  const history = useApi<ValueVersion[]>(path`/v1/history/${name}`);
+  const history = useApi(path("/v1/history/{key}", name));
   const current = history.data?.find((version) => version.current);
   return (
     <>

@@ -19,7 +19,7 @@ const sizeOf = (one: { size?: number; size_is_whole?: boolean }): string =>
 
 const copyKey = (copy: Copy): string => `${copy.node_id} ${copy.id} ${copy.state}`;
 
-const useHasTarget = () => useApi<{ configured: boolean }>("/v1/backup").data?.configured;
+const useHasTarget = () => useApi("/v1/backup").data?.configured;
 
 function VolumeState({ volume }: { volume: Volume }) {
   if (volume.node && !isPresent(volume)) return <State is="unavailable" />;
@@ -83,7 +83,7 @@ function BackupButtons({ volume, nodes }: { volume: Volume; nodes?: ClusterNode[
 export function Volumes() {
   const [filter] = useFilter("q");
   const volumes = useVolumes({ withSizes: true });
-  const nodes = useApi<ClusterNode[]>("/v1/nodes").data;
+  const nodes = useApi("/v1/nodes").data;
   const hasTarget = useHasTarget();
   return (
     <>
@@ -176,7 +176,7 @@ function Details({ volume }: { volume: Volume }) {
 export function VolumeScreen({ name }: { name: string }) {
   const volumes = useVolumes({ withSizes: true });
   const volume = volumes.data?.find((one) => one.name === name);
-  const nodes = useApi<ClusterNode[]>("/v1/nodes").data;
+  const nodes = useApi("/v1/nodes").data;
   const hasTarget = useHasTarget();
   return (
     <>
