@@ -23,19 +23,11 @@ import make_image
 from cluster import Cluster, Member
 from containerd_process import Containerd
 from harness import SHOAL, Ran, main
+from page_commands import commands
 
 PAGE = os.path.join(os.environ["SHOAL_SOURCE_DIR"], "docs/start/tutorial.md")
-PROMPT = re.compile(r"^(\w*)\$ (.*)\n", re.M)
 # Columns of `shoal ps` that differ from run to run.
 VARYING = ("NODE", "AGE")
-
-
-def commands(section):
-    """(machine, command, output shown) of each command in the section's console blocks."""
-    for block in re.findall(r"```console\n(.*?)```", section, re.S):
-        before, *parts = PROMPT.split(block)
-        assert not before, f"a command without a prompt: {before}"
-        yield from zip(parts[::3], parts[1::3], parts[2::3])
 
 
 def comparable(output):

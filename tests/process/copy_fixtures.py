@@ -9,8 +9,8 @@ def volume(node, name="data.0"):
     return next((one for one in rows if one["name"] == name and one["holder"]), {})
 
 
-def ready_standbys(node):
-    return [one["node"] for one in volume(node).get("standbys", []) if one["state"] == "ready"]
+def ready_standbys(node, name="data.0"):
+    return [one["node"] for one in volume(node, name).get("standbys", []) if one["state"] == "ready"]
 
 
 def volume_root(node):
