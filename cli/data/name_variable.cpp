@@ -1,9 +1,13 @@
 #include "cli/data/name_variable.h"
 
 #include "cli/data/host_folders.h"
+#include "cli/text/text.h"
+#include "node/base/ascii.h"
 #include "node/compose/fields/mount_sources.h"
 #include "node/compose/hook_jobs.h"
+#include "node/compose/pods.h"
 #include "node/compose/render.h"
+#include "node/job/volume_users.h"
 
 #include <fmt/format.h>
 
@@ -130,12 +134,33 @@ struct StoredData {
                !std::filesystem::is_empty(mount.source, error) && !error;
     }
 
-    [[nodiscard]] bool exists(const job::Mount& mount) const {
+    // Whether keeping the volume is a guess. Mounting it later does not turn a guess into proof.
+    [[nodiscard]] bool is_guess(const job::Mount& mount) const {
+        if (mount.kind != job::MountKind::Volume || mount.external) return false;
+        if (is_mounted(mount.source)) return adopted_volumes(jobs).contains(mount.source);
         return std::ranges::any_of(volumes, [&](const Volume& one) {
-            return one.volume == mount.source || one.path == mount.source;
+            return one.volume == mount.source && one.used &&
+                   one.projects != std::vector{owner.project};
+        });
+    }
+
+    [[nodiscard]] bool may_be_leftover(const job::Mount& mount) const {
+        return std::ranges::any_of(volumes, [&](const Volume& one) {
+            const bool is_older =
+                one.projects.empty() || one.projects.front() == job::kUnknownUsers;
+            return one.used && is_older && (one.volume == mount.source || one.path == mount.source);
         });
     }
 };
+
+std::set<std::string> guessed_volumes(const StoredData& stored,
+                                      const std::vector<RenamedMount>& renamed) {
+    std::set<std::string> out;
+    for (const auto& mount : renamed) {
+        if (stored.is_guess(mount.earlier)) out.insert(mount.earlier.source);
+    }
+    return out;
+}
 
 std::string way_to_move(const RenamedMount& mount, const std::string& project) {
     const auto& from = mount.earlier.source;
@@ -152,8 +177,33 @@ std::string way_to_move(const RenamedMount& mount, const std::string& project) {
 
 }  // namespace
 
-Outcome<bool> keeps_earlier_reading(Context& context, const TwoReadings& readings,
-                                    const std::vector<Job>& jobs) {
+std::set<std::string> adopted_volumes(const std::vector<Job>& jobs) {
+    std::set<std::string> out;
+    for (const auto& one : jobs) {
+        const auto label = one.labels.find(job::kAdoptedVolumesLabel);
+        if (label == one.labels.end()) continue;
+        for (const auto name : split(label->second, ',')) {
+            out.emplace(name);
+        }
+    }
+    return out;
+}
+
+void label_adopted_volumes(const std::set<std::string>& adopted, compose::Project& project) {
+    std::map<std::string, std::vector<std::string>> by_pod;
+    for (const auto& service : project.services) {
+        for (const auto& mount : service.job.container.mounts) {
+            if (adopted.contains(mount.source)) by_pod[pod_name(service)].push_back(mount.source);
+        }
+    }
+    for (auto& service : project.services) {
+        if (const auto names = by_pod.find(service.name); names != by_pod.end())
+            service.job.container.labels[job::kAdoptedVolumesLabel] = join(names->second, ",");
+    }
+}
+
+Outcome<ReadingChoice> choose_reading(Context& context, const TwoReadings& readings,
+                                      const std::vector<Job>& jobs) {
     const auto& project = readings.current.name;
     const auto renamed = renamed_mounts(readings);
     StoredData stored{{project, readings.folder}, jobs, {}, {}};
@@ -177,7 +227,7 @@ Outcome<bool> keeps_earlier_reading(Context& context, const TwoReadings& reading
     for (const auto& mount : renamed) {
         if (keeps) {
             warn(context, way_to_move(mount, project));
-        } else if (current == Trace::None && stored.exists(mount.earlier)) {
+        } else if (current == Trace::None && stored.may_be_leftover(mount.earlier)) {
             warn(context, fmt::format("project {} starts with an empty {}; releases up to 0.4.0 "
                                       "would have mounted {}, which has other users",
                                       project, mount.current.source, mount.earlier.source));
@@ -190,7 +240,7 @@ Outcome<bool> keeps_earlier_reading(Context& context, const TwoReadings& reading
                          "once with COMPOSE_PROJECT_NAME={0}",
                          project));
     }
-    return keeps;
+    return ReadingChoice{keeps, guessed_volumes(stored, renamed)};
 }
 
 }  // namespace shoal::cli

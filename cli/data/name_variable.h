@@ -5,6 +5,7 @@
 #include "cli/frame/context.h"
 #include "node/compose/project.h"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,9 +18,20 @@ struct TwoReadings {
     std::string folder{};  // absolute
 };
 
-// Whether the project keeps the earlier reading. If so, a warning says how to leave it. `jobs` are
-// the project's stored jobs.
-Outcome<bool> keeps_earlier_reading(Context& context, const TwoReadings& readings,
-                                    const std::vector<Job>& jobs);
+struct ReadingChoice {
+    bool keeps_earlier = false;
+    std::set<std::string> adopted{};  // volumes of the earlier reading that may belong to others
+};
+
+// If the project keeps the earlier reading, a warning says how to leave it. `jobs` are the
+// project's stored jobs.
+Outcome<ReadingChoice> choose_reading(Context& context, const TwoReadings& readings,
+                                      const std::vector<Job>& jobs);
+
+// Labels the services whose replicas mount any of these volumes.
+void label_adopted_volumes(const std::set<std::string>& adopted, compose::Project& project);
+
+// The volumes that the labels of these jobs name as adopted.
+[[nodiscard]] std::set<std::string> adopted_volumes(const std::vector<Job>& jobs);
 
 }  // namespace shoal::cli

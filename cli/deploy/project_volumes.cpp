@@ -1,5 +1,6 @@
 #include "cli/deploy/project_volumes.h"
 
+#include "cli/data/name_variable.h"
 #include "cli/data/volume.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/manifest_files.h"
@@ -96,6 +97,15 @@ std::vector<std::string> spare_anonymous(const std::vector<std::string>& own_nam
     return out;
 }
 
+void spare_adopted(Context& context, const std::vector<Job>& jobs, VolumeNames& names) {
+    for (const auto& name : adopted_volumes(jobs)) {
+        if (names.erase(name) == 0) continue;
+        warn(context, fmt::format("volume {0} stays, because it may have had other users before "
+                                  "this project; to remove it: shoal volume rm {0}",
+                                  printable(name)));
+    }
+}
+
 // Takes the volumes that other jobs own or mount out of `names`, and returns a line for each.
 Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Job>& own,
                                                const std::vector<Volume>& volumes,
@@ -133,6 +143,7 @@ Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
         if (declared && declared->contains(name)) names.insert(name);
         if (!declared && !names.contains(name) && name.starts_with(prefix)) unknown.push_back(name);
     }
+    spare_adopted(context, jobs, names);
     const auto shared = spare_shared(context, jobs, *volumes, names);
     if (!shared) return failed(shared.error());
     ProjectVolumes out{.names = {names.begin(), names.end()}};

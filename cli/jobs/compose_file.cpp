@@ -152,9 +152,11 @@ Outcome<void> adopt_earlier_reading(Context& context, compose::Source source,
     readings.earlier = with_all_profiles(source, *earlier);
     const auto jobs = jobs_of_project(context, project.name);
     if (!jobs) return failed(jobs.error());
-    const auto keeps = keeps_earlier_reading(context, readings, *jobs);
-    if (!keeps) return failed(keeps.error());
-    if (*keeps) project = std::move(*earlier);
+    const auto choice = choose_reading(context, readings, *jobs);
+    if (!choice) return failed(choice.error());
+    if (!choice->keeps_earlier) return {};
+    project = std::move(*earlier);
+    label_adopted_volumes(choice->adopted, project);
     return {};
 }
 

@@ -5,6 +5,7 @@
 #include "node/job/image_volumes.h"
 #include "node/job/one_off.h"
 #include "node/job/pod.h"
+#include "node/job/volume_users.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -135,7 +136,8 @@ job::Template pre_start_container(const Service& service, const PreStartHook& ho
     out.process.hostname.clear();
     // Service discovery must not take the hook for a replica of the service.
     std::erase_if(out.labels, [](const auto& label) {
-        return label.first != "shoal.service-variables" && label.first != job::kDockerSocketLabel;
+        return label.first != "shoal.service-variables" && label.first != job::kDockerSocketLabel &&
+               label.first != job::kAdoptedVolumesLabel;
     });
     if (service.job.global && !hook.per_replica) std::erase_if(out.mounts, is_volume_of_replica);
     if (!hook.image.empty() && hook.image != out.image) {

@@ -2,6 +2,7 @@
 // everybody, and keeps it for good once something has run with it. Also: replicas that cannot run
 // beside one another.
 #include "node/base/mutant.h"
+#include "node/job/volume_users.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
 #include "placement/rules/copy_queries.h"
@@ -34,8 +35,14 @@ std::string owner_of(const Promise& promise, const VolumeId& id) {
     return implied ? promise.slot.job : std::string{};
 }
 
-void add_project(std::string_view project, VolumeRecord& record) {
+// A job outside all projects counts only as the creator, so that inspecting an older volume does
+// not take it from its project.
+void record_use(std::string_view project, VolumeRecord& record) {
     auto& projects = record.projects;
+    if (!record.used && project.empty()) project = job::kNoProject;
+    if (record.used && projects.empty() && !project.empty())
+        projects.emplace_back(job::kUnknownUsers);
+    record.used = true;
     if (project.empty() || projects.size() >= kVolumeProjectsMax) return;
     if (std::ranges::find(projects, project) == projects.end()) projects.emplace_back(project);
 }
@@ -190,7 +197,7 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
         const VolumeRecord* known = volumes_.find(volume);
         if (known == nullptr || !(known->used || is_mounted_by(*promise, id, volume))) continue;
         VolumeRecord record = *known;
-        record.used = true;
+        record_use(job::project_of(promise->spec.name), record);
         // The consent to an empty directory holds for one start.
         if (has_started && record.condition == VolumeCondition::Reset &&
             is_mounted_by(*promise, id, volume))
@@ -200,7 +207,6 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
             record.owner = view_.self;
         }
         if (writes_to(*promise, volume)) mark_opened(view_, promise->spec, record);
-        add_project(job::project_of(promise->spec.name), record);
         if (record != *known) rows.push_back(volumes_.put(volume, record));
     }
     if (rows.empty()) return;

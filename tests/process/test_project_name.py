@@ -1,5 +1,6 @@
 """COMPOSE_PROJECT_NAME separates the volumes of projects, and a project keeps the volume that it has used."""
-from harness import BRIEF_WATCH, ProcessTest, main, until
+import releases
+from harness import AGENT, BRIEF_WATCH, ProcessTest, main, until
 
 FILE = """
 services: {db: {image: db, restart: always, stop_grace_period: 1s, volumes: ["data:/data"]}}
@@ -47,6 +48,33 @@ class ProjectName(ProcessTest):
             if words[0] == "up":
                 until(lambda: self.healthy_on(a, "prod/db"), "it runs", a)
         until(lambda: a.api("GET", "/v1/volumes")[1] == [], "the volume is gone", a)
+
+    def shoal(self, node, line, **options):
+        ran = node.cli(*line.split(), stdin=f"name: new{WITH_VARIABLE}".encode(), **options)
+        self.assertEqual(ran.code, 0, ran)
+        return ran.err
+
+    def test_a_volume_of_this_version_is_no_leftover(self):
+        (a,) = self.cluster("a")
+        self.shoal(a, "run --rm -v dev_data:/d fake/exit:0")
+        self.assertNotIn("0.4.0", self.shoal(a, "up -y -"))
+        self.shoal(a, "down -y -v -")
+        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
+
+    def test_a_leftover_is_adopted_but_never_deleted(self):
+        (a,) = self.joined(self.node("a", program=releases.unpack("0.4.0", self.root)))
+        for line in ("up -y -", "down -y -"):
+            self.shoal(a, line, program=a.program)
+        a.terminate()
+        a.program = AGENT
+        a.start()
+        self.shoal(a, "run --rm -v dev_data:/d fake/exit:0")
+        for line in ("up -y -", "run-service -d -f - db"):
+            for _ in range(2):
+                self.assertIn("keeps volume dev_data", self.shoal(a, line))
+            self.assertIn("volume dev_data stays", self.shoal(a, "down -y -v -p new"))
+        self.shoal(a, "down -y -v -")
+        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
 
 
 if __name__ == "__main__":

@@ -52,7 +52,8 @@ TEST_F(EarlierReading, AfterDownTheUsersOfTheVolumeDecide) {
     EXPECT_THAT(plan(file), Not(HasSubstr("warning")));
     EXPECT_THAT(plan(file, volume("dev_data", ours)), HasSubstr(kKeeps));
     EXPECT_THAT(plan(file, volume("dev_data")), HasSubstr(kKeeps)) << "of an older node";
-    EXPECT_THAT(plan(file, volume("dev_data", R"(, "projects": ["dev"])")), starts_empty);
+    EXPECT_THAT(plan(file, volume("dev_data", R"x(, "projects": ["(unknown)", "dev"])x")),
+                starts_empty);
     EXPECT_THAT(plan(file, volume("dev_data", R"(, "slots": ["dev/db.0"])")), starts_empty);
     EXPECT_THAT(plan(file, volume("dev_data", ours) + "," + volume("prod_data", ours)),
                 Not(HasSubstr("warning")));
