@@ -54,8 +54,8 @@ std::string log_arguments(const std::string& replica, const api::Slot& slot) {
 }
 
 std::string last_words(Context& context, const std::string& job, const api::Slot& slot) {
-    // During an update, the slot's other lines are those of other versions.
-    if (slot.outdated) return last_words_of_epoch(context, job, slot);
+    // The slot's other lines are those of other replicas, which may have been healthy.
+    if (slot.epoch != 0) return last_words_of_epoch(context, job, slot);
     return last_lines_as_text(context, job, slot, std::nullopt);
 }
 

@@ -1,5 +1,6 @@
 #include "placement/rules/member_progress.h"
 
+#include "node/job/pod.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
@@ -22,9 +23,15 @@ bool has_running_replica(const View& view, const job::Spec& spec) {
     return false;
 }
 
-bool has_given_up(const Claim& claim) {
+bool has_given_up(const Claim& claim, const job::Spec& spec) {
     if (claim.state == ClaimState::Failed) return !claim.of_node;
-    return claim.state == ClaimState::Backoff && claim.restarts >= kCrashesOfFailure;
+    if (claim.detail_code.cause == Cause::CompanionFailed) return true;
+    // While another container of a pod backs off, the main one runs and the replica is not ready.
+    const bool is_unready =
+        claim.state == ClaimState::Starting || claim.state == ClaimState::Unhealthy;
+    const bool is_down =
+        claim.state == ClaimState::Backoff || (is_unready && job::is_pod(spec.container));
+    return is_down && claim.restarts >= kCrashesOfFailure;
 }
 
 // Judges a new template that has no last good one, and so gets no verdict.
@@ -34,7 +41,7 @@ void judge_by_claims(const View& view, const job::Spec& spec, MemberProgress& ou
             if (!is_of(claim, spec) || claim.state == ClaimState::Complete) continue;
             out.starts += claim.epoch + claim.restarts;
             out.monitor = update_pace(spec).monitor;
-            if (out.state == MemberState::Ready || !has_given_up(claim)) continue;
+            if (out.state == MemberState::Ready || !has_given_up(claim, spec)) continue;
             out.state = MemberState::Failed;
             out.failure = failed_verdict(view, spec, {owner.first, claim}, status_of(claim));
         }

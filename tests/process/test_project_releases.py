@@ -48,6 +48,21 @@ class Project(ProcessTest):
         return {name: int(self.job(self.a, "shop%2F" + name)["environment"]["V"]) for name in names}
 
 
+class Companions(Project):
+    def test_a_crashing_companion_fails_the_release_before_its_deadline(self):
+        self.a, = self.cluster("a")
+        self.top = {"volumes": {"d": {}}}
+        web = service(deploy={}, volumes=["d:/d"])
+        side = {"image": "fake/talk", "restart": "always", "network_mode": "service:web"}
+        self.deploy(web=web, side=side)
+        healthy_line = self.run_cli("logs", "shop/web", "-c", "side", "--json").out.splitlines()[0]
+        self.up("-d", web=web, side={**side, "image": CRASHES})
+        self.ends("failed")
+        said = self.run_cli("explain", "shop/web").out
+        self.assertIn("last output", said)
+        self.assertNotIn(json.loads(healthy_line)["text"], said)
+
+
 class Removals(Project):
     def test_a_renamed_service_runs_until_its_successor_does_and_a_rollback_restores_it(self):
         self.a, = self.cluster("a")
