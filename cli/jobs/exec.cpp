@@ -6,6 +6,7 @@
 #include "cli/frame/commands.h"
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/exec_talk.h"
+#include "cli/jobs/named_jobs.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
 
@@ -81,6 +82,13 @@ Outcome<api::ExecCommand> body_of(const Context& context, const ExecWords& words
     return out;
 }
 
+Failure with_container_advice(Context& context, Failure failure, const std::string& name) {
+    if (failure.cause != Cause::NoSuchJob) return failure;
+    const auto container = arguments_for_container(context, name);
+    if (!container.empty()) failure.hint = "shoal exec " + container + " CMD";
+    return failure;
+}
+
 Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
     if (context.tail.empty()) {
         return failed(misused(words, "the command is missing",
@@ -92,7 +100,7 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
     }
     const auto wanted = fmt::format("run '{}' in '{}'", context.tail.front(), words.name);
     const auto replica = replica_to_ask(context, words.name, wanted);
-    if (!replica) return failed(replica.error());
+    if (!replica) return failed(with_container_advice(context, replica.error(), words.name));
     auto body = body_of(context, words);
     if (!body) return failed(body.error());
     if (auto text = check_utf8(api::write_json(*body), wanted); !text) return failed(text.error());

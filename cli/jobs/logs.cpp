@@ -10,6 +10,7 @@
 #include "cli/jobs/log_line.h"
 #include "cli/jobs/log_nodes.h"
 #include "cli/jobs/log_targets.h"
+#include "cli/jobs/named_jobs.h"
 #include "cli/jobs/run_history.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
@@ -166,6 +167,8 @@ private:
                 failure.hint +=
                     "; for a service of a project: shoal logs " + target.name + "/SERVICE";
             }
+            const auto container = arguments_for_container(context_, target.jobs.front());
+            if (!container.empty()) failure.hint = "shoal logs " + container;
         }
         return failed(std::move(failure));
     }

@@ -7,7 +7,10 @@
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
 #include "node/base/ascii.h"
+#include "node/job/docker_name.h"
 #include "node/job/one_off.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -58,7 +61,41 @@ Failure unknown_job_failure(Context& context, const std::vector<std::string>& jo
             "shoal ls"};
 }
 
+// Selects the job's container that has `name` as its own name or as its `container_name`.
+std::string container_arguments_in(const Job& job, const std::string& name) {
+    const auto has_docker_name = [&](const std::string& container) {
+        const auto label = job.labels.find(job::docker_name_label(container));
+        return label != job.labels.end() && job_word(label->second) == name;
+    };
+    for (const auto& container : job.containers) {
+        if (container.name == name || has_docker_name(container.name))
+            return fmt::format("-c {} {}", container.name, job.name);
+    }
+    // Releases up to 0.4.0 stored a `container_name` only as an alias.
+    const bool is_alias =
+        job.containers.empty() && std::ranges::count(job.aliases, name, job_word) > 0;
+    return has_docker_name("") || is_alias ? job.name : std::string{};
+}
+
 }  // namespace
+
+std::string arguments_for_container(Context& context, const std::string& name) {
+    constexpr std::size_t kJobsMax = 200;  // Each job takes a request.
+    auto jobs = visible_jobs(context);
+    auto word = replica_word(name).job;
+    if (const auto meant = jobs_meant(context, jobs, word); meant.size() == 1) word = meant.front();
+    if (const auto slash = word.find('/'); slash != std::string::npos) {
+        jobs = jobs_in_project(jobs, word.substr(0, slash));
+        word.erase(0, slash + 1);
+    }
+    jobs.resize(std::min(jobs.size(), kJobsMax));
+    for (const auto& candidate : jobs) {
+        const auto job = fetch_job(context.client, candidate);
+        if (!job) continue;
+        if (auto found = container_arguments_in(*job, word); !found.empty()) return found;
+    }
+    return {};
+}
 
 ReplicaWord replica_or_pod(Context& context, const std::string& word) {
     auto plain = replica_word(word);

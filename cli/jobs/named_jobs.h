@@ -49,6 +49,10 @@ auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
 // For commands that also take jobs: "web.1" means the job "web-1" if there is one.
 [[nodiscard]] bool names_replica(Context& context, const std::string& word);
 
+// For the name of an additional container or a `container_name`, returns the arguments with which
+// `logs` and `exec` reach it, such as "-c side shop/web". Empty if no container has that name.
+[[nodiscard]] std::string arguments_for_container(Context& context, const std::string& name);
+
 // Reads the job that the name means, which may be a service without its project.
 Outcome<Job> fetch_named_job(Context& context, const std::string& name, const std::string& wanted);
 

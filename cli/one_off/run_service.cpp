@@ -2,6 +2,7 @@
 //
 // The command is planned as if the file had only one service, which is derived from the named one.
 // So it gets its image, host directories and time to live as the service does from `up`.
+#include "cli/data/host_folders.h"
 #include "cli/data/volume_recovery.h"
 #include "cli/deploy/build.h"
 #include "cli/deploy/docker_guard.h"
@@ -78,10 +79,13 @@ Outcome<void> check_one_off(Context& context, const std::string& wanted,
     const bool has_own_volumes =
         std::ranges::any_of(service.job.container.mounts, compose::is_volume_of_replica);
     if (!service.companion_of.empty() || (service.job.global && has_own_volumes)) {
+        auto target = deployed.name.empty() ? pod_name(service) : deployed.name;
+        if (!service.companion_of.empty())
+            target = "-c " + compose::container_name_of(service.name) + " " + target;
         return failed({Exit::Failed, wanted,
                        service.job.global ? "a global service has separate volumes on each node"
                                           : "it runs in the replicas of " + service.companion_of,
-                       "shoal exec, while the service is running"});
+                       "shoal exec " + target + " CMD, while the service is running"});
     }
     if (has_own_volumes && (service.job.replicas > 1 || deployed.replicas > 1)) {
         warn(context, "each replica has its own volumes; the command gets those of replica 0");
@@ -98,6 +102,34 @@ Job deployed_job_of(const std::vector<Job>& existing, const compose::Project& pr
     const auto found =
         std::ranges::find(existing, compose::job_name(project.name, pod_name(service)), &Job::name);
     return found == existing.end() ? Job{} : *found;
+}
+
+// The node that has the service's volumes, or else its first replica. Empty if there is none.
+std::string node_of_service(Context& context, const compose::Service& service,
+                            const Job& deployed) {
+    const auto& mounts = service.job.container.mounts;
+    for (const auto& volume : fetch_volumes(context.client).value_or(std::vector<Volume>{})) {
+        if (volume.holder && volume.index == 0 &&
+            std::ranges::count(mounts, volume.volume, &job::Mount::source) > 0)
+            return volume.node;
+    }
+    return deployed.slots.empty() ? std::string{} : deployed.slots.front().node;
+}
+
+// Names the service's node if it grants host privileges only to commands that are entered there.
+Failure with_node_advice(Context& context, Failure failure, const compose::Service& service,
+                         const Job& deployed) {
+    if (service.privileges.empty()) return failure;
+    const auto name = node_of_service(context, service, deployed);
+    for (const auto& node : fetch_nodes(context.client).value_or(std::vector<ClusterNode>{})) {
+        if (node.name != name || node.privileged || (node.self && asks_this_machine(context)))
+            continue;
+        failure.hint = fmt::format(
+            "run this command on {0} itself, without --node, or start the agent of {0} with "
+            "--allow-privileged",
+            name);
+    }
+    return failure;
 }
 
 // Runs `up` for the dependencies that are missing, stopped or not yet healthy.
@@ -129,8 +161,6 @@ Outcome<Exit> start_dependencies(Context& context, UpArguments arguments,
 // Returns the job of the file's only service, once its image and its host directories are there.
 Outcome<Json> prepare_one_off(Context& context, const OneOffArguments& arguments,
                               const ComposeFile& file) {
-    const auto allowed = check_privileges(context, file, arguments.wanted());
-    if (!allowed) return failed(allowed.error());
     const auto known =
         know_images(context, images_to_pull(file.project, false, arguments.up.build));
     if (!known) return failed(known.error());
@@ -207,9 +237,13 @@ Outcome<Exit> run_one_off(Context& context, OneOffArguments arguments) {
     }
     const auto id = context.world.draw_id();
     project.services = {compose::one_off_service(service, *overrides, id, deployed.replicas > 0)};
+    const auto allowed = check_privileges(context, *file, arguments.wanted());
+    if (!allowed) return failed(with_node_advice(context, allowed.error(), service, deployed));
     auto job = prepare_one_off(context, arguments, *file);
     if (!job) return failed(job.error());
-    return submit_one_off(context, arguments, std::move(*job), id);
+    auto exit = submit_one_off(context, arguments, std::move(*job), id);
+    if (exit || exit.error().exit != Exit::NotPlaced) return exit;
+    return failed(with_node_advice(context, exit.error(), service, deployed));
 }
 
 }  // namespace

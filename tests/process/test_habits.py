@@ -52,6 +52,26 @@ class Habits(ProcessTest):
         self.write(deploy={"mode": "global"})
         self.assertIn("separate volumes", self.shoal("run-service web", 1).err)
 
+    def test_the_name_of_a_container_leads_to_a_command(self):
+        services = {"web": {"image": "web", "container_name": "my_site"},
+                    "side": {"image": "side", "network_mode": "service:web", "container_name": "proxy"}}
+        Path("compose.yaml").write_text(json.dumps({"name": "shop", "services": services}))
+        self.shoal("up -d")
+        for name, target in (("side", "-c side shop/web"), ("proxy", "-c side shop/web"), ("my_site", "shop/web")):
+            self.assertIn(f"shoal logs {target}", self.shoal(f"logs {name}", 1).err)
+            self.assertIn(f"shoal exec {target} CMD", self.shoal(f"exec {name} true", 1).err)
+            self.shoal(f"logs {target}")
+        self.assertIn("shoal exec -c side shop/web CMD", self.shoal("run-service side true", 1).err)
+
+    def test_a_privileged_one_off_command_names_its_node(self):
+        n1, self.agent = self.cluster("n1", "n2")
+        self.write(pid="host")
+        self.shoal("up -y -d")
+        self.shows(n1, ["ps"], "healthy")
+        self.agent = n1
+        self.assertIn("on n2 itself", self.shoal("--node n2 run-service web true", 1).err)
+        self.assertIn("on n2 itself", self.shoal("run-service web true", 3).err)
+
     def test_names_and_owners_replace_no_container_of_a_release_and_wait_for_its_nodes(self):
         released = releases.unpack("0.4.0", self.root)
         a, b = self.joined(self.node("x"), self.node("y", program=released))
