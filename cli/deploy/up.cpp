@@ -279,7 +279,11 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     const auto reaching = check_privileges(context, *file, wanted);
     if (!reaching) return failed(reaching.error());
     if (arguments.from_docker) return up_from_docker(context, *file, arguments, *reaching);
-    return deploy_project(context, *file, arguments, *reaching);
+    auto deployed = deploy_project(context, *file, arguments, *reaching);
+    const Exit exit = deployed ? *deployed : deployed.error().exit;
+    if (exit == Exit::Ok || exit == Exit::Unhealthy || exit == Exit::TimedOut)
+        warn_of_reverted_secrets(context, *file);
+    return deployed;
 }
 
 void add_up_command(Program& program) {

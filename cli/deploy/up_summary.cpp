@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ostream>
 #include <utility>
 
@@ -30,6 +31,17 @@ void warn_of_placement(Context& context, const std::string& name) {
         const bool is_own =
             name.ends_with('/') ? warning.job.starts_with(name) : warning.job == name;
         if (is_own && (warning.kind == "shared-node" || warning.kind == "memory-controller"))
+            warn(context, warning.text);
+    }
+}
+
+void warn_of_reverted_secrets(Context& context, const ComposeFile& file) {
+    const auto has_none = [](const auto& service) { return service.job.container.secrets.empty(); };
+    if (std::ranges::all_of(file.project.services, has_none)) return;
+    const auto status = fetch_status(context.client, "read the status");
+    if (!status) return;
+    for (const auto& warning : status->warning_details) {
+        if (warning.kind == "secret-reverted" && warning.job.starts_with(file.project.name + "/"))
             warn(context, warning.text);
     }
 }

@@ -13,6 +13,9 @@ namespace shoal::cli {
 // or a project with a slash at its end.
 void warn_of_placement(Context& context, const std::string& name);
 
+// Repeats the warnings of the status about the project's secrets that have lost their new value.
+void warn_of_reverted_secrets(Context& context, const ComposeFile& file);
+
 // Prints the addresses of the project's pages, and commands to go on with.
 void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWords& words,
                       const std::vector<std::string>& names);

@@ -90,6 +90,7 @@ public:
             for (const auto& [name, secret] : request_.secrets) {
                 add_secret(name, secret);
             }
+            if (record_.rollback) begin_secret_trial();
         }
         add(name_, Blob{placement::encode_project_release(record_)});
         // The history may be left out if the cluster state is full, so it comes last.
@@ -112,6 +113,9 @@ private:
             if (!pieces_.insert(piece.key).second) continue;
             batch_.writes.push_back(write_of_piece(context_.store, member, piece));
         }
+        // This release abandons the trial, so no container may keep the value that was tried.
+        if (!record_.rollback && placement::tries_secret(view_, member.spec.name))
+            job::request_restart(member.spec, *view_.stored(member.spec.name));
         auto accepted = accept_request(context_, member);
         if (!accepted) return fail(accepted.error());
         if (accepted->record) history_.push_back(std::move(*accepted->record));
@@ -164,10 +168,30 @@ private:
                });
     }
 
+    [[nodiscard]] bool is_on_trial(const placement::SecretRecord& secret) const {
+        return secret.release.starts_with(placement::release_prefix(request_.project)) &&
+               placement::secret_trial(view_, secret.release) == placement::SecretTrial::Open;
+    }
+
+    // A release that rolls back takes over the jobs of an open trial, and so its secrets too.
+    void begin_secret_trial() {
+        record_.info.changes_secrets = restarts_for_secrets() && !record_.secrets.empty();
+        for (const auto& [name, scope] : view_.secrets.all()) {
+            auto known = find_secret(context_.store, name);
+            if (!known || !is_on_trial(*known)) continue;
+            record_.info.changes_secrets = true;
+            if (std::ranges::count(record_.secrets, name) != 0) continue;
+            known->release = name_;
+            add(secret_key(name), Blob{placement::encode_secret(*known)});
+            record_.secrets.push_back(name);
+        }
+    }
+
     void add_secret(const std::string& name, placement::SecretRecord secret) {
         if (const auto known = find_secret(context_.store, name)) {
             auto earlier = placement::secret_in_use(view_, name, *known);
-            if (record_.rollback && placement::may_roll_back(view_, known->release)) {
+            if (is_on_trial(*known) ||
+                (record_.rollback && placement::may_roll_back(view_, known->release))) {
                 earlier = placement::earlier_secret(*known).value_or(earlier);
             }
             const bool is_unchanged = known->value == secret.value && earlier.value == secret.value;

@@ -3,6 +3,7 @@
 #include "placement/coordinator/turns.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/pace.h"
+#include "placement/rules/released_secret.h"
 #include "placement/rules/waiting.h"
 
 #include <algorithm>
@@ -116,6 +117,7 @@ ReleaseOutcome ProjectJudge::outcome_of_members(Instant now, Instant& again) con
                 .job = name,
                 .failure = failed_verdict(view_, *winner, why)};
     }
+    if (!is_whole && undoes_restarts(view_, name_)) return {.result = ReleaseResult::Superseded};
     if (const Member* failed = first_in(MemberState::Failed)) {
         return {.result = ReleaseResult::Failed,
                 .job = failed->listed.job,

@@ -1,5 +1,8 @@
 #include "placement/rules/released_secret.h"
 
+#include "placement/rules/member_progress.h"
+#include "placement/rules/release_record.h"
+
 #include <algorithm>
 
 namespace shoal::placement {
@@ -12,6 +15,7 @@ bool gets_earlier_secret(const View& view, const SecretRecord& record, const job
     const ProjectRelease* release = view.project_release(record.release);
     if (release == nullptr || result == ReleaseResult::Superseded) return true;
     if (result == ReleaseResult::Failed && release->rollback) return true;
+    if (secret_trial(view, record.release) == SecretTrial::Abandoned) return true;
     if (version == nullptr || version->release.id == release->info.id) return false;
     const job::ReleaseInfo& own = version->release;
     const auto member = std::ranges::find(release->members, version->name, &ReleaseMember::job);
@@ -20,6 +24,46 @@ bool gets_earlier_secret(const View& view, const SecretRecord& record, const job
 }
 
 }  // namespace
+
+SecretTrial secret_trial(const View& view, const std::string& release) {
+    const ProjectRelease* record = view.project_release(release);
+    if (record == nullptr || !record->info.changes_secrets) return SecretTrial::None;
+    const ReleaseResult result = view.notes.joined(release).outcome.result;
+    if (result == ReleaseResult::Succeeded) return SecretTrial::None;
+    if (result == ReleaseResult::Failed) return SecretTrial::Failed;
+    const auto is_replaced = [&](const ReleaseMember& member) {
+        return member_progress(view, release, member).state == MemberState::Replaced;
+    };
+    return result != ReleaseResult::None || std::ranges::any_of(record->members, is_replaced)
+               ? SecretTrial::Abandoned
+               : SecretTrial::Open;
+}
+
+bool tries_secret(const View& view, const std::string& name) {
+    const job::Spec* marked = view.marked(name);
+    if (marked == nullptr || marked->marks->role != job::MemberRole::Changed ||
+        job::is_batch(*marked))
+        return false;
+    const auto release = release_name(*marked);
+    return secret_trial(view, release) == SecretTrial::Open &&
+           std::ranges::any_of(marked->container.secrets, [&](const job::SecretMount& mount) {
+               return std::ranges::count(view.project_release(release)->secrets, mount.source) != 0;
+           });
+}
+
+bool undoes_restarts(const View& view, const std::string& release) {
+    const auto allows_it = [&](const ReleaseMember& member) {
+        const job::Spec* marked = view.marked(member.job);
+        if (marked == nullptr || member.gen == 0) return true;
+        // A trial that continues this one decides about its jobs.
+        if (const auto other = release_name(*marked); other != release)
+            return secret_trial(view, other) != SecretTrial::Open;
+        const auto previous = job::previous_version(*marked);
+        return previous && release_settings(*previous) == release_settings(*marked);
+    };
+    return secret_trial(view, release) == SecretTrial::Abandoned &&
+           std::ranges::all_of(view.project_release(release)->members, allows_it);
+}
 
 std::optional<SecretRecord> earlier_secret(const SecretRecord& record) {
     auto out = decode_secret(record.earlier.view());

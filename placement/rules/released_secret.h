@@ -6,6 +6,24 @@
 
 namespace shoal::placement {
 
+// A trial is a release whose secrets count only if it succeeds: `secret put --release`, or a
+// release that continues one. Its record has `info.changes_secrets`.
+enum class SecretTrial : std::uint8_t {
+    None,  // The release is no trial, or has succeeded.
+    Open,
+    Failed,
+    Abandoned,  // Another write has replaced one of its jobs. The outcome may not be noted yet.
+};
+
+[[nodiscard]] SecretTrial secret_trial(const View& view, const std::string& release);
+
+// Whether the service has been restarted with a secret of an open trial.
+[[nodiscard]] bool tries_secret(const View& view, const std::string& name);
+
+// Whether the release is an abandoned trial whose remaining jobs go back with its secrets. They do
+// unless that would change their settings, on which the later command relies.
+[[nodiscard]] bool undoes_restarts(const View& view, const std::string& release);
+
 // The record that this one has replaced, if it is kept.
 [[nodiscard]] std::optional<SecretRecord> earlier_secret(const SecretRecord& record);
 

@@ -344,5 +344,66 @@ class Secrets(Project):
         until(lambda: digest in "".join(self.a.cli("logs", "shop/web").out.splitlines()[-1:]), "it is read", self.a)
 
 
+class UnfinishedSecretRelease(Project):
+    WARNING = "secret 'key' has its previous value again"
+
+    def setUp(self):
+        """Both services have read the new value, and web is still being monitored."""
+        super().setUp()
+        self.a, = self.cluster("a")
+        self.run_cli("secret", "put", "key", stdin=b"old")
+        self.top = {"secrets": {"key": {"external": True}}, "volumes": {"data": {}}}
+        self.api = service(image="fake/files", secrets=["key"])
+        self.web = {**self.api, "volumes": ["data:/data"]}
+        self.edited = {**self.web, "environment": {"V": "2"}}
+        self.deploy(web=self.web, api=self.api)
+        self.deploy(web={**self.web, "deploy": {"update_config": {**QUICK, "monitor": "10m"}}}, api=self.api)
+        secret = {"name": "key", "value_base64": base64.b64encode(b"new").decode()}
+        self.a.api("POST", "/v1/releases/shop", {"secrets": [secret], "restart_users": True, "rollback": True})
+        self.read(b"new", "shop/web", "shop/api")
+        until(lambda: self.job(self.a, "shop%2Fapi")["release"]["state"] == "current", "api is proven", self.a)
+
+    def read(self, value, *names):
+        digest = hashlib.sha256(value).hexdigest()
+        until(lambda: all(digest in "".join(self.a.cli("logs", name).out.splitlines()[-1:]) for name in names),
+              f"{names} have read {value}", self.a)
+
+    def all_read(self, value):
+        self.run_cli("run", "-d", "--name", "other", "--secret", "key", "fake/files")
+        self.read(value, "shop/web", "shop/api", "other")
+
+    def up_reverts(self, web, *flags, code=0):
+        ran = self.up(*flags, code=code, web=web, api=self.api)
+        self.all_read(b"old")
+        self.assertIn(self.WARNING, ran.err)
+
+    def test_down_reverts_it_until_it_is_released_again(self):
+        self.run_cli("down", "-y", "-p", "shop")
+        self.up_reverts(self.web)
+        self.run_cli("secret", "put", "--release", "shop", "key", stdin=b"new")
+        self.read(b"new", "shop/web", "shop/api")
+        self.assertNotIn(self.WARNING, self.run_cli("status").out)
+
+    def test_stop_reverts_it(self):
+        self.run_cli("stop", "shop")
+        self.up_reverts(self.web)
+
+    def test_an_edit_of_one_service_reverts_it_for_all(self):
+        self.up_reverts(self.edited)
+        self.run_cli("rollback", "-y", "-d", "--to", "1", "shop")
+        self.ends("succeeded")
+        self.read(b"old", "shop/web", "shop/api")
+
+    def test_an_edit_that_needs_no_new_container_reverts_it(self):
+        self.up_reverts(self.web)
+
+    def test_it_fails_with_a_release_that_continues_it(self):
+        self.up_reverts({**self.web, "image": CRASHES}, "--rollback", code=4)
+
+    def test_it_succeeds_with_a_release_that_continues_it(self):
+        self.assertNotIn(self.WARNING, self.up("--rollback", web=self.edited, api=self.api).err)
+        self.all_read(b"new")
+
+
 if __name__ == "__main__":
     main()

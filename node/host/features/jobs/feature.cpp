@@ -76,6 +76,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     append(out, time_zone_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, unknown_job_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, release_warnings(sight.cluster.view()));
+    append(out, reverted_secret_warnings(sight.cluster));
     append(out, jobs::conflict_warnings(sight.cluster));
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {

@@ -1,10 +1,12 @@
 #include "node/host/features/jobs/release_view.h"
 
 #include "node/agent/release_records.h"
+#include "node/agent/secret_content.h"
 #include "node/api/progress.h"
 #include "node/api/released_texts.h"
 #include "node/host/core/node_names.h"
 #include "placement/rules/release_report.h"
+#include "placement/rules/released_secret.h"
 
 #include <chrono>
 #include <cstddef>
@@ -56,6 +58,31 @@ void warn_of_mixture(const placement::View& view, std::string_view project, api:
                            " come from different concurrent releases with the number " +
                            std::to_string(number) + "; deploy the intended file: shoal up",
                    .job = jobs.begin()->second});
+}
+
+// The failure of a secret's own release is reported as that of its jobs.
+bool is_reverted_by_other_command(const placement::View& view,
+                                  const placement::SecretRecord& secret) {
+    using enum placement::SecretTrial;
+    const auto trial = placement::secret_trial(view, secret.release);
+    if (trial == None || trial == Open) return false;
+    const auto earlier = placement::earlier_secret(secret);
+    return earlier && earlier->value != secret.value &&
+           (trial == Abandoned ||
+            view.project_release(secret.release)->info.number != secret.number);
+}
+
+api::Warning reverted_secret_warning(const std::string& name, const placement::SecretRecord& secret,
+                                     const std::string& user) {
+    return {
+        .kind = "secret-reverted",
+        .text =
+            "secret '" + name +
+            "' has its previous value again, because another command "
+            "followed before the new one was proven; store the intended value: shoal secret put " +
+            name + (secret.project.empty() ? "" : " --project " + secret.project) + " --release " +
+            placement::project_of_release(secret.release),
+        .job = user};
 }
 
 }  // namespace
@@ -115,6 +142,21 @@ api::Warnings release_warnings(const placement::View& view) {
         auto text = placement::stall_report(view, *known.spec);
         if (text.empty()) text = postponement_report(view, *known.marked);
         if (!text.empty()) out.push_back({.kind = "release", .text = std::move(text), .job = name});
+    }
+    return out;
+}
+
+api::Warnings reverted_secret_warnings(const ClusterView& cluster) {
+    const auto& view = cluster.view();
+    api::Warnings out;
+    for (const auto& [name, scope] : view.secrets.all()) {
+        const auto secret = agent::find_secret(cluster.store(), name);
+        if (!secret || !is_reverted_by_other_command(view, *secret)) continue;
+        for (const auto& user : view.secrets.users(name)) {
+            if (job::project_of(user) != placement::project_of_release(secret->release)) continue;
+            out.push_back(reverted_secret_warning(name, *secret, user));
+            break;
+        }
     }
     return out;
 }

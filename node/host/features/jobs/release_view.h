@@ -29,4 +29,7 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
 // The releases that make no progress, and the changes that a failure has left undone.
 [[nodiscard]] api::Warnings release_warnings(const placement::View& view);
 
+// The secrets that have lost their new value because another command followed their release.
+[[nodiscard]] api::Warnings reverted_secret_warnings(const ClusterView& cluster);
+
 }  // namespace shoal::host

@@ -125,8 +125,9 @@ std::map<std::string, placement::SecretRecord> secrets_changed_alone(
             continue;
         const auto* release = cluster.view().project_release(record->release);
         const auto earlier = placement::earlier_secret(*record);
-        if (release != nullptr && earlier && release->info.number > history.releases.front().number)
-            out[name] = *earlier;
+        // Services have restarted for the secrets of a trial, and must do so again.
+        if (release == nullptr || release->info.changes_secrets) continue;
+        if (earlier && release->info.number > history.releases.front().number) out[name] = *earlier;
     }
     return out;
 }
