@@ -105,7 +105,23 @@ void Executor::Handover::begin_boot_wait() {
 }
 
 bool Executor::Handover::waits_for_dependencies() {
-    if (!state_.boot_wait_ends) return false;
+    // The replicas of a slot start in the order of their epochs. A predecessor that this replica
+    // stops first never starts.
+    const auto starts_first = [&](const auto& item) {
+        const Run& earlier = item.second;
+        return earlier.handover->boot_wait_ends && earlier.state == ClaimState::Awarded &&
+               earlier.act_at != kNever && !earlier.stopping && item.first.epoch != promise_.after;
+    };
+    const auto& runs = executor_.runs_.all();
+    if (!state_.boot_wait_ends) {
+        if (std::none_of(runs.lower_bound({id_.slot, 0}), runs.find(id_), starts_first))
+            return false;
+        const auto detail = own_words("waits for the previous replica to start");
+        if (run_.detail != detail)
+            executor_.set_state(now_, id_, ClaimState::Awarded, detail, out_);
+        run_.act_at = now_ + kHandoverPoll;
+        return true;
+    }
     const auto reason = waits_after_boot(
         view_, promise_.spec, now_, [&](const ContainerId& id) { return executor_.own_claim(id); });
     if (!reason || now_ >= *state_.boot_wait_ends) {
