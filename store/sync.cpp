@@ -215,10 +215,10 @@ void Store::hear(Instant /*now*/, NodeId from, const Delta& delta, Effects& out)
             if (log.empty()) {
                 logs_.erase(found);
             } else if (const auto peer = peers_.find(origin);
-                       !delta.reset && peer != peers_.end() && !present(peer->second)) {
+                       !delta.reset && (peer == peers_.end() || !present(peer->second))) {
                 // The origin may never come back to choose, so the longer log counts and is asked
                 // for whole. A whole log that does not fit its head is garbled: asking again would
-                // loop.
+                // loop. An origin that has left is not among the peers.
                 out.push_back(Send{from, DeltaRequest{origin, 0, 0}});
             } else {
                 out.push_back(Send{origin, log.delta_from(before.log_epoch, before.seq)});
