@@ -49,6 +49,9 @@ agent::Config config_for(const RunOptions& options) {
     if (options.seed % 5 == 0 && !options.everyday) config.store.bytes_max = 1000;
     // Every other cluster waits less for unreachable nodes, because a run is short.
     if (options.seed % 2 == 0) config.placement.coordinator.delays.unreachable = seconds{5};
+    // After a boot, a replica waits for a dependency on a lost host until this time is over, so it
+    // must be within the limit of L4. The scenario `dependencies` covers the default.
+    config.placement.executor.boot_patience = seconds{30};
     // Stored files are deleted while a node that needs them is cut off.
     config.files = {.unused_for = seconds{2}, .scan_every = seconds{1}};
     if (options.everyday) Everyday::shorten_memory(config.store);

@@ -29,6 +29,20 @@ TEST(Run, AReplicaOfAHostThatIsLostMayStayListedUntilItIsReplaced) {
     EXPECT_FALSE(result.violation);
 }
 
+TEST(Run, ANewReplicaDoesNotOvertakeOneThatWaitsAfterABoot) {
+    EXPECT_FALSE(
+        run({.nodes = 3, .seed = 1'798'946'103'612, .faults_for = seconds{120}}).violation);
+}
+
+TEST(Run, TheDivergedLogOfANodeThatHasLeftBecomesEqual) {
+    EXPECT_FALSE(
+        run({.nodes = 3, .seed = 1'798'946'103'611, .faults_for = seconds{120}}).violation);
+}
+
+TEST(Run, TheWaitForADependencyOnALostHostEnds) {
+    EXPECT_FALSE(run({.nodes = 3, .seed = 1'798'946'103'156, .faults_for = seconds{30}}).violation);
+}
+
 TEST(Run, TheCodecChangesNothing) {
     auto bare = small(3);
     bare.wire = false;
