@@ -40,8 +40,8 @@ void write_row(const Row& row, nlohmann::json& object) {
     if (!row.name.empty()) {
         object[row.name] = std::move(value);
     } else if (value.is_object()) {
-        using Members = nlohmann::json::object_t;
-        object.get_ref<Members&>().merge(value.get_ref<Members&>());
+        using JsonObject = nlohmann::json::object_t;
+        object.get_ref<JsonObject&>().merge(value.get_ref<JsonObject&>());
     }
 }
 
