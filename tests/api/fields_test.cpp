@@ -51,13 +51,13 @@ TEST(Bodies, HaveOnlyNumbersThatFit) {
             R"(wait_ms: expected milliseconds, or a duration of at most 49 days, as "1m30s")");
     }
     EXPECT_EQ(body_as_read(R"({"hint":"x"})"), "{}");
+}
 
-    TEST(Bodies, MayGiveTheLifetimeOfATokenWithAFraction) {
-        NewAccessToken token;
-        ASSERT_TRUE(read_body(table_of(token), {{"lifetime_ms", 1500.5}}, {}));
-        EXPECT_EQ(token.lifetime_ms, 1500);
-        EXPECT_FALSE(read_body(table_of(token), {{"lifetime_ms", -1.5}}, {}));
-    }
+TEST(Bodies, MayGiveTheLifetimeOfATokenWithAFraction) {
+    NewAccessToken token;
+    ASSERT_TRUE(read_body(table_of(token), {{"lifetime_ms", 1500.5}}, {}));
+    EXPECT_EQ(token.lifetime_ms, 1500);
+    EXPECT_FALSE(read_body(table_of(token), {{"lifetime_ms", -1.5}}, {}));
 }
 
 TEST(Bodies, MayHaveOtherSpellingsNullsAndUnsetUnknownFields) {
