@@ -67,7 +67,7 @@ build() {
 write_api_files() {
     need test
     compile dev shoal
-    as_owner env SHOAL="$root/build/dev/cli/shoal" PYTHONPATH="$root/tests/process" python3 -B scripts/dev/api_files.py
+    as_owner env SHOAL="$root/build/dev/cli/shoal" PYTHONPATH="$root/tests/process" python3 -B scripts/api/api_files.py
 }
 
 # By folder, not by git: an exported tree has no repository.

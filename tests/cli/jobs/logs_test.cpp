@@ -415,7 +415,7 @@ TEST_F(LogsTest, ACrashLoopShowsTheLastWordsOfTheReplica) {
     EXPECT_THAT(ran.err, HasSubstr("web.1 keeps crashing\n         ! cannot bind"));
     EXPECT_THAT(ran.err, HasSubstr("         ! cannot bind?[2J\n         | bye\n"));
     EXPECT_THAT(ran.err, HasSubstr("try: shoal logs web.1; "));
-    EXPECT_THAT(questions(), ElementsAre("slot=1&tail=10&node=b"));
+    EXPECT_THAT(questions(), ElementsAre("slot=1&epoch=1&tail=10&node=b"));
 }
 
 }  // namespace
