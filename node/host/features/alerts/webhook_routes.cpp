@@ -125,11 +125,11 @@ OperationResult<void> check_new_webhook(const Call& call) {
 }
 
 template <class Declared>
-void write_webhook(const TypedCall<Declared>& call, std::optional<Blob> body,
+void write_webhook(const TypedCall<Declared>& call, const std::optional<Blob>& body,
                    const WriteOptions& options) {
     call.member().write(
         {.key = webhook_key(call.name),
-         .body = std::move(body),
+         .body = body,
          .submission = options.submission,
          .wall = call.clock().wall(),
          .acks = options.acks,

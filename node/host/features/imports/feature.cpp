@@ -90,6 +90,11 @@ Result<DockerQuery> read_docker_query(const CallOf<api::kCheckDocker>& call) {
     return query;
 }
 
+// `name` is that of a project, or of a volume with its index.
+bool covers_import(const DockerQuery& query, const std::string& name) {
+    return name == query.project || query.new_volumes.contains(name.substr(0, name.rfind('.')));
+}
+
 http::Response docker_response(DockerReport report, const std::vector<std::string>& importing) {
     report.importing = importing;
     return answer(api::write_json(std::move(report)));
@@ -225,9 +230,7 @@ void ImportsFeature::check(const CallOf<api::kCheckDocker>& call) {
     std::vector<std::string> importing;
     if (call.node.member() != nullptr) {
         for (const auto& [name, record] : records_->unfinished(call.member().cluster())) {
-            if (name == query->project ||
-                query->new_volumes.contains(name.substr(0, name.rfind('.'))))
-                importing.push_back(name);
+            if (covers_import(*query, name)) importing.push_back(name);
         }
     }
     if (docker_config_.empty() ||

@@ -50,13 +50,13 @@ OperationResult<NodeId> find_member(const ClusterView& cluster, const std::strin
 }
 
 template <class Declared>
-void write_node_settings(const TypedCall<Declared>& call, const NodeId& node, std::string key,
-                         const placement::NodeSettings& settings) {
+void write_node_settings(const TypedCall<Declared>& call, const NodeId& node,
+                         const std::string& key, const placement::NodeSettings& settings) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
     const auto& cluster = call.member().cluster();
     const auto shown = display_name(cluster, node);
-    call.member().write({.key = std::move(key),
+    call.member().write({.key = key,
                          .body = Blob{placement::encode_settings(settings)},
                          .submission = options->submission,
                          .wall = call.clock().wall(),
