@@ -36,4 +36,7 @@ struct Codec {
     [[nodiscard]] bool accepts(nlohmann::json::value_t type) const;
 };
 
+[[nodiscard]] Row row_of(const char* name, void* value, const Codec& codec);
+[[nodiscard]] Row row_of(const char* name, StatusText& value);
+
 }  // namespace shoal::api

@@ -101,9 +101,6 @@ struct CodecOf<std::map<std::string, T>> {
                                   .add = add};
 };
 
-[[nodiscard]] Row row_of(const char* name, void* value, const Codec& codec);
-[[nodiscard]] Row row_of(const char* name, StatusText& value);
-
 template <class T>
 [[nodiscard]] Row row_of(const char* name, T& value) {
     return row_of(name, &value, CodecOf<T>::kCodec);
