@@ -64,6 +64,12 @@ std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::
     return std::nullopt;
 }
 
+bool may_link_directory(const Call& call, const std::string& path) {
+    const std::vector<job::Mount> wish{{.kind = job::MountKind::Bind, .source = path}};
+    return call.caller.is_trusted() ||
+           job::forbidden_bind(wish, call.node.options().allow_bind).empty();
+}
+
 }  // namespace
 
 std::optional<VolumeId> parse_volume_name(const std::string& name) {
@@ -100,9 +106,7 @@ void link_volume(const CallOf<api::kLinkVolume>& call) {
                                   "absolute path without '.' and '..'"));
     }
     const auto& folder = body->path;
-    const std::vector<job::Mount> wish{{.kind = job::MountKind::Bind, .source = folder}};
-    if (!call.caller.is_trusted() &&
-        !job::forbidden_bind(wish, call.node.options().allow_bind).empty()) {
+    if (!may_link_directory(call, folder)) {
         return call.respond(http::json_error(
             403, "forbidden", "this node does not allow " + folder + " for remote callers",
             "run the command on that node, or start its agent with --allow-bind " + folder));
