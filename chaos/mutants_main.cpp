@@ -65,7 +65,7 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreAnsweredVote, "IgnoreAnsweredVote", {"S26"}},
         {Mutant::DenyAnswer, "DenyAnswer", {"S26"}},
         {Mutant::CountThePresent, "CountThePresent", {"S26"}, 5},
-        {Mutant::NeverCompareTables, "NeverCompareTables", {"L1"}, 20},
+        in_scenario("missed-news", Mutant::NeverCompareTables, "NeverCompareTables", {"L56"}),
         {Mutant::VoteUnseen, "VoteUnseen", {"S26"}},
         {Mutant::CountVotesAgain, "CountVotesAgain", {"S26"}, 5},
         {Mutant::LetAccuserVote, "LetAccuserVote", {"S26"}},

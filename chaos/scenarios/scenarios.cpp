@@ -32,6 +32,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"shares", run_shares, 30},
         {"callers", run_callers, 4},
         {"stalls", run_stalls, 7},
+        {"missed-news", run_missed_news, 5},
         {"nat", run_nat, 12},
         {"late-return", run_late_return, 6},
         {"platforms", run_platforms, 30},

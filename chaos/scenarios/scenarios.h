@@ -77,6 +77,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_secrets(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_shares(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_image_groups(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_missed_news(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_nat(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_stalls(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_addresses(const ScenarioOptions& options);
