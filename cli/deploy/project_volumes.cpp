@@ -50,6 +50,10 @@ VolumeNames volumes_of_earlier_reading(compose::Source source, const VolumeNames
             out.insert(name);
         }
     }
+    // A name is removed with the volumes of all its replicas.
+    for (const auto& volume : volumes) {
+        if (volume.used && volume.projects != std::vector{source.project}) out.erase(volume.volume);
+    }
     return out;
 }
 

@@ -75,6 +75,10 @@ class ProjectName(ProcessTest):
             self.assertIn("volume dev_data stays", self.shoal(a, "down -y -v -p new"))
         self.shoal(a, "down -y -v -")
         self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
+        # Only this project has used the second replica's volume, which has the same name.
+        for line in ("up -y -", "scale new/db=2", "down -y -", "down -y -v -"):
+            self.shoal(a, line)
+        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"] * 2)
 
 
 if __name__ == "__main__":
