@@ -60,6 +60,13 @@ Result<AcceptedJob> accept_request(const WriteContext& context, const ClientJob&
     return out;
 }
 
+// A write that abandons the trial of a secret must replace the containers that have the tried
+// value.
+void restart_if_trying_secret(const placement::View& view, job::Spec& spec) {
+    if (placement::tries_secret(view, spec.name))
+        job::request_restart(spec, *view.stored(spec.name));
+}
+
 Result<Blob> stored_body(const placement::View& view, const job::Spec& spec) {
     if (const auto valid = job::validate_marks(spec); !valid) return fail(valid.error());
     auto stored = placement::stored_form(view, spec);
@@ -113,9 +120,7 @@ private:
             if (!pieces_.insert(piece.key).second) continue;
             batch_.writes.push_back(write_of_piece(context_.store, member, piece));
         }
-        // This release abandons the trial, so no container may keep the value that was tried.
-        if (!record_.rollback && placement::tries_secret(view_, member.spec.name))
-            job::request_restart(member.spec, *view_.stored(member.spec.name));
+        if (!record_.rollback) restart_if_trying_secret(view_, member.spec);
         auto accepted = accept_request(context_, member);
         if (!accepted) return fail(accepted.error());
         if (accepted->record) history_.push_back(std::move(*accepted->record));
@@ -224,10 +229,13 @@ private:
 
 Result<JobWrites> writes_of(const WriteContext& context, const ClientJob& request) {
     const auto& view = context.placement.view();
-    auto accepted = accept_request(context, request);
+    const bool keeps_marks = !request.release && request.spec.template_gen != 0;
+    ClientJob submitted = request;
+    if (!keeps_marks) restart_if_trying_secret(view, submitted.spec);
+    auto accepted = accept_request(context, submitted);
     if (!accepted) return fail(accepted.error());
     job::Spec& spec = accepted->spec;
-    if (!request.release && request.spec.template_gen != 0) {
+    if (keeps_marks) {
         spec = placement::keep_marks(view, std::move(spec));
     } else {
         spec.marks.reset();

@@ -397,6 +397,12 @@ class UnfinishedSecretRelease(Project):
     def test_an_edit_that_needs_no_new_container_reverts_it(self):
         self.up_reverts(self.web)
 
+    def test_a_single_job_that_needs_no_new_container_reverts_it(self):
+        stored = self.job(self.a, "shop%2Fweb")
+        kept = ("name", "image", "restart", "environment", "labels", "mounts", "secrets", "process", "namespace", "networks")
+        self.apply(self.a, **{key: stored[key] for key in kept})
+        self.all_read(b"old")
+
     def test_it_fails_with_a_release_that_continues_it(self):
         self.up_reverts({**self.web, "image": CRASHES}, "--rollback", code=4)
 
