@@ -250,7 +250,7 @@ void Pod::back_off(Member& member, PodStep& step) {
     for (std::uint32_t i = 0; i < member.fast_failures && wait < config.backoff_max; ++i) {
         wait *= 2;
     }
-    ++member.fast_failures;
+    if (++member.fast_failures > config.fast_failures_max) step.has_crash_loop = true;
     member.act_at = step.now + std::min(wait, config.backoff_max);
     step.restarts.push_back(describe_container(member.name, false, member.detail));
 }

@@ -34,6 +34,7 @@ struct PodStep {
     std::optional<ContainerReport> report{};  // about the replica
     std::vector<StatusText> restarts{};       // why each container will be started again
     bool has_changed_promise = false;
+    bool has_crash_loop = false;  // one of those containers has failed too often in a row
 };
 
 // Notes in the promise that a companion has exited, if its own restart policy leaves it stopped.

@@ -59,10 +59,8 @@ void Executor::Supervisor::step_pod(const std::function<void(Pod&, PodStep&)>& e
     }
     run.pod->advance(step);
     for (const StatusText& why : step.restarts) {
-        // A release allows the other containers as many restarts as the main one gets.
-        const bool is_final = run.restarts >= executor_.config_.fast_failures_max;
         if (executor_.trouble_.empty())
-            run.monitor.fail(executor_.view_, promise.spec, why, is_final);
+            run.monitor.fail(executor_.view_, promise.spec, why, step.has_crash_loop);
         Handover{executor_, now_, id_, out_}.crashed(why);
         ++run.restarts;
         executor_.tell(id_, "starts a container again", why, out_);

@@ -1,6 +1,5 @@
 #include "placement/rules/member_progress.h"
 
-#include "node/job/pod.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
@@ -8,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace shoal::placement {
 namespace {
@@ -26,12 +26,16 @@ bool has_running_replica(const View& view, const job::Spec& spec) {
 bool has_given_up(const Claim& claim, const job::Spec& spec) {
     if (claim.state == ClaimState::Failed) return !claim.of_node;
     if (claim.detail_code.cause == Cause::CompanionFailed) return true;
+    if (claim.state == ClaimState::Backoff) return claim.restarts >= kCrashesOfFailure;
     // While another container of a pod backs off, the main one runs and the replica is not ready.
+    // The claim has only the sum of their restarts, so the limit grows with their number.
     const bool is_unready =
         claim.state == ClaimState::Starting || claim.state == ClaimState::Unhealthy;
-    const bool is_down =
-        claim.state == ClaimState::Backoff || (is_unready && job::is_pod(spec.container));
-    return is_down && claim.restarts >= kCrashesOfFailure;
+    const auto others = std::ranges::count_if(spec.container.containers, [](const auto& other) {
+        return other.role != job::ContainerRole::Init;
+    });
+    return is_unready && others > 0 &&
+           std::cmp_greater(claim.restarts, (kCrashesOfFailure - 1) * others);
 }
 
 // Judges a new template that has no last good one, and so gets no verdict.
