@@ -14,7 +14,7 @@ struct PolicyRow {
 
 // clang-format off
 
-// Within a method, a pattern must precede the patterns that would also fit its paths.
+// In each of these tables, a pattern must precede the patterns that would also fit its paths.
 
 // A key or a registration is checked again when it is known, as an endpoint of shoal's own API. Old
 // clients of Consul also write with GET.
