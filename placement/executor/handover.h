@@ -23,6 +23,8 @@ struct HandoverState {
     Instant probe_at = kNever;  // when a port is tried next
     // Set for a replica that is started again after a start of the agent, until it has started.
     std::optional<Instant> boot_wait_ends{};
+    // Until then, the replacement of another job's writer is expected, even if it has no claim yet.
+    std::optional<Instant> replacement_expected_until{};
     bool is_new = false;  // its version has yet to show that it works
     bool has_images = false;
     std::uint32_t image_failures = 0;
@@ -50,6 +52,7 @@ public:
     bool waits_for_dependencies();
     bool waits_for_hook();
     bool waits_for_images();
+    bool waits_for_former_writer();
     bool waits_for_ports();
 
     void probe_port();

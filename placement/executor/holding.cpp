@@ -306,7 +306,7 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
     }
     Handover handover{*this, now, id, out};
     if (handover.waits_for_dependencies() || handover.waits_for_hook() ||
-        handover.waits_for_images())
+        handover.waits_for_images() || handover.waits_for_former_writer())
         return true;
     const bool waits_for_stop = predecessor_runs(view_, *promise);
     runs_.change(id).waits_for_stop = waits_for_stop;
