@@ -8,6 +8,9 @@
 #include "node/api/endpoints/secrets.h"
 #include "node/compose/networks.h"
 #include "node/compose/render.h"
+#include "node/job/volume_users.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
@@ -42,6 +45,37 @@ void warn_of_missing_secrets(Context& context, const std::vector<Step>& steps) {
     for (const auto& name : missing) {
         warn(context, "secret '" + name + "' is not in 'shoal secret ls'; store it first");
     }
+}
+
+// The other projects that have used the volume, unless this project has used it too.
+std::set<std::string> earlier_users(const std::vector<Volume>& volumes, const std::string& name,
+                                    std::string_view project) {
+    std::set<std::string> out;
+    for (const auto& volume : volumes) {
+        if (volume.volume == name) out.insert(volume.projects.begin(), volume.projects.end());
+    }
+    out.erase(job::kUnknownUsers);
+    out.erase(job::kNoProject);
+    if (out.contains(std::string{project})) out.clear();
+    return out;
+}
+
+std::vector<std::string> volumes_of_other_projects(const std::vector<Step>& steps,
+                                                   const std::vector<Volume>& volumes) {
+    std::set<std::string> lines;
+    for (const auto& step : steps) {
+        if (step.kind == Step::Kind::Remove) continue;
+        for (const auto& mount : step.job.mounts) {
+            if (mount.type != "volume" || mount.external) continue;
+            const auto users = earlier_users(volumes, mount.source, job::project_of(step.name));
+            if (users.empty()) continue;
+            lines.insert(
+                fmt::format("volume {} has the data of project {}, and 'down -v' would "
+                            "remove it; to share it, declare it with 'external: true'",
+                            mount.source, *users.begin()));
+        }
+    }
+    return {lines.begin(), lines.end()};
 }
 
 }  // namespace
@@ -82,6 +116,7 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     const auto answer = fetch_volumes(context.client);
     const auto volumes = answer.value_or(std::vector<Volume>{});
     warn_of_each(context, volume_changes(steps, volumes));
+    warn_of_each(context, volumes_of_other_projects(steps, volumes));
     if (answer) warn_of_each(context, missing_external_volumes(steps, volumes));
     warn_of_each(context, replicas_held_by_volumes(steps, around, volumes));
 }

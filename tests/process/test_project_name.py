@@ -61,6 +61,12 @@ class ProjectName(ProcessTest):
         self.shoal(a, "down -y -v -")
         self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
 
+    def test_the_volume_of_another_project_draws_a_warning(self):
+        (a,) = self.cluster("a")
+        text = WITH_VARIABLE.replace("${COMPOSE_PROJECT_NAME:-dev}", "prod").encode()
+        errors = [a.cli("up", "-y", "-p", name, "-", stdin=text).err for name in ("prod", "prod", "test")]
+        self.assertEqual(["volume prod_data has the data of project prod" in one for one in errors], [False, False, True])
+
     def test_a_leftover_is_adopted_but_never_deleted(self):
         (a,) = self.joined(self.node("a", program=releases.unpack("0.4.0", self.root)))
         for line in ("up -y -", "down -y -"):
