@@ -141,7 +141,7 @@ private:
     [[nodiscard]] const char* why_no_output() const {
         if (nodes_.misses_a_node()) return " has no output on the nodes that answer\n";
         return is_of_one_run_ ? " has no output from this run; 'shoal history -o wide' shows "
-                                "whether it started\n"
+                                "whether it started, and the logs of a removed node are gone\n"
                               : " has not written anything yet\n";
     }
 

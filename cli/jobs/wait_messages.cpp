@@ -174,11 +174,12 @@ api::Slot WaitMessages::slot_named(const std::string& name) const {
 Failure WaitMessages::crashing(Context& context, const std::string& name) const {
     const auto slot = slot_named(name);
     if (slot.detail.code.cause == Cause::CompanionFailed) {
+        const auto arguments = log_arguments(name, slot);
         return {
             Exit::Unhealthy, wanted(),
             "a container of " + name + " has failed, and is not restarted\n" + state_of_things(),
-            fmt::format("shoal logs {} -c CONTAINER; to run it again: shoal restart {}",
-                        log_arguments(name, slot), name)};
+            fmt::format("shoal logs {}; to run it again: shoal restart {}",
+                        arguments == name ? name + " -c CONTAINER" : arguments, name)};
     }
     const bool once = (slot.restarts == 0 || is_batch_replica(slot)) && slot.state == "failed";
     const bool orderly = slot.detail.code.cause == Cause::Completed;
