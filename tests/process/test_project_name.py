@@ -54,18 +54,25 @@ class ProjectName(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
         return ran.err
 
+    def down_leaves(self, node, expected):
+        """A removed volume stays in the list until its node has synced the removal."""
+        ran = node.cli("down", "-y", "-v", "-", stdin=f"name: new{WITH_VARIABLE}".encode())
+        self.assertEqual(ran.code, 0, ran)
+        self.assertNotIn("volume 'dev_data", ran.out)
+        until(lambda: [one["volume"] for one in node.api("GET", "/v1/volumes")[1]] == expected, "it is listed", node)
+
     def test_a_volume_of_this_version_is_no_leftover(self):
         (a,) = self.cluster("a")
         self.shoal(a, "run --rm -v dev_data:/d fake/exit:0")
         self.assertNotIn("0.4.0", self.shoal(a, "up -y -"))
-        self.shoal(a, "down -y -v -")
-        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
+        self.down_leaves(a, ["dev_data"])
 
     def test_the_volume_of_another_project_draws_a_warning(self):
         (a,) = self.cluster("a")
         text = WITH_VARIABLE.replace("${COMPOSE_PROJECT_NAME:-dev}", "prod").encode()
         errors = [a.cli("up", "-y", "-p", name, "-", stdin=text).err for name in ("prod", "prod", "test")]
-        self.assertEqual(["volume prod_data has the data of project prod" in one for one in errors], [False, False, True])
+        warning = "volume prod_data has the data of project prod"
+        self.assertEqual([warning in one for one in errors], [False, False, True])
 
     def test_a_leftover_is_adopted_but_never_deleted(self):
         (a,) = self.joined(self.node("a", program=releases.unpack("0.4.0", self.root)))
@@ -79,12 +86,11 @@ class ProjectName(ProcessTest):
             for _ in range(2):
                 self.assertIn("keeps volume dev_data", self.shoal(a, line))
             self.assertIn("volume dev_data stays", self.shoal(a, "down -y -v -p new"))
-        self.shoal(a, "down -y -v -")
-        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"])
+        self.down_leaves(a, ["dev_data"])
         # Only this project has used the second replica's volume, which has the same name.
-        for line in ("up -y -", "scale new/db=2", "down -y -", "down -y -v -"):
+        for line in ("up -y -", "scale new/db=2", "down -y -"):
             self.shoal(a, line)
-        self.assertEqual([one["volume"] for one in a.api("GET", "/v1/volumes")[1]], ["dev_data"] * 2)
+        self.down_leaves(a, ["dev_data"] * 2)
 
 
 if __name__ == "__main__":

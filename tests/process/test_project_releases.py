@@ -399,7 +399,8 @@ class UnfinishedSecretRelease(Project):
 
     def test_a_single_job_that_needs_no_new_container_reverts_it(self):
         stored = self.job(self.a, "shop%2Fweb")
-        kept = ("name", "image", "restart", "environment", "labels", "mounts", "secrets", "process", "namespace", "networks")
+        kept = ("name", "image", "restart", "environment", "labels", "mounts", "secrets", "process", "namespace",
+                "networks")
         self.apply(self.a, **{key: stored[key] for key in kept})
         self.all_read(b"old")
 
