@@ -141,6 +141,7 @@ Effects Placement::step(Instant now, const Input& input) {
                input);
     coordinator_.run(now, out);
     step_controllers(now, out);
+    executor_.line().run(now, out);
     // Messages to this node itself are delivered at once. They may lead to further ones.
     for (std::size_t i = 0; i < out.size();) {
         const auto* send = std::get_if<Send>(&out[i]);
@@ -152,6 +153,7 @@ Effects Placement::step(Instant now, const Input& input) {
         out.erase(out.begin() + static_cast<std::ptrdiff_t>(i));
         hear(now, view_.self, message, out);
         coordinator_.run(now, out);
+        executor_.line().run(now, out);
     }
     return out;
 }
@@ -249,6 +251,9 @@ void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
             if (spec->on_volume_loss == OnVolumeLoss::Recreate) coordinator_.wake(spec->name);
         }
     }
+    const job::Spec* known = view_.spec(changed.job);
+    if ((known == nullptr ? 0 : known->priority) != (changed.spec ? changed.spec->priority : 0))
+        coordinator_.priorities_changed();
     view_.see(changed);
     if (changed.spec && changed.spec->hooks.revision != 0) {
         for (const auto& hook : reopen_hooks(view_, changed.job)) {
@@ -304,6 +309,7 @@ void Placement::on(Instant now, const CopyFactSeen& seen, Effects& out) {
         coordinator_.wake(spec->name);
         changes_.jobs.insert(spec->name);
     }
+    executor_.line().review_holds(now);
 }
 
 void Placement::on(Instant /*now*/, const SetVolume& wish, Effects& out) {
@@ -364,6 +370,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     view_.see(now, changed);
     // A node that is admitted again gets the usual time to answer before its volumes are replaced.
     if (was_left_out && !changed.left_out) view_.peers.at(changed.peer).since = now;
+    executor_.line().review_holds(now);
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
     view_.unsynced.erase(changed.peer);
     if (present(changed.standing)) view_.unsynced.add(changed.peer, now);
@@ -388,6 +395,8 @@ void Placement::hear(Instant now, NodeId from, const Message& message, Effects& 
                    [&](const BidRequest& m) { executor_.asked(now, m, from, out); },
                    [&](const Award& m) { executor_.awarded(now, m, from, out); },
                    [&](const ReloadRequest& m) { reloader_.requested(m, out); },
+                   [&](const Withdrawal& m) { executor_.line().withdraw(m.job, from); },
+                   [&](const Invitation& m) { coordinator_.hear(now, from, m, out); },
                    [&](const StatusRequest& m) { coordinator_.hear(now, from, m, out); },
                    [&](const auto& m) { coordinator_.hear(now, from, m); },
                },

@@ -91,6 +91,10 @@ public:
         return coordinator_.sentence(job);
     }
 
+    [[nodiscard]] Instant queued_since(const std::string& job) const {
+        return coordinator_.queued_since(job);
+    }
+
     // The brake and the record of nodes that come and go, for people and oracles.
     [[nodiscard]] const Brake& brake() const { return coordinator_.brake(); }
 

@@ -45,6 +45,10 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "lingering",
     "takeover-pending",
     "companion-failed",
+    "queued",
+    "room-kept",
+    "preempted",
+    "node-out-of-memory",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -46,10 +46,14 @@ enum class Cause : std::uint8_t {
     Lingering = 35,        // a replaced replica runs on for callers that still list it
     TakeoverPending = 36,  // the replica's volumes are absent, and a standby takes over by itself
     CompanionFailed = 37,  // Its restart policy leaves it stopped, so the replica never gets ready.
+    Queued = 38,           // The node will have room for the replica when others have ended.
+    RoomKept = 39,         // The node keeps its free room for a job that comes first.
+    Preempted = 40,        // The replica stops for a job with a higher priority.
+    NodeOutOfMemory = 41,  // The program was killed because its node ran out of memory.
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::CompanionFailed;
+    return cause <= Cause::NodeOutOfMemory;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

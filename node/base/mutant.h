@@ -201,6 +201,20 @@ enum class Mutant : std::uint8_t {
     AdvanceOnOwnVerdict,  // a job that is proven in an unfinished release counts as good
     OutcomeByNumber,      // an outcome applies to a concurrent release with the same number
     StartBesideRemoved,   // a successor does not wait for the service that it replaces
+    // scarce room
+    TasksPassTheLine,     // batch tasks take the room that a waiting job needs
+    KeepRoomInVain,       // a node keeps room for a job that will never fit there
+    StayInLine,           // a job keeps its places in the lines after it was placed
+    IgnoreShares,         // the job that has waited longest gets the room, whatever its project has
+    UpdateSkipsLine,      // an update stops first although room is about to become free
+    ReplaceAllAtOnce,     // lost batch tasks and temporary services are placed as early as services
+    StandbyKeepsNoRoom,   // other jobs take the room of a takeover before it is due
+    NeverPreempt,         // a job waits although replicas of a lower priority hold its room
+    PreemptEquals,        // a job stops replicas of its own priority
+    InheritNoPriority,    // the dependency of a job keeps a lower priority than that job
+    KeepSpareVictims,     // more replicas are stopped than necessary
+    StartBesideVictims,   // a replica starts before its victims have stopped
+    PreemptForDuplicate,  // a job preempts for a replica that runs beyond a partition
     // image groups
     IgnoreGroupAwards,  // a member avoids only those others whose claims have arrived
     IgnoreTurns,        // all members are updated at once

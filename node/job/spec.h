@@ -291,6 +291,9 @@ struct Spec {
     bool ordered_start = false;           // a slot is first placed when all lower slots are healthy
     std::optional<ReleaseMarks> marks{};  // like `before`, outside the seal and the size limit
     std::uint32_t linger_ms = kUnset;     // unset: it follows from what the replica has registered
+    std::int32_t priority = 0;            // see docs/decisions/scarce-room.md
+    bool preempts = true;                 // Replicas of a lower priority may be stopped for it.
+    bool from_offer = false;              // It is a task that a framework has placed.
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -304,7 +307,7 @@ auto fields(Is<Spec> auto& v) {
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
                     v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
-                    v.rest);
+                    v.priority, v.preempts, v.from_offer, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

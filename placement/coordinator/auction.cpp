@@ -92,18 +92,19 @@ std::optional<NodeId> Auction::best_bidder(const Need& need,
     }
     const auto home = home_node(view, spec, need);
     // The criteria, from the most important one on. The lowest offer wins.
-    const auto offer_of = [&](const NodeId& node, std::uint32_t price) {
+    const auto offer_of = [&](const NodeId& node, const Bid& bid, std::uint32_t price) {
         const auto rating = only ? Gathering::Rating{} : gathering.rating(need.index, node);
         return std::make_tuple(
-            doubtful.contains(node), rating.fit, spread.crowd(node), spread.keeps(node),
+            doubtful.contains(node), bid.harm, rating.fit, spread.crowd(node), spread.keeps(node),
             node != home, spread.group().crowding(node, spec.name), rating.is_apart, price,
             ~rendezvous_score(spec.name + std::to_string(need.index), node), node);
     };
-    std::optional<decltype(offer_of({}, 0))> best;
+    std::optional<decltype(offer_of({}, {}, 0))> best;
     for (const auto& [node, bid] : bids) {
         const auto taken = won_by(node);
         if (taken >= bid.prices.size() || !may_take(node, need, only)) continue;
-        auto offer = offer_of(node, bid.prices[taken]);
+        if (bid.harm && need.preempts < preempts) continue;
+        auto offer = offer_of(node, bid, bid.prices[taken]);
         if (!best || offer < *best) best = std::move(offer);
     }
     if (!best) return std::nullopt;

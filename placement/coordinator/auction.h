@@ -33,7 +33,8 @@ struct Auction {
     Gathering& gathering;
     std::set<NodeId> doubtful{};
     std::map<NodeId, std::vector<AwardedSlot>> picks{};
-    std::set<NodeId> late{};  // These nodes may well bid in a moment.
+    std::set<NodeId> late{};                 // These nodes may well bid in a moment.
+    Preemption preempts = Preemption::None;  // what the bids were allowed to count on
 
     // A volume keeps a replica on its first node for good. So a new one is not placed beside
     // another member, or without room for its connected jobs, while a better node is only slow, for

@@ -42,6 +42,7 @@ void Coordinator::peer_changed(Instant now, const PeerChanged& changed) {
     jobs_.change_all([&](Job& job) {
         std::erase_if(job.awards, [&](const auto& item) { return item.second.to == peer; });
         if (job.round) job.round->asked.erase(peer);
+        job.places.forget(peer);
     });
 }
 

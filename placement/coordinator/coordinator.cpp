@@ -5,6 +5,7 @@
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
@@ -94,7 +95,10 @@ void Coordinator::run(Instant now, Effects& out) {
     if (!settled_ || view_.excluded) return;
     lined_up_ = false;
     if (room_.due() <= now) tell_of_room(now);
-    for (const auto& name : jobs_.due(now)) {
+    auto due = jobs_.due(now);
+    // After the loss of a node, the jobs that are asked for first get the room that is left.
+    if (due.size() > 1 && view_.present_peers < view_.staying) sort_by_precedence(view_, due);
+    for (const auto& name : due) {
         ++looks_;
         Job& job = jobs_.change(name);
         tend_awards(now, job, out);
@@ -104,10 +108,10 @@ void Coordinator::run(Instant now, Effects& out) {
             clear(now, *spec, job, out);
         }
         if (job.look_at > now) continue;
-        if (spec != nullptr) {
-            consider(now, name, job, out);
-        } else {
+        if (spec == nullptr) {
             drop(name);
+        } else if (!consider(now, name, job, out)) {
+            job.places.leave_all(name, out);
         }
     }
 }
@@ -193,16 +197,16 @@ bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const
     return false;
 }
 
-void Coordinator::consider(Instant now, const std::string& name, Job& job, Effects& out) {
+bool Coordinator::consider(Instant now, const std::string& name, Job& job, Effects& out) {
     const job::Spec& spec = *view_.spec(name);
     job.look_at = kNever;
     job.placed_slots = count_placed_slots(view_, spec, job.placed_slots);
-    if (job.round) return;
+    if (job.round) return true;
     // Enough nodes rank higher than this one, so one of them will act; any change of the roster
     // wakes the job again. The exception: if this node coordinated the job before and said that
     // something is missing, it has to take that back once it is no longer true.
     job.rank.refresh(view_, name);
-    if (!job.rank.is_first_or_stand_in() && job.sentence.empty()) return;
+    if (!job.rank.is_first_or_stand_in() && job.sentence.empty()) return false;
     seal_late(view_, name, job.rank, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
@@ -224,24 +228,25 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
         job.failures = 0;
         job.status_request = 0;
         tell_waiting(name, spec, job, out);
-        return;
+        return false;
     }
     const job::Spec& to_place = spec_to_place(view_, name, missing);
-    if (!may_begin(to_place, job, out)) return;
+    if (!may_begin(to_place, job, out)) return false;
     if (!may_act(now, name, job, out)) {
         job.look_at = std::min(job.look_at, again);
-        return;
+        return false;
     }
     if (has_reloads(missing)) {  // A reload needs no bids. Replacements wait for the next batch.
         request_reloads(spec, missing, out);
         job.look_at = std::min(again, now + config_.award_resend);
-        return;
+        return false;
     }
     if (rests(now, job, missing)) {
         job.look_at = std::min(again, job.rest->until);
-        return;
+        return true;
     }
     solicit(now, to_place, job, missing, out);
+    return true;
 }
 
 }  // namespace shoal::placement

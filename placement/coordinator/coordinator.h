@@ -11,6 +11,7 @@
 #include "node/base/time.h"
 #include "placement/coordinator/brake.h"
 #include "placement/coordinator/flaps.h"
+#include "placement/coordinator/line_places.h"
 #include "placement/coordinator/room_news.h"
 #include "placement/model/agenda.h"
 #include "placement/model/types.h"
@@ -51,12 +52,15 @@ public:
     void facts_changed(Instant now, const NodeId& node);
     // Other nodes than before can read a secret of the job.
     void secret_changed(const std::string& name);
+    // A job that rests may now have replicas to preempt.
+    void priorities_changed();
 
     void hear(Instant now, NodeId from, const Bid& bid);
     void hear(Instant now, NodeId from, const NoBid& no);
     void hear(Instant now, NodeId from, const Awarded& answer);
     void hear(Instant now, NodeId from, const StatusRequest& asked, Effects& out) const;
     void hear(Instant now, NodeId from, const Status& answer);
+    void hear(Instant now, NodeId from, const Invitation& invitation, Effects& out);
 
     // Does what is due. Call at the end of every step.
     void run(Instant now, Effects& out);
@@ -72,6 +76,8 @@ public:
     // nothing is known to be.
     [[nodiscard]] std::vector<Verdict> verdicts(const std::string& job) const;
     [[nodiscard]] std::string sentence(const std::string& job) const;
+    // Since when the job has waited for room that a node has promised; kNever if it does not.
+    [[nodiscard]] Instant queued_since(const std::string& job) const;
 
     [[nodiscard]] const Brake& brake() const { return brake_; }
 
@@ -119,6 +125,7 @@ private:
         std::set<NodeId> asked{};
         std::map<NodeId, Bid> bids{};
         std::optional<Instead> instead{};
+        Preemption preempts = Preemption::None;
         // The share of each node that other jobs of the project have won since the request.
         std::map<NodeId, std::uint32_t> won_since{};
     };
@@ -127,6 +134,7 @@ private:
         NodeId node{};
         Ticket ticket = 0;
         std::vector<AwardedSlot> slots{};
+        Preemption preempts = Preemption::None;
     };
 
     struct OpenAward {
@@ -184,6 +192,8 @@ private:
         std::size_t project_size = 0;    // the number of jobs in its project when that wait began
         Rank rank{};
         std::optional<Rest> rest{};
+        LinePlaces places{};
+        std::string preemption{};  // which replica was last preempted, and by which job
         Request status_request = 0;
         Instant status_deadline = kNever;
         Instant stood_down_at{};       // when a node of a higher rank said that it coordinates
@@ -196,9 +206,14 @@ private:
     [[nodiscard]] std::set<NodeId> places_for(const std::string& name, Job& job);
     [[nodiscard]] bool has_declined(const Job& job, const NodeId& node) const;
     void tell_of_room(Instant now);
+    void allow_preemption(Instant now, const job::Spec& spec, const Job& job,
+                          std::vector<Need>& missing) const;
+    void note_preemption(const ClaimSeen& seen);
+    [[nodiscard]] Instant awaits_room_until(const Job& job) const;
     [[nodiscard]] Instant stands_down_until(const Job& job) const;
     void drop(const std::string& name);
-    void consider(Instant now, const std::string& name, Job& job, Effects& out);
+    // Returns false if this node looks for no room for the job now.
+    bool consider(Instant now, const std::string& name, Job& job, Effects& out);
     bool may_begin(const job::Spec& spec, Job& job, Effects& out) const;
     void say_missing(const job::Spec& spec, Job& job, std::string text, Effects& out) const;
     bool may_act(Instant now, const std::string& name, Job& job, Effects& out);

@@ -45,6 +45,7 @@ void Coordinator::explain_missing(const job::Spec& spec, Job& job, std::size_t m
     }
     if (told == 0)
         text += job.verdicts.empty() ? "no node is available" : "all eligible nodes are full";
+    if (!changes && !job.preemption.empty()) text += "; " + job.preemption;
     (changes ? job.not_changed : job.not_placed) = std::move(text);
     say_missing(spec, job, all_that_lacks(spec, job), out);
 }

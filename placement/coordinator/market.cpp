@@ -183,13 +183,15 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
         std::erase_if(fit, has_none);
         std::erase_if(doubtful, has_none);
     }
-    order_candidates(job, wanted, fit);
+    auto first = job.places.inviting();
+    first.insert(wanted.begin(), wanted.end());
+    order_candidates(job, first, fit);
     // More nodes are asked after each round in vain.
     const auto few = std::max({std::size_t{config_.candidates_min}, missing.size() * 2,
                                group_size_to_ask(view_, spec.name)});
     const auto most =
         std::min<std::size_t>(few << std::min(job.failures, 8U), config_.candidates_max);
-    if (fit.size() > std::max(most, wanted.size())) fit.resize(std::max(most, wanted.size()));
+    if (fit.size() > std::max(most, first.size())) fit.resize(std::max(most, first.size()));
     if (!fit.empty() && job.failures == 0) return fit;
     random_.shuffle(std::span{doubtful});
     if (doubtful.size() > most) doubtful.resize(most);
@@ -218,7 +220,8 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
     if (const Need& first = missing.front(); first.stop_first) {
         round.instead = Instead{first.index, first.replaces->epoch};
     }
-    const BidRequest request{
+    round.preempts = std::ranges::max(missing, {}, &Need::preempts).preempts;
+    BidRequest request{
         .request = round.request,
         .job = spec.name,
         .template_gen = spec.template_gen,
@@ -233,11 +236,16 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
         .devices = job::devices_of(spec.container),
         .secrets = job::secret_names(spec.container.secrets),
         .balances = view_.balances(),
-        .can_fetch = view_.balances() && has_time_to_fetch(view_, spec, missing.front())};
+        .can_fetch = view_.balances() && has_time_to_fetch(view_, spec, missing.front()),
+        .preempts = round.preempts};
     for (const NodeId& node : fit) {
+        request.keeps_no_room = !job.places.ask(node, missing.size());
         round.asked.insert(node);
         job.verdicts[node] = {node, false, 0, {{Filter::NoAnswer, 0, 0, "has not answered"}}, now};
         out.push_back(Send{node, request});
+    }
+    for (const NodeId& node : job.places.inviting()) {  // These cannot take the job any more.
+        job.places.leave(spec.name, node, out);
     }
     rounds_.emplace(round.request, spec.name);
     job.round = std::move(round);
@@ -258,6 +266,11 @@ void Coordinator::hear(Instant now, NodeId from, const Bid& bid) {
         verdict.reasons.push_back(
             {Filter::Image, 0, 0, "has to fetch the image, which can raise its price"});
     }
+    if (bid.harm) {
+        verdict.reasons.push_back(
+            {Filter::Memory, 0, 0, "has to stop replicas of a lower priority", Cause::Preempted});
+    }
+    job->places.heard(from, bid);
     Bid& kept = job->round->bids[from];
     kept = bid;
     if (kept.prices.size() > kSlotsPerAward) kept.prices.resize(kSlotsPerAward);
@@ -266,6 +279,7 @@ void Coordinator::hear(Instant now, NodeId from, const Bid& bid) {
 void Coordinator::hear(Instant now, NodeId from, const NoBid& no) {
     Job* job = asking(no.request);
     if (job == nullptr || job->round->asked.erase(from) == 0) return;
+    job->places.heard(now, from, no);
     auto reasons = no.reasons;
     if (reasons.size() > kReasonsKept) reasons.resize(kReasonsKept);
     for (Reason& reason : reasons) {
@@ -338,6 +352,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     }
     Auction auction{view_,    spec, round.bids, round.instead, spread_of(now, spec, job, missing),
                     gathering};
+    auction.preempts = round.preempts;
     auction.raise_prices(round.won_since);
     for (const auto& [node, bid] : round.bids) {
         if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
@@ -358,8 +373,14 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         auction.give(*taker, need, issued);
         pins_.expect(now, *taker, spec, need.index);
     }
-    for (auto& [node, slots] : auction.picks) {
-        award(now, spec, job, {node, round.bids.at(node).ticket, std::move(slots)}, out);
+    for (const auto& [node, bid] : round.bids) {
+        const auto won = auction.picks.find(node);
+        if (won == auction.picks.end()) {
+            job.places.leave(spec.name, node, out);  // Its room must not be kept in vain.
+            continue;
+        }
+        const Preemption scope = bid.harm ? round.preempts : Preemption::None;
+        award(now, spec, job, {node, bid.ticket, std::move(won->second), scope}, out);
     }
     const bool changes = replaces_running_replicas(missing);
     if (!unplaced.empty()) {
@@ -368,24 +389,33 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
             job.holder_was_late = is_holder_late(job.verdicts, unplaced.front(), job.failures);
         explain_missing(spec, job, unplaced.size(), changes, out);
         job.look_at = std::min(again, now + retry_after(job.failures++));
+        if (!job.places.inviting().empty()) {  // Room has become free during the round.
+            job.look_at = now;
+            return;
+        }
         // A change of a connected job can admit another node, and brings no news of room.
         if (!unplaced.front().only && gathering.has_other_members(unplaced.front().index)) return;
         return rest(now, spec.name, job, std::move(unplaced));
     }
     (changes ? job.not_changed : job.not_placed).clear();
     job.failures = 0;
+    job.places.leave_all(spec.name, out);
+    if (!missing.empty()) job.preemption.clear();
     // What was missing has come about meanwhile: the job is looked at as a whole.
     job.look_at = missing.empty() ? now : again;
 }
 
 void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winner& won,
                         Effects& out) {
-    const auto& [to, ticket, slots] = won;
-    OpenAward open{
-        .to = to,
-        .award = {.request = ++last_request_, .ticket = ticket, .spec = spec, .slots = slots},
-        .expires = now + config_.award_life,
-        .resend_at = now + config_.award_resend};
+    const auto& [to, ticket, slots, preempts] = won;
+    OpenAward open{.to = to,
+                   .award = {.request = ++last_request_,
+                             .ticket = ticket,
+                             .spec = spec,
+                             .slots = slots,
+                             .preempts = preempts},
+                   .expires = now + config_.award_life,
+                   .resend_at = now + config_.award_resend};
     std::string text = "placed on " + view_.name_of(to);
     if (&spec != view_.spec(spec.name)) text += kWithFallback;
     for (const AwardedSlot& slot : open.award.slots) {

@@ -10,6 +10,7 @@
 #include "placement/rules/cordon.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
@@ -65,7 +66,19 @@ Instant replica_lost_at(const View& view, Delays delays, const NodeId& node, con
         std::ranges::any_of(volumes_of(spec.container.mounts, index), is_elsewhere)) {
         delays.announced_restart = delays.agent_down;
     }
-    return lost_at(view, delays, node, spec);
+    const Instant lost = lost_at(view, delays, node, spec);
+    return lost == kNever || view.has_left(node) ? lost
+                                                 : lost + replacement_lag(view, delays, spec);
+}
+
+// A task never runs twice at once, so a preempted one is placed again only when it has stopped.
+bool is_preempted_task(const View& view, const job::Spec& spec, std::uint32_t index) {
+    return work_class(spec) == WorkClass::Batch &&
+           std::ranges::any_of(view.claims_at({spec.name, index}), [&](const auto& item) {
+               return item.second.state == ClaimState::Draining &&
+                      view.is_present(item.first.first) &&
+                      item.second.detail_code.cause == Cause::Preempted;
+           });
 }
 
 // A replica on an absent node cannot be stopped, and is replaced once it is lost. One that still
@@ -200,7 +213,8 @@ bool Coordinator::waits_for_takeover(Survey& survey) const {
 void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& survey) const {
     const Instant now = survey.now;
     const job::Spec& spec = survey.spec_for(view_, slot.index);
-    if (survey.rules.pace.stop_first && is_being_vacated(view_, {spec.name, slot.index})) {
+    if ((survey.rules.pace.stop_first && is_being_vacated(view_, {spec.name, slot.index})) ||
+        is_preempted_task(view_, spec, slot.index)) {
         ++survey.starting;
         return;
     }
@@ -354,7 +368,10 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
         auto changes = changes_of(survey, wanted.size());
         if (!changes.empty()) survey.missing = std::move(changes);
         add_canaries(view_, spec, survey.canaries, survey.missing);
+        allow_preemption(now, spec, job, survey.missing);
         again = std::min(again, survey.again);
+        if (const Instant until = awaits_room_until(job); until > now)
+            again = std::min(again, until);
         return of_one_template(std::move(survey.missing), job.failures);
     };
     RolloutRules usual = rollout_rules(view_, spec);

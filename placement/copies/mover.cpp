@@ -11,10 +11,24 @@ namespace {
 
 constexpr Duration kMoveStallMax = std::chrono::seconds{60};
 constexpr Duration kMoveStopMax = std::chrono::minutes{15};
+constexpr Duration kMoveRoomMax = std::chrono::minutes{10};
 constexpr std::uint64_t kMoveRoundsMax = 5;
 constexpr std::uint32_t kQuickRoundMs = 2'000;
 // Files that are being written are read again in every round, so such a pause does not get shorter.
 constexpr std::uint32_t kLongPauseMs = 1'000;
+
+std::string target_obstacle(const View& view, const GroupRecord& group,
+                            const Companions& companions, Headroom room) {
+    const NodeId& target = group.move.to;
+    return obstacle_for_group(view, target, volumes_arriving(target, group, companions.groups),
+                              room);
+}
+
+// The target keeps the room of its batch tasks as they end (rules/room_holds.h).
+bool waits_for_room(const View& view, const GroupRecord& group, const Companions& companions) {
+    return !target_obstacle(view, group, companions, Headroom::Preemptible).empty() &&
+           target_obstacle(view, group, companions, Headroom::Eventual).empty();
+}
 
 // Why the replicas must not be stopped now; empty if they may.
 StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
@@ -23,8 +37,7 @@ StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
         return own_words(run->slot.job + " is running, and would be interrupted",
                          Cause::RunInProgress);
     }
-    const auto obstacle = obstacle_for_group(
-        step.view, group.move.to, volumes_arriving(group.move.to, group, companions.groups));
+    const auto obstacle = target_obstacle(step.view, group, companions, Headroom::Preemptible);
     return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
 }
 
@@ -106,7 +119,9 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
         return;
     }
     caught_up_ = true;
-    if (!companions.have_caught_up || waits_for_run(step, group)) {
+    const bool is_crowded = waits_for_room(step.view, group, companions);
+    const bool is_in_vain = crowded_.has_held(is_crowded, step.now, kMoveRoomMax);
+    if (!companions.have_caught_up || waits_for_run(step, group) || (is_crowded && !is_in_vain)) {
         // The wait can take hours, in which the target and the standbys must not fall behind.
         if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))
             return;

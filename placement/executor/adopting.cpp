@@ -201,6 +201,10 @@ void Executor::may_restart(Instant now, Effects& out) {
             return one.first.slot == id.slot && one.second.running;
         });
     };
+    // The replica that has preempted one of these may be running in its room.
+    for (const ContainerId& id : idle()) {
+        if (ledger_.preemptor_of(id) != nullptr) stop(now, id, StopReason::Preempted, out);
+    }
     for (const ContainerId& id : idle()) {
         const auto& spec = ledger_.find(id)->spec;
         if (!settled_ && may_be_taken_over(view_, spec, id.slot.index)) {

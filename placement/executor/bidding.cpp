@@ -43,6 +43,11 @@ std::uint32_t counted(const Promise* promise) {
     return promise != nullptr && !promise->draining ? 1 : 0;
 }
 
+bool is_shortage(const Reason& reason) {
+    return reason.filter == Filter::Cpu || reason.filter == Filter::Memory ||
+           reason.filter == Filter::Port;
+}
+
 // No valid job asks for so much. Each item may need a reason in the answer, and all reasons must
 // fit into one message.
 bool absurd(const BidRequest& request) {
@@ -145,11 +150,6 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     const auto withheld = against_ports(facts_, ledger_, request.job, request.ports);
     lacking.insert(lacking.end(), withheld.begin(), withheld.end());
     out.insert(out.end(), lacking.begin(), lacking.end());
-    // There may be room as soon as this is on disk, and nobody would be told.
-    const bool writes = !pending_.empty() || !endings_.empty() || !unsaved_ends_.empty();
-    if (!lacking.empty() && writes) {
-        out.push_back({Filter::Disk, 0, 0, "is still writing earlier changes to its database"});
-    }
     return out;
 }
 
@@ -168,10 +168,6 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
     for (auto& why : view_.secrets.obstacles(request.job, request.secrets, view_.self)) {
         reasons.push_back({Filter::NotSettled, 0, 0, std::move(why)});
     }
-    if (!reasons.empty()) {
-        out.push_back(Send{from, NoBid{request.request, std::move(reasons)}});
-        return;
-    }
     const Promise* instead = instead_of(request);
     std::uint32_t most = std::min(request.slots, kSlotsPerBidMax);
     if (request.per_node_max != 0) {
@@ -179,14 +175,29 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
         const auto more = here < request.per_node_max ? request.per_node_max - here : 0;
         most = std::min(most, more + counted(instead));
     }
+    const Admission admission = admit(now, request, from, std::max(most, 1U), reasons);
+    const bool in_line = line_.contains(request.job);
+    if (!reasons.empty()) {
+        // There may be room as soon as this is on disk, and nobody would be told.
+        const bool writes = !pending_.empty() || !endings_.empty() || !unsaved_ends_.empty();
+        if (writes && std::ranges::any_of(reasons, is_shortage)) {
+            reasons.push_back(
+                {Filter::Disk, 0, 0, "is still writing earlier changes to its database"});
+        }
+        out.push_back(Send{from, NoBid{request.request, std::move(reasons), in_line}});
+        return;
+    }
     Bid bid{.request = request.request,
             .ticket = random_.next(),
-            .lacks_image = images_.lacks(request.image)};
+            .lacks_image = images_.lacks(request.image),
+            .in_line = in_line,
+            .harm = admission.harm};
     const std::uint32_t base = base_price(request, ledger_, images_) +
                                (facts_.disk_warning.empty() ? 0 : kFillingDiskPrice);
-    while (bid.prices.size() < most) {
+    while (bid.prices.size() < std::min(most, admission.slots)) {
         const auto count = static_cast<std::uint32_t>(bid.prices.size()) + 1;
-        if (!ledger_.lacking(request.need, request.ports, count, instead).empty()) break;
+        if (!bid.harm && !ledger_.lacking(request.need, request.ports, count, instead).empty())
+            break;
         bid.prices.push_back(base + kStep * (count - 1));
     }
     if (tickets_.size() >= config_.tickets_max) drop_oldest_ticket();
@@ -288,8 +299,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     // start last.
     if (ledger_.has_waiting(slot)) return because(Refusal::Taken);
     const auto& ports = award.spec.container.ports;
-    if (!has_variant(award.spec, facts_) ||
-        !ledger_.lacking(reserved(award.spec), ports, 1, instead).empty() ||
+    if (!has_variant(award.spec, facts_) || !ledger_.lacking({}, ports, 1, instead).empty() ||
         !against_ports(facts_, ledger_, slot.job, ports).empty()) {
         return because(Refusal::NoCapacity);
     }
@@ -321,8 +331,12 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
             continue;
         }
         auto no = refusal(award, wanted);
-        if (!no && (!good_ticket || misses_predecessor(view_, id.slot, wanted))) {
-            no = RefusedSlot{.index = wanted.index, .epoch = wanted.epoch, .why = Refusal::Expired};
+        if (no) line_.withdraw(id.slot.job, from);
+        auto victims = no ? std::nullopt : admit(now, award, from, wanted);
+        if (!no && (!victims || !good_ticket || misses_predecessor(view_, id.slot, wanted))) {
+            no = RefusedSlot{.index = wanted.index,
+                             .epoch = wanted.epoch,
+                             .why = victims ? Refusal::Expired : Refusal::NoCapacity};
         }
         if (no) {
             no->detail = to_string(no->why);
@@ -337,7 +351,9 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
                                               .token = random_.next(),
                                               .replaces = wanted.replaces,
                                               .after = predecessor(award, wanted),
-                                              .stop_first = waits_elsewhere});
+                                              .stop_first = waits_elsewhere,
+                                              .victims = std::move(*victims)});
+        line_.served(id.slot.job);
         runs_.change(id).since = wall_;
         Handover{*this, now, id, out}.awarded();
         pending.accepted.push_back({wanted.index, wanted.epoch, promise.token});
@@ -357,7 +373,10 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
 }
 
 void Executor::persisted(Instant now, Token token, Effects& out) {
-    if (const auto ending = endings_.extract(token)) ledger_.ended(ending.mapped());
+    if (const auto ending = endings_.extract(token)) {
+        ledger_.ended(ending.mapped());
+        line_.room_freed(now);
+    }
     move_displaced_ports(out);
     const auto found = pending_.find(token);
     if (found == pending_.end()) return;

@@ -68,7 +68,7 @@ Instant Executor::Run::due() const {
 }
 
 Instant Executor::wakeup() const {
-    return std::min({journal_retry_at_, say_again_at_, runs_.next()});
+    return std::min({journal_retry_at_, say_again_at_, runs_.next(), line_.wakeup()});
 }
 
 // ---- what is said of a promise

@@ -5,7 +5,7 @@
 //   - a container is started only for a promise that is on disk;
 //   - a container is stopped only for a StopReason that is true in this node's view, and silence is
 //     none;
-//   - what is awarded never exceeds the ledger's capacity;
+//   - what is awarded never exceeds the ledger's capacity, once its victims have ended;
 //   - a promise has exactly one run.
 #pragma once
 
@@ -16,11 +16,13 @@
 #include "placement/executor/image_shelf.h"
 #include "placement/executor/probe_watch.h"
 #include "placement/executor/replica_monitor.h"
+#include "placement/executor/waiting_line.h"
 #include "placement/model/agenda.h"
 #include "placement/model/ledger.h"
 #include "placement/model/types.h"
 #include "placement/model/view.h"
 #include "placement/model/volume_book.h"
+#include "placement/rules/victims.h"
 
 #include <cstdint>
 #include <deque>
@@ -127,6 +129,8 @@ public:
 
     [[nodiscard]] ImageShelf& images() { return images_; }
 
+    [[nodiscard]] WaitingLine& line() { return line_; }
+
     [[nodiscard]] Instant wakeup() const;
 
     [[nodiscard]] const Ledger& ledger() const { return ledger_; }
@@ -196,6 +200,21 @@ private:
         std::vector<RefusedSlot> refused{};
     };
 
+    struct Admission {
+        std::uint32_t slots = 0;
+        std::optional<Harm> harm{};
+    };
+
+    // If it admits no slot, `reasons` says why. Otherwise it leaves them empty.
+    Admission admit(Instant now, const BidRequest& request, NodeId from, std::uint32_t slots,
+                    std::vector<Reason>& reasons);
+    std::optional<std::vector<Victim>> admit(Instant now, const Award& award, NodeId from,
+                                             const AwardedSlot& slot);
+    [[nodiscard]] VictimChoice victims_for(Instant now, const RoomRequest& request,
+                                           Preemption scope);
+    bool waits_for_victims(Instant now, const ContainerId& id, Effects& out);
+    [[nodiscard]] StatusText preemption_text(const ContainerId& victim) const;
+
     void say(const ContainerId& id, Effects& out) const;
     void say_unheard(Effects& out);
     // Reports an event. The claim itself shows only the latest state.
@@ -258,6 +277,7 @@ private:
     ExecutorConfig config_;
     Random random_;
     Ledger ledger_;
+    WaitingLine line_{view_, ledger_};
     VolumeBook volumes_;
     NodeFacts facts_{};
     WallTime wall_{};

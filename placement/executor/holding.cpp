@@ -304,6 +304,7 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
         set_state(now, id, ClaimState::Awarded, {}, out);
         return true;
     }
+    if (waits_for_victims(now, id, out)) return true;
     Handover handover{*this, now, id, out};
     if (handover.waits_for_dependencies() || handover.waits_for_hook() ||
         handover.waits_for_images() || handover.waits_for_former_writer())

@@ -49,7 +49,9 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const bool has_successor = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
                                (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                                can_hand_over_traffic(view_, *promise);
-    const StatusText why = Callers{*this, now, id, out}.begin_linger(reason);
+    const StatusText why = reason == StopReason::Preempted
+                               ? preemption_text(id)
+                               : Callers{*this, now, id, out}.begin_linger(reason);
     const bool lingers = why.code.cause == Cause::Lingering;
     const bool hands_over =
         Handover{*this, now, id, out}.begin_stop(reason) || has_successor || lingers;
@@ -65,6 +67,7 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     run.act_at = now + (hands_over ? config_.handover : config_.stop_retry);
     promise->draining = true;
     promise->reason = reason;
+    line_.room_expected();
     out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     set_state(now, id, ClaimState::Draining, why, out);
     tell(id, "stops", why, out);
@@ -201,6 +204,7 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
     for (const ContainerId& id : ours) {
         reconsider(now, id, out);
     }
+    line_.job_changed(now, job);
     // Failures of an older template, or of a job that is gone, are no longer published.
     const job::Spec* spec = view_.spec(job);
     if (spec == nullptr) drop_volumes_of(job, out);

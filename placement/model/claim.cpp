@@ -178,6 +178,8 @@ std::string_view to_string(StopReason reason) {
             return "the deadline of the drain has passed";
         case StopReason::Cancelled:
             return "its update was cancelled";
+        case StopReason::Preempted:
+            return "preempted by a job with a higher priority";
         case StopReason::RunEnded:
             return "its run has ended";
     }

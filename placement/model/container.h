@@ -134,10 +134,11 @@ enum class StopReason : std::uint8_t {
     RunEnded = 13,       // its run has a result or was cancelled, or a later run has started
     VolumeMoved = 14,    // its volume moves, or another copy of it has become the current one
     Restarted = 15,      // a user has asked for a new replica in its slot
+    Preempted = 16,      // a promise for a job with a higher priority names it as its victim
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Restarted;
+    return reason <= StopReason::Preempted;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

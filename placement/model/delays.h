@@ -25,6 +25,9 @@ struct Delays {
     // At least this long if the node holds a volume that only the image asked for. A host that
     // reboots is back by then.
     Duration implied_volume = std::chrono::minutes{5};
+    // These jobs wait longer, so that services get the room of the remaining nodes first.
+    Duration temporary_lag = std::chrono::seconds{2};
+    Duration batch_lag = std::chrono::seconds{4};
 };
 
 // Duration::max() for a node that is present. `members`: those that have not left, we included.

@@ -1,6 +1,7 @@
 #include "placement/model/ledger.h"
 
 #include "node/base/mutant.h"
+#include "placement/model/room.h"
 
 #include <algorithm>
 #include <limits>
@@ -31,10 +32,7 @@ std::set<VolumeId> mounted_by(const Promise& promise) {
 
 // What a replica takes on top of what its partner (see Ledger::partner) holds already.
 Resources beyond(Resources need, const Promise* partner) {
-    if (partner == nullptr) return need;
-    const auto held = reserved(partner->spec);
-    return {need.cpu_milli - std::min(need.cpu_milli, held.cpu_milli),
-            need.memory_bytes - std::min(need.memory_bytes, held.memory_bytes)};
+    return partner == nullptr ? need : reduced_by(need, reserved(partner->spec));
 }
 
 Resources reserved_for(const auto& container) {
@@ -50,12 +48,7 @@ Resources reserved_for(const auto& container) {
 }
 
 Resources bounded_sum(Resources a, Resources b) {
-    return {std::min(a.cpu_milli + b.cpu_milli, job::kNeedMax.cpu_milli),
-            std::min(a.memory_bytes + b.memory_bytes, job::kNeedMax.memory_bytes)};
-}
-
-Resources larger_of(Resources a, Resources b) {
-    return {std::max(a.cpu_milli, b.cpu_milli), std::max(a.memory_bytes, b.memory_bytes)};
+    return smaller_of(sum_of(a, b), job::kNeedMax);
 }
 
 }  // namespace
@@ -135,6 +128,48 @@ std::vector<Reason> Ledger::lacking(Resources need, const std::vector<PortWish>&
 Resources Ledger::used() const {
     constexpr std::uint64_t kMost = std::numeric_limits<std::uint32_t>::max();
     return {static_cast<std::uint32_t>(std::min(cpu_used_, kMost)), memory_used_};
+}
+
+Resources Ledger::free() const {
+    return reduced_by(capacity_, used());
+}
+
+Resources Ledger::preempted() const {
+    std::map<ContainerId, std::uint64_t> victims;
+    for (const auto* table : {&promises_, &ending_}) {
+        for (const auto& [id, promise] : *table) {
+            for (const Victim& victim : promise.victims) {
+                victims[victim.id] = victim.token;
+            }
+        }
+    }
+    Resources out;
+    for (const auto& [id, token] : victims) {
+        const auto& table = promises_.contains(id) ? promises_ : ending_;
+        const auto found = table.find(id);
+        if (found != table.end() && found->second.token == token)
+            out = sum_of(out, reserved(found->second.spec));
+    }
+    return out;
+}
+
+std::vector<const Promise*> Ledger::victims_of(const Promise& promise) const {
+    std::vector<const Promise*> out;
+    for (const Victim& victim : promise.victims) {
+        const Promise* found = find(victim.id);
+        if (found != nullptr && found->token == victim.token) out.push_back(found);
+    }
+    return out;
+}
+
+const Promise* Ledger::preemptor_of(const ContainerId& id) const {
+    const Promise* own = find(id);
+    if (own == nullptr) return nullptr;
+    const Victim victim{id, own->token};
+    const auto found = std::ranges::find_if(promises_, [&](const auto& item) {
+        return std::ranges::count(item.second.victims, victim) != 0;
+    });
+    return found == promises_.end() ? nullptr : &found->second;
 }
 
 Promise& Ledger::add(Promise promise) {

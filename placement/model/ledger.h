@@ -42,6 +42,17 @@ auto fields(Is<Attempts> auto& v) {
     return std::tie(v.failed, v.phase, v.started);
 }
 
+// A replica that has to stop to make room. Its token tells it from a later one with the same ID.
+struct Victim {
+    ContainerId id{};
+    std::uint64_t token = 0;
+    friend bool operator==(const Victim&, const Victim&) = default;
+};
+
+auto fields(Is<Victim> auto& v) {
+    return std::tie(v.id, v.token);
+}
+
 // One promise as the journal keeps it.
 struct Promise {
     SlotId slot{};
@@ -62,6 +73,8 @@ struct Promise {
     std::uint32_t reload_signal = 0;
     // The exit statuses of the companions that have ended and are not started again.
     std::map<std::string, std::int32_t> finished{};
+    // It starts when these have ended. Until then, the ledger counts the room of both.
+    std::vector<Victim> victims{};
     friend bool operator==(const Promise&, const Promise&) = default;
 
     static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
@@ -70,7 +83,7 @@ struct Promise {
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
                     v.reason, v.after, v.attempts, v.stop_first, v.post_start_passed,
-                    v.reload_signal, v.finished);
+                    v.reload_signal, v.finished, v.victims);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);
@@ -134,6 +147,10 @@ public:
     [[nodiscard]] const Promise* successor(const ContainerId& id) const;
     [[nodiscard]] bool has_waiting(const SlotId& slot) const;
 
+    // The victims of the promise that have not ended, and a promise that has this one as a victim.
+    [[nodiscard]] std::vector<const Promise*> victims_of(const Promise& promise) const;
+    [[nodiscard]] const Promise* preemptor_of(const ContainerId& id) const;
+
     [[nodiscard]] const std::map<ContainerId, Promise>& all() const { return promises_; }
 
     // These return the promises of all() that are of a job, hold a port or mount a volume, by id.
@@ -148,9 +165,12 @@ public:
 
     [[nodiscard]] Resources capacity() const { return capacity_; }
 
-    // Exceeds the capacity only if containers were found running, or if the capacity was lowered
-    // since.
+    // Exceeds the capacity only by preempted(), if containers were found running, or if the
+    // capacity was lowered since.
     [[nodiscard]] Resources used() const;
+    [[nodiscard]] Resources free() const;
+    // The part of used() that victims hold.
+    [[nodiscard]] Resources preempted() const;
 
     [[nodiscard]] std::uint32_t replicas_of(const std::string& job) const;
 

@@ -78,6 +78,25 @@ auto fields(Is<Instead> auto& v) {
     return std::tie(v.index, v.epoch);
 }
 
+// Which replicas of a lower priority a node may stop for a job.
+enum class Preemption : std::uint8_t { None = 0, Tasks = 1, Any = 2 };
+
+[[nodiscard]] constexpr bool valid(Preemption scope) {
+    return scope <= Preemption::Any;
+}
+
+// What a node would have to stop for a replica. Replicas that are stopping anyway do not count.
+struct Harm {
+    std::int32_t priority = INT32_MIN;  // the highest among them
+    std::uint32_t precious = 0;         // those with volumes, and the last healthy ones of a job
+    std::uint32_t replicas = 0;
+    friend auto operator<=>(const Harm&, const Harm&) = default;
+};
+
+auto fields(Is<Harm> auto& v) {
+    return std::tie(v.priority, v.precious, v.replicas);
+}
+
 struct BidRequest {
     Request request = 0;
     std::string job{};
@@ -94,6 +113,8 @@ struct BidRequest {
     std::vector<std::string> secrets{};  // their names
     bool balances = false;   // see balancing_price(); otherwise the fuller node is always cheaper
     bool can_fetch = false;  // There is time to fetch the image, so its absence only breaks a tie.
+    bool keeps_no_room = false;  // Other nodes keep room for the job while it does not fit.
+    Preemption preempts = Preemption::None;
     friend bool operator==(const BidRequest&, const BidRequest&) = default;
 
     static constexpr std::size_t kReleasedFields = 13;  // see fields_in_use()
@@ -102,7 +123,7 @@ struct BidRequest {
 auto fields(Is<BidRequest> auto& v) {
     return std::tie(v.request, v.job, v.template_gen, v.slots, v.need, v.ports, v.constraints,
                     v.per_node_max, v.privileged, v.instead, v.image, v.devices, v.secrets,
-                    v.balances, v.can_fetch);
+                    v.balances, v.can_fetch, v.keeps_no_room, v.preempts);
 }
 
 // prices[i] is the price of the (i+1)-th slot. Prices never fall, and there are as many as the node
@@ -111,22 +132,29 @@ struct Bid {
     Request request = 0;
     Ticket ticket = 0;
     std::vector<std::uint32_t> prices{};
-    bool lacks_image = false;  // the prices include fetching it
+    bool lacks_image = false;    // the prices include fetching it
+    bool in_line = false;        // The job is in the node's waiting line.
+    std::optional<Harm> harm{};  // The node has room for one replica only if it preempts others.
     friend bool operator==(const Bid&, const Bid&) = default;
+
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
 };
 
 auto fields(Is<Bid> auto& v) {
-    return std::tie(v.request, v.ticket, v.prices, v.lacks_image);
+    return std::tie(v.request, v.ticket, v.prices, v.lacks_image, v.in_line, v.harm);
 }
 
 struct NoBid {
     Request request = 0;
     std::vector<Reason> reasons{};
+    bool in_line = false;  // see Bid
     friend bool operator==(const NoBid&, const NoBid&) = default;
+
+    static constexpr std::size_t kReleasedFields = 2;  // see fields_in_use()
 };
 
 auto fields(Is<NoBid> auto& v) {
-    return std::tie(v.request, v.reasons);
+    return std::tie(v.request, v.reasons, v.in_line);
 }
 
 struct AwardedSlot {
@@ -147,11 +175,14 @@ struct Award {
     Ticket ticket = 0;
     job::Spec spec{};
     std::vector<AwardedSlot> slots{};
+    Preemption preempts = Preemption::None;
     friend bool operator==(const Award&, const Award&) = default;
+
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
 };
 
 auto fields(Is<Award> auto& v) {
-    return std::tie(v.request, v.ticket, v.spec, v.slots);
+    return std::tie(v.request, v.ticket, v.spec, v.slots, v.preempts);
 }
 
 enum class Refusal : std::uint8_t {
@@ -248,7 +279,27 @@ auto fields(Is<ReloadRequest> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash);
 }
 
-using Message = Choice<
-    std::variant<BidRequest, Bid, NoBid, Award, Awarded, StatusRequest, Status, ReloadRequest>>;
+// An executor has room for a job in its waiting line. The coordinator asks for a bid, or withdraws.
+struct Invitation {
+    std::string job{};
+    friend bool operator==(const Invitation&, const Invitation&) = default;
+};
+
+auto fields(Is<Invitation> auto& v) {
+    return std::tie(v.job);
+}
+
+// The coordinator takes a job out of an executor's waiting line.
+struct Withdrawal {
+    std::string job{};
+    friend bool operator==(const Withdrawal&, const Withdrawal&) = default;
+};
+
+auto fields(Is<Withdrawal> auto& v) {
+    return std::tie(v.job);
+}
+
+using Message = Choice<std::variant<BidRequest, Bid, NoBid, Award, Awarded, StatusRequest, Status,
+                                    ReloadRequest, Invitation, Withdrawal>>;
 
 }  // namespace shoal::placement

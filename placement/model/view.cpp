@@ -74,6 +74,7 @@ void View::see(const JobChanged& job) {
     if (known.spec) remove_from_indexes(*this, job.job, *known.spec);
     known = {job.gen, nullptr, job.sealed_at};
     routed.erase(job.job);
+    prioritized.erase(job.job);
     if (!job.spec) return;
     if (job.spec->marks) {
         put_member_in_force(*this, known, *job.spec);
@@ -84,6 +85,7 @@ void View::see(const JobChanged& job) {
     if (share_spec) share_spec(known.spec);
     add_to_image_group(*this, known, *known.spec);
     if (!known.spec->routes.empty()) routed.insert(job.job);
+    if (known.spec->priority != 0) prioritized.insert(job.job);
     for (const job::Spec* version : versions(job.job)) {
         names.count(job.job, *version, 1);
     }

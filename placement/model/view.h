@@ -102,6 +102,7 @@ struct View {
     WallTime holds_runs_before{};
     FloatingAddresses addresses{};
     std::map<std::string, std::set<std::string>> image_groups{};  // -> their members
+    std::set<std::string> prioritized{};  // the jobs whose priority is not 0
     SpecSharer share_spec{};
 
     void see(const JobChanged& job);

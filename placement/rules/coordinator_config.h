@@ -27,6 +27,8 @@ struct CoordinatorConfig {
     // the old one is stopped first. For as many rounds an update waits for slots that have no
     // replica.
     std::uint32_t patience = 3;
+    // If a node will have room when other replicas have ended, an update waits that long for it.
+    Duration room_wait = std::chrono::minutes{2};
     std::uint32_t candidates_min = 4;
     std::uint32_t candidates_max = 256;
 };

@@ -3,7 +3,6 @@
 #include "placement/model/copy_records.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/cordon.h"
-#include "placement/rules/occupancy.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -165,7 +164,7 @@ std::string unfit_for_group(const View& view, const NodeId& node,
 }
 
 std::string obstacle_for_group(const View& view, const NodeId& node,
-                               const std::vector<VolumeId>& volumes) {
+                               const std::vector<VolumeId>& volumes, Headroom room) {
     if (auto unfit = unfit_for_group(view, node, volumes); !unfit.empty()) return unfit;
     if (!view.is_present(node)) return "is not reachable";
     const NodeFacts& facts = view.facts.at(node);
@@ -178,7 +177,7 @@ std::string obstacle_for_group(const View& view, const NodeId& node,
     }
     Occupancy occupancy{view};
     for (const GroupReplica& replica : replicas_mounting(view, volumes)) {
-        auto obstacle = occupancy.obstacle(node, *replica.spec);
+        auto obstacle = occupancy.obstacle(node, *replica.spec, room);
         if (!obstacle.empty()) return obstacle;
         occupancy.add(node, replica.spec->name, reserved(*replica.spec));
     }

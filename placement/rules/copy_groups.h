@@ -2,6 +2,7 @@
 #pragma once
 
 #include "placement/model/view.h"
+#include "placement/rules/occupancy.h"
 
 #include <cstdint>
 #include <string>
@@ -38,8 +39,9 @@ struct GroupReplica {
 [[nodiscard]] std::string unfit_for_group(const View& view, const NodeId& node,
                                           const std::vector<VolumeId>& volumes);
 
-// The same, but the node must also be present and open, and have room for the replicas now.
+// The same, but the node must also be present and open, and have room for the replicas.
 [[nodiscard]] std::string obstacle_for_group(const View& view, const NodeId& node,
-                                             const std::vector<VolumeId>& volumes);
+                                             const std::vector<VolumeId>& volumes,
+                                             Headroom room = Headroom::Eventual);
 
 }  // namespace shoal::placement

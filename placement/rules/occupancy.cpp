@@ -2,7 +2,9 @@
 
 #include "node/job/port_range.h"
 #include "placement/model/ledger.h"
+#include "placement/model/room.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -19,16 +21,21 @@ Occupancy::Occupancy(const View& view) : view_(view) {
 
 void Occupancy::add(const NodeId& node, const std::string& job, Resources need) {
     Usage& usage = nodes_[node];
-    usage.cpu_milli += need.cpu_milli;
-    usage.memory_bytes += need.memory_bytes;
-    ++usage.jobs[job];
+    usage.reserved = sum_of(usage.reserved, need);
+    usage.jobs[job].push_back(need);
 }
 
 void Occupancy::remove(const NodeId& node, const std::string& job, Resources need) {
     Usage& usage = nodes_[node];
-    usage.cpu_milli -= need.cpu_milli;
-    usage.memory_bytes -= need.memory_bytes;
-    if (--usage.jobs[job] == 0) usage.jobs.erase(job);
+    usage.reserved = reduced_by(usage.reserved, need);
+    auto& replicas = usage.jobs[job];
+    if (replicas.size() <= 1) {
+        usage.jobs.erase(job);
+        return;
+    }
+    // During an update, the replicas of a job differ in their needs.
+    const auto same = std::ranges::find(replicas, need);
+    replicas.erase(same == replicas.end() ? replicas.begin() : same);
 }
 
 const Occupancy::Usage& Occupancy::usage_of(const NodeId& node) const {
@@ -40,19 +47,18 @@ const Occupancy::Usage& Occupancy::usage_of(const NodeId& node) const {
 std::uint32_t Occupancy::replicas(const NodeId& node, const std::string& job) const {
     const auto& jobs = usage_of(node).jobs;
     const auto found = jobs.find(job);
-    return found == jobs.end() ? 0 : found->second;
+    return found == jobs.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
 }
 
 std::uint64_t Occupancy::load(const NodeId& node, Resources more) const {
     const auto share = [](std::uint64_t used, std::uint64_t all) {
         return used * 1'000'000 / std::max<std::uint64_t>(all, 1);
     };
-    const Usage& usage = usage_of(node);
+    const Resources used = sum_of(usage_of(node).reserved, more);
     const Resources& capacity = view_.facts.at(node).capacity;
     // Memory counts in KiB, so that the product cannot overflow.
-    return std::max(
-        share(usage.cpu_milli + more.cpu_milli, capacity.cpu_milli),
-        share((usage.memory_bytes + more.memory_bytes) >> 10U, capacity.memory_bytes >> 10U));
+    return std::max(share(used.cpu_milli, capacity.cpu_milli),
+                    share(used.memory_bytes >> 10U, capacity.memory_bytes >> 10U));
 }
 
 bool Occupancy::is_port_taken(const Usage& usage, const job::Spec& spec,
@@ -68,11 +74,41 @@ bool Occupancy::is_port_taken(const Usage& usage, const job::Spec& spec,
     });
 }
 
-std::string Occupancy::obstacle(const NodeId& node, const job::Spec& spec) const {
-    return objection(node, spec).value_or(Reason{}).detail;
+// What the node lacks for one more replica of the job.
+Resources Occupancy::lack(const NodeId& node, const job::Spec& spec, Headroom room) const {
+    const Usage& usage = usage_of(node);
+    Resources out =
+        reduced_by(sum_of(usage.reserved, reserved(spec)), view_.facts.at(node).capacity);
+    for (const auto& [name, replicas] : usage.jobs) {
+        if (room == Headroom::Free || out == Resources{}) break;
+        const job::Spec* other = view_.spec(name);
+        const bool ends = room == Headroom::Eventual && other != nullptr &&
+                          work_class(*other) == WorkClass::Batch;
+        if (!ends && !may_preempt(view_, spec, Preemption::Any, name)) continue;
+        for (const Resources& need : replicas) {
+            out = reduced_by(out, need);
+        }
+    }
+    return out;
 }
 
-std::optional<Reason> Occupancy::objection(const NodeId& node, const job::Spec& spec) const {
+VictimChoice Occupancy::victims(const NodeId& node, const job::Spec& spec, Preemption scope) const {
+    std::vector<Occupant> occupants;
+    for (const auto& [name, replicas] : usage_of(node).jobs) {
+        for (const Resources& need : replicas) {
+            occupants.push_back({.id = {.slot = {.job = name}}, .need = need});
+        }
+    }
+    return choose_victims(view_, spec, scope, std::move(occupants),
+                          lack(node, spec, Headroom::Free));
+}
+
+std::string Occupancy::obstacle(const NodeId& node, const job::Spec& spec, Headroom room) const {
+    return objection(node, spec, room).value_or(Reason{}).detail;
+}
+
+std::optional<Reason> Occupancy::objection(const NodeId& node, const job::Spec& spec,
+                                           Headroom room) const {
     const NodeFacts& facts = view_.facts.at(node);
     if (!facts.availability.is_open()) return Reason{Filter::Draining, 0, 0, closed_reason(facts)};
     if (const auto reasons = unfit_by_facts(view_, node, spec); !reasons.empty()) {
@@ -81,15 +117,12 @@ std::optional<Reason> Occupancy::objection(const NodeId& node, const job::Spec& 
     if (spec.per_node_max != 0 && replicas(node, spec.name) >= spec.per_node_max) {
         return Reason{Filter::PerNodeMax, 0, 0, "has the maximum number of replicas"};
     }
-    const Usage& usage = usage_of(node);
-    const Resources need = reserved(spec);
-    if (usage.cpu_milli + need.cpu_milli > facts.capacity.cpu_milli)
-        return Reason{Filter::Cpu, 0, 0, "has too few free CPUs"};
-    if (usage.memory_bytes + need.memory_bytes > facts.capacity.memory_bytes) {
+    const Resources missing = lack(node, spec, room);
+    if (missing.cpu_milli != 0) return Reason{Filter::Cpu, 0, 0, "has too few free CPUs"};
+    if (missing.memory_bytes != 0)
         return Reason{Filter::Memory, 0, 0, "has too little free memory"};
-    }
     for (const PortWish& wish : spec.container.ports) {
-        if (is_port_taken(usage, spec, wish)) {
+        if (is_port_taken(usage_of(node), spec, wish)) {
             return Reason{Filter::Port, 0, 0,
                           "already uses port " + std::to_string(wish.host_port)};
         }

@@ -4,13 +4,22 @@
 #pragma once
 
 #include "placement/model/view.h"
+#include "placement/rules/victims.h"
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace shoal::placement {
+
+// Which room counts as available. Each kind includes those before it.
+enum class Headroom : std::uint8_t {
+    Free,
+    Preemptible,  // that of replicas which the job may preempt
+    Eventual,     // that of batch tasks, which end by themselves
+};
 
 class Occupancy {
 public:
@@ -28,17 +37,24 @@ public:
 
     // Why the node would decline one more replica of the job, as in "is cordoned". Empty if
     // it would accept it. The node must have facts.
-    [[nodiscard]] std::string obstacle(const NodeId& node, const job::Spec& spec) const;
+    [[nodiscard]] std::string obstacle(const NodeId& node, const job::Spec& spec,
+                                       Headroom room = Headroom::Free) const;
     // The same, with the kind of the obstacle.
-    [[nodiscard]] std::optional<Reason> objection(const NodeId& node, const job::Spec& spec) const;
+    [[nodiscard]] std::optional<Reason> objection(const NodeId& node, const job::Spec& spec,
+                                                  Headroom room = Headroom::Free) const;
+
+    // The replicas that the node would stop for one more replica of the job. Their IDs name only
+    // their jobs. The result is empty if the replica fits, or if preemption is not enough.
+    [[nodiscard]] VictimChoice victims(const NodeId& node, const job::Spec& spec,
+                                       Preemption scope = Preemption::Any) const;
 
 private:
     struct Usage {
-        std::uint64_t cpu_milli = 0;
-        std::uint64_t memory_bytes = 0;
-        std::map<std::string, std::uint32_t> jobs{};  // -> the number of replicas, never 0
+        Resources reserved{};
+        std::map<std::string, std::vector<Resources>> jobs{};  // -> its replicas; never empty
     };
 
+    [[nodiscard]] Resources lack(const NodeId& node, const job::Spec& spec, Headroom room) const;
     [[nodiscard]] const Usage& usage_of(const NodeId& node) const;
     [[nodiscard]] bool is_port_taken(const Usage& usage, const job::Spec& spec,
                                      const PortWish& wish) const;

@@ -6,6 +6,7 @@
 
 #include "node/base/id.h"
 #include "placement/model/claim.h"
+#include "placement/model/messages.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -24,6 +25,7 @@ struct Need {
     bool stop_elsewhere = false;   // the same, but the new one may start on any node
     bool fallback = false;         // it gets the last good template, not the one in force
     bool reload = false;           // the replica in `replaces` keeps running, and gets new files
+    Preemption preempts = Preemption::None;
     friend bool operator==(const Need&, const Need&) = default;
 };
 

@@ -1,0 +1,261 @@
+#include "placement/executor/waiting_line.h"
+
+#include "node/base/mutant.h"
+#include "placement/model/room.h"
+#include "placement/rules/room_holds.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// For how long free room is kept for a job that does not take it.
+constexpr Duration kAnswerTime = std::chrono::seconds{10};
+// After a takeover, the coordinator needs a moment to ask. So does a framework for its next task.
+constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
+constexpr Duration kHoldReview = std::chrono::seconds{1};
+constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
+constexpr std::size_t kTenantsRemembered = 1024;
+
+bool knows_invitations(const View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() && facts->second.level >= kWaitingLineLevel;
+}
+
+}  // namespace
+
+std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
+    if (request.need == Resources{} || SHOAL_MUTANT(OverCommit)) return request.slots;
+    const bool fits = fits_into(request.need, ledger_.free());
+    if (fits && entries_.empty()) return request.slots;
+    if (!fits_into(request.need, ledger_.capacity())) return 0;
+    const job::Spec* spec = view_.spec(request.job);
+    if (fits && !contains(request.job)) {
+        plan(now);
+        if (kept_.empty()) return request.slots;
+    }
+    if (spec == nullptr) return 0;
+    const bool is_known = contains(request.job);
+    Entry& entry = enter(now, *spec);
+    Waiter waiter = entry.waiter;
+    waiter.need = request.need;
+    if (!request.is_award || !is_known) {
+        waiter.slots = request.slots;
+        // The place of a takeover outlasts its hold.
+        const bool keeps = request.keeps_room || waiter.precedence.is_takeover;
+        is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
+    }
+    update(entry, waiter);
+    entry.asker = request.asker;
+    entry.expires = entry.answer_by = kNever;
+    if (!fits) return 0;
+    plan(now);
+    const std::uint32_t slots = free_slots_of(request.job);
+    if (slots != 0) entry.answer_by = now + kAnswerTime;
+    due_ = std::min(due_, entry.answer_by);
+    return slots;
+}
+
+WaitingLine::Entry& WaitingLine::enter(Instant now, const job::Spec& spec) {
+    const auto [at, is_new] = entries_.try_emplace(spec.name);
+    Entry& entry = at->second;
+    if (is_new) {
+        entry.waiter = {.job = spec.name, .turn = ++last_turn_};
+        entry.lets_pass_at = now + entry.patience;
+        entry.is_from_offer = spec.from_offer;
+        is_outdated_ = true;
+    }
+    // A task from an offer takes the place that a declined task of its project has left.
+    const auto is_vacated = [&](const auto& item) {
+        return item.second.is_from_offer && item.second.expires != kNever &&
+               job::project_of(item.first) == job::project_of(spec.name);
+    };
+    const auto place =
+        is_new && spec.from_offer ? std::ranges::find_if(entries_, is_vacated) : entries_.end();
+    if (place != entries_.end()) {
+        entry.waiter.turn = place->second.waiter.turn;
+        entry.wants_room_kept = place->second.wants_room_kept;
+        entries_.erase(place);
+    }
+    Precedence precedence = precedence_of(view_, spec);
+    precedence.is_takeover = entry.waiter.precedence.is_takeover;
+    is_outdated_ |= std::exchange(entry.waiter.precedence, precedence) != precedence;
+    return entry;
+}
+
+void WaitingLine::update(Entry& entry, const Waiter& waiter) {
+    const auto parts = [](const Waiter& one) {
+        return std::tie(one.precedence, one.need, one.slots);
+    };
+    is_outdated_ |= parts(entry.waiter) != parts(waiter);
+    entry.waiter = waiter;
+}
+
+void WaitingLine::served(const std::string& job) {
+    is_outdated_ = true;
+    const auto found = entries_.find(job);
+    if (found == entries_.end()) return;
+    Waiter& waiter = found->second.waiter;
+    if (served_.size() >= kTenantsRemembered) served_.clear();
+    served_[tenant_of(waiter.precedence.work, job)] = waiter.turn = ++last_turn_;
+    found->second.answer_by = kNever;
+    if (waiter.slots <= 1) {
+        entries_.erase(found);
+    } else {
+        --waiter.slots;
+    }
+}
+
+void WaitingLine::withdraw(const std::string& job, const NodeId& asker) {
+    const auto found = entries_.find(job);
+    if (found == entries_.end() || found->second.asker != asker) return;
+    found->second.asker.reset();
+    found->second.answer_by = kNever;
+    if (found->second.is_held) return;
+    entries_.erase(found);
+    is_outdated_ = true;
+}
+
+void WaitingLine::job_changed(Instant now, const std::string& job) {
+    const auto found = entries_.find(job);
+    if (found == entries_.end() || view_.spec(job) != nullptr) return;
+    Entry& entry = found->second;
+    is_outdated_ = true;
+    if (!entry.is_from_offer) {
+        entries_.erase(found);
+    } else if (std::exchange(entry.asker, std::nullopt)) {
+        entry.answer_by = kNever;
+        entry.expires = now + kPlaceOutlasts;
+    }
+}
+
+void WaitingLine::room_freed(Instant now) {
+    is_outdated_ = true;
+    for (auto& [job, entry] : entries_) {
+        if (entry.lets_pass_at <= now) entry.patience = std::min(entry.patience * 2, kPatienceMax);
+        entry.lets_pass_at = now + entry.patience;
+    }
+}
+
+void WaitingLine::review_holds(Instant now) {
+    std::map<std::string, std::uint32_t> held;
+    for (const auto& [spec, index] : expected_replicas(view_, view_.self, now)) {
+        const auto has_slot = [slot = index](const Promise* promise) {
+            return promise->slot.index == slot && !promise->draining;
+        };
+        if (std::ranges::none_of(ledger_.of_job(spec->name), has_slot)) ++held[spec->name];
+    }
+    if (held.empty() && holds_due_ == kNever) return;
+    holds_due_ = held.empty() ? kNever : now + kHoldReview;
+    for (auto& [job, entry] : entries_) {
+        if (held.contains(job) || !std::exchange(entry.is_held, false) || entry.asker) continue;
+        entry.expires = now + kPlaceOutlasts;
+        due_ = std::min(due_, entry.expires);
+    }
+    for (const auto& [job, slots] : held) {
+        const job::Spec& spec = *view_.spec(job);
+        Entry& entry = enter(now, spec);
+        entry.is_held = entry.wants_room_kept = true;
+        entry.expires = kNever;
+        Waiter waiter = entry.waiter;
+        waiter.precedence.is_takeover = true;
+        waiter.need = reserved(spec);
+        waiter.slots = entry.asker ? std::max(waiter.slots, slots) : slots;
+        update(entry, waiter);
+    }
+}
+
+NodeRoom WaitingLine::survey_room() const {
+    NodeRoom room{.capacity = ledger_.capacity(), .free = ledger_.free()};
+    Resources lasting;
+    for (const auto& [id, promise] : ledger_.all()) {
+        if (promise.draining) continue;
+        const WorkClass work = work_class(promise.spec);
+        const Resources need = reserved(promise.spec);
+        Resources& share = room.tenants[tenant_of(work, id.slot.job)].reserved;
+        share = sum_of(share, need);
+        if (work != WorkClass::Batch) lasting = sum_of(lasting, need);
+    }
+    for (const auto& [tenant, turn] : served_) {
+        room.tenants[tenant].served = turn;
+    }
+    room.eventual = larger_of(room.free, reduced_by(room.capacity, lasting));
+    if (SHOAL_MUTANT(KeepRoomInVain)) room.eventual = room.capacity;
+    return room;
+}
+
+void WaitingLine::plan(Instant now) {
+    if (!std::exchange(is_outdated_, false) && planned_free_ == ledger_.free()) return;
+    std::vector<const Waiter*> waiters;
+    for (auto& [job, entry] : entries_) {
+        entry.waiter.keeps_room = entry.wants_room_kept && now < entry.lets_pass_at;
+        waiters.push_back(&entry.waiter);
+    }
+    NodeRoom room = survey_room();
+    planned_free_ = room.free;
+    eventual_ = room.eventual;
+    kept_ = allot(waiters, std::move(room));
+    has_new_plan_ = true;
+}
+
+std::uint32_t WaitingLine::free_slots_of(const std::string& job) const {
+    return static_cast<std::uint32_t>(std::ranges::count_if(
+        kept_, [&](const KeptRoom& kept) { return kept.is_free && kept.job == job; }));
+}
+
+bool WaitingLine::will_have_room(Instant now, Resources need) {
+    plan(now);
+    return fits_into(need, eventual_);
+}
+
+std::vector<KeptRoom> WaitingLine::kept_before(Instant now, const std::string& job) {
+    plan(now);
+    const auto own = entries_.find(job);
+    const auto is_behind = [&](const KeptRoom& kept) {
+        return own != entries_.end() &&
+               (kept.job == job || kept.precedence.key() > own->second.waiter.precedence.key());
+    };
+    return {kept_.begin(), std::ranges::find_if(kept_, is_behind)};
+}
+
+void WaitingLine::drop_overdue(Instant now) {
+    is_outdated_ = true;
+    for (auto at = entries_.begin(); at != entries_.end();) {
+        Entry& entry = at->second;
+        const bool is_unanswered = entry.answer_by <= now;
+        if (is_unanswered) {
+            entry.asker.reset();
+            entry.answer_by = kNever;
+        }
+        const bool ends = entry.expires <= now || (is_unanswered && !entry.is_held);
+        at = ends ? entries_.erase(at) : std::next(at);
+    }
+}
+
+void WaitingLine::run(Instant now, Effects& out) {
+    if (holds_due_ <= now) review_holds(now);
+    if (due_ <= now) drop_overdue(now);
+    if (entries_.empty()) {
+        due_ = kNever;
+        served_.clear();
+        return;
+    }
+    plan(now);
+    if (!std::exchange(has_new_plan_, false)) return;
+    due_ = kNever;
+    for (auto& [job, entry] : entries_) {
+        if (!entry.asker || free_slots_of(job) == 0) {
+            entry.answer_by = kNever;
+        } else if (entry.answer_by == kNever) {
+            entry.answer_by = now + kAnswerTime;
+            if (knows_invitations(view_, *entry.asker))
+                out.push_back(Send{*entry.asker, Invitation{job}});
+        }
+        due_ = std::min({due_, entry.answer_by, entry.expires,
+                         entry.waiter.keeps_room ? entry.lets_pass_at : kNever});
+    }
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,99 @@
+// The jobs that wait for room on this node (docs/decisions/scarce-room.md). The line decides who
+// gets free room, and invites that job's coordinator. It never stops a replica, and is not stored.
+#pragma once
+
+#include "placement/model/ledger.h"
+#include "placement/model/view.h"
+#include "placement/rules/allotment.h"
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+// A request for bids or an award, as far as it concerns CPUs and memory.
+struct RoomRequest {
+    const std::string& job;
+    Resources need{};  // of one replica, beyond that of a replica whose place it takes
+    std::uint32_t slots = 1;
+    NodeId asker{};
+    bool keeps_room = false;
+    bool is_award = false;
+};
+
+class WaitingLine {
+public:
+    WaitingLine(const View& view, const Ledger& ledger) : view_(view), ledger_(ledger) {}
+
+    // Returns how many of the replicas the line lets pass. The job enters the line unless there is
+    // room that nobody waits for.
+    [[nodiscard]] std::uint32_t admit(Instant now, const RoomRequest& request);
+    // The job has got a promise.
+    void served(const std::string& job);
+    void withdraw(const std::string& job, const NodeId& asker);
+
+    void job_changed(Instant now, const std::string& job);
+    void room_freed(Instant now);
+
+    // A replica has begun to stop.
+    void room_expected() { is_outdated_ = true; }
+
+    // Keeps room for the replicas of rules/room_holds.h.
+    void review_holds(Instant now);
+
+    // Does what is due. Call at the end of every step.
+    void run(Instant now, Effects& out);
+
+    [[nodiscard]] Instant wakeup() const { return std::min(due_, holds_due_); }
+
+    [[nodiscard]] bool contains(const std::string& job) const { return entries_.contains(job); }
+
+    // Whether the replica fits once the batch tasks and the stopping replicas have ended.
+    [[nodiscard]] bool will_have_room(Instant now, Resources need);
+    // The room that is kept for jobs with a better rank than this one.
+    [[nodiscard]] std::vector<KeptRoom> kept_before(Instant now, const std::string& job);
+
+private:
+    static constexpr Duration kFirstPatience = std::chrono::minutes{10};
+
+    struct Entry {
+        Waiter waiter{};
+        std::optional<NodeId> asker{};
+        bool wants_room_kept = false;
+        bool is_held = false;  // It stays without a request.
+        bool is_from_offer = false;
+        Instant answer_by = kNever;  // of an invitation or a bid
+        Instant expires = kNever;    // if it has neither an asker nor a hold
+        // Running tasks may be waiting for their peers. So if no room was freed for that long, the
+        // job lets others pass until some is. The time doubles, to outlast long tasks in the end.
+        Duration patience = kFirstPatience;
+        Instant lets_pass_at{};
+    };
+
+    Entry& enter(Instant now, const job::Spec& spec);
+    void update(Entry& entry, const Waiter& waiter);
+    void plan(Instant now);
+    void drop_overdue(Instant now);
+    [[nodiscard]] NodeRoom survey_room() const;
+    [[nodiscard]] std::uint32_t free_slots_of(const std::string& job) const;
+
+    const View& view_;
+    const Ledger& ledger_;
+    std::map<std::string, Entry> entries_;
+    std::map<Tenant, std::uint64_t> served_;  // see TenantUse
+    std::uint64_t last_turn_ = 0;
+    // The plan follows from the entries and from the ledger as it was then.
+    std::vector<KeptRoom> kept_;
+    Resources eventual_{};
+    Resources planned_free_{};
+    bool is_outdated_ = true;
+    bool has_new_plan_ = false;  // run() has yet to send its invitations.
+    Instant due_ = kNever;
+    Instant holds_due_ = kNever;
+};
+
+}  // namespace shoal::placement

@@ -1,0 +1,102 @@
+#include "placement/rules/precedence.h"
+
+#include "node/base/mutant.h"
+#include "node/job/one_off.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// The service for which a hook or a one-off command runs; null for other jobs.
+const job::Spec* served_job(const View& view, const job::Spec& spec) {
+    return view.spec(job::is_hook(spec) ? job::service_of_hook(spec)
+                                        : job::service_of_one_off(spec.name));
+}
+
+// Calls `visit` for the other jobs whose priority this job inherits directly.
+void each_priority_source(const View& view, const job::Spec& spec, const auto& visit) {
+    if (const auto found = view.dependents.find(spec.name); found != view.dependents.end()) {
+        for (const auto& name : found->second) {
+            const job::Spec* other = view.spec(name);
+            if (other != nullptr && std::ranges::count(other->after, spec.name, &After::job) != 0)
+                visit(other);
+        }
+    }
+    for (const Mount& mount : spec.container.mounts) {
+        const auto users = view.users.find(mount.source);
+        if (mount.kind != MountKind::Volume || users == view.users.end()) continue;
+        for (const auto& name : users->second) {
+            visit(view.spec(name));
+        }
+    }
+}
+
+}  // namespace
+
+WorkClass work_class(const job::Spec& spec) {
+    const bool is_task = spec.from_offer || job::is_batch(spec);
+    if (is_task && !job::is_hook(spec) && !job::is_one_off(spec.name)) return WorkClass::Batch;
+    return spec.ttl_ms == 0 ? WorkClass::Service : WorkClass::Temporary;
+}
+
+std::int32_t effective_priority(const View& view, const job::Spec& spec) {
+    if (view.prioritized.empty()) return spec.priority;
+    std::optional<std::int32_t> highest;
+    std::set<std::string_view> seen{spec.name};
+    std::vector<const job::Spec*> pending{&spec};
+    const auto visit = [&](const job::Spec* other) {
+        if (other != nullptr && seen.insert(other->name).second) pending.push_back(other);
+    };
+    while (!pending.empty()) {
+        const job::Spec& next = *pending.back();
+        pending.pop_back();
+        const job::Spec* service = served_job(view, next);
+        if (service == nullptr) highest = std::max(highest.value_or(next.priority), next.priority);
+        visit(service);
+        if (!SHOAL_MUTANT(InheritNoPriority)) each_priority_source(view, next, visit);
+    }
+    return highest.value_or(spec.priority);
+}
+
+std::uint32_t count_healthy(const View& view, const std::string& job) {
+    std::uint32_t out = 0;
+    for (const auto& [slot, claims] : view.claims_of_job(job)) {
+        for (const auto& [owner, claim] : claims) {
+            if (claim.state == ClaimState::Healthy && view.is_present(owner.first)) ++out;
+        }
+    }
+    return out;
+}
+
+Precedence precedence_of(const View& view, const job::Spec& spec) {
+    const WorkClass work = work_class(spec);
+    return {.priority = effective_priority(view, spec),
+            .work = work,
+            .is_down = work != WorkClass::Batch && count_healthy(view, spec.name) == 0};
+}
+
+void sort_by_precedence(const View& view, std::vector<std::string>& jobs) {
+    std::vector<std::pair<Precedence, std::string>> ranked;
+    ranked.reserve(jobs.size());
+    for (auto& name : jobs) {
+        const job::Spec* spec = view.spec(name);
+        ranked.emplace_back(spec == nullptr ? Precedence{} : precedence_of(view, *spec),
+                            std::move(name));
+    }
+    std::ranges::stable_sort(ranked, {}, [](const auto& item) { return item.first.key(); });
+    std::ranges::transform(ranked, jobs.begin(), [](auto& item) { return std::move(item.second); });
+}
+
+Duration replacement_lag(const View& view, const Delays& delays, const job::Spec& spec) {
+    const std::int32_t priority = effective_priority(view, spec);
+    if (priority > 0 || SHOAL_MUTANT(ReplaceAllAtOnce)) return {};
+    const WorkClass work = work_class(spec);
+    if (work == WorkClass::Batch || priority < 0) return delays.batch_lag;
+    return work == WorkClass::Temporary ? delays.temporary_lag : Duration{};
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,108 @@
+#include "placement/rules/victims.h"
+
+#include "node/base/mutant.h"
+#include "node/job/one_off.h"
+#include "placement/model/room.h"
+#include "placement/rules/precedence.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <tuple>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+struct Candidate {
+    Occupant occupant{};
+    std::int32_t priority = 0;
+    bool is_precious = false;
+};
+
+// A migration that is interrupted may leave its data half changed.
+bool can_be_victim(const View& view, const job::Spec& spec) {
+    if (spec.global || spec.on_partition == OnPartition::Keep) return false;
+    if (job::is_hook(spec) || job::is_one_off(spec.name)) return false;
+    return work_class(spec) == WorkClass::Batch || is_movable(view, spec);
+}
+
+// The replicas that may be stopped, the most expendable one first.
+std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, Preemption scope,
+                                       std::vector<Occupant> occupants) {
+    struct Target {
+        std::int32_t priority = 0;
+        std::uint32_t spare = 0;  // replicas that are not precious
+    };
+
+    std::map<std::string, std::optional<Target>> targets;
+    const auto target_of = [&](const std::string& name) -> std::optional<Target> {
+        if (!may_preempt(view, spec, scope, name)) return std::nullopt;
+        const job::Spec& other = *view.spec(name);
+        const std::int32_t priority = effective_priority(view, other);
+        if (!volumes_of(other.container.mounts, 0).empty()) return Target{priority, 0};
+        const auto healthy = work_class(other) == WorkClass::Batch ? 0 : count_healthy(view, name);
+        return Target{priority, healthy == 0 ? UINT32_MAX : healthy - 1};
+    };
+    std::ranges::stable_sort(occupants, std::greater{},
+                             [](const Occupant& one) { return one.started.ms; });
+    std::vector<Candidate> out;
+    for (Occupant& occupant : occupants) {
+        const auto [known, is_new] = targets.try_emplace(occupant.id.slot.job);
+        auto& target = known->second;
+        if (is_new) target = target_of(known->first);
+        if (!target) continue;
+        const bool is_precious = !occupant.is_stopping && target->spare == 0;
+        if (!occupant.is_stopping && !is_precious) --target->spare;
+        out.push_back({std::move(occupant), target->priority, is_precious});
+    }
+    std::ranges::stable_sort(out, {}, [](const Candidate& one) {
+        return std::tuple{!one.occupant.is_stopping, one.priority, one.is_precious};
+    });
+    return out;
+}
+
+}  // namespace
+
+bool may_preempt(const View& view, const job::Spec& spec, Preemption scope,
+                 const std::string& other) {
+    const job::Spec* victim = view.spec(other);
+    if (scope == Preemption::None || !spec.preempts || victim == nullptr || other == spec.name)
+        return false;
+    if (scope == Preemption::Tasks && work_class(*victim) != WorkClass::Batch) return false;
+    const std::int32_t own = effective_priority(view, spec);
+    const std::int32_t its = effective_priority(view, *victim);
+    return (its < own || (its == own && SHOAL_MUTANT(PreemptEquals))) &&
+           can_be_victim(view, *victim);
+}
+
+VictimChoice choose_victims(const View& view, const job::Spec& spec, Preemption scope,
+                            std::vector<Occupant> occupants, Resources lack) {
+    std::vector<Candidate> chosen;
+    Resources freed;
+    for (Candidate& next : rank_candidates(view, spec, scope, std::move(occupants))) {
+        if (fits_into(lack, freed)) break;
+        freed = sum_of(freed, next.occupant.need);
+        chosen.push_back(std::move(next));
+    }
+    if (!fits_into(lack, freed)) return {};
+    // A later and larger victim can make earlier ones unnecessary.
+    VictimChoice out;
+    for (auto last = chosen.rbegin(); last != chosen.rend(); ++last) {
+        const Resources without = reduced_by(freed, last->occupant.need);
+        if (fits_into(lack, without) && !SHOAL_MUTANT(KeepSpareVictims)) {
+            freed = without;
+            continue;
+        }
+        if (!last->occupant.is_stopping) {
+            out.harm.priority = std::max(out.harm.priority, last->priority);
+            out.harm.precious += last->is_precious ? 1U : 0U;
+            ++out.harm.replicas;
+        }
+        out.victims.push_back(std::move(last->occupant));
+    }
+    return out;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,33 @@
+// Which replicas of a node are stopped to make room for a job with a higher priority.
+#pragma once
+
+#include "placement/model/container.h"
+#include "placement/model/view.h"
+
+#include <vector>
+
+namespace shoal::placement {
+
+// A replica that holds room on the node.
+struct Occupant {
+    ContainerId id{};
+    Resources need{};
+    bool is_stopping = false;
+    WallTime started{};
+};
+
+// Whether replicas of the job `other` may be stopped for the job `spec`.
+[[nodiscard]] bool may_preempt(const View& view, const job::Spec& spec, Preemption scope,
+                               const std::string& other);
+
+struct VictimChoice {
+    std::vector<Occupant> victims{};  // empty if all that may be stopped would not be enough
+    Harm harm{};
+};
+
+// Frees `lack` with the replicas of the lowest priority, and among these the youngest. Those with
+// volumes and a job's last healthy replica come last. No victim is superfluous.
+[[nodiscard]] VictimChoice choose_victims(const View& view, const job::Spec& spec, Preemption scope,
+                                          std::vector<Occupant> occupants, Resources lack);
+
+}  // namespace shoal::placement
