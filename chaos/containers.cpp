@@ -62,6 +62,25 @@ bool has_never_served(const Machine& m, const ContainerId& id) {
             placement::is_after_last_good(view, id.slot.job, promise->spec.template_gen));
 }
 
+// Whether the node has promised another job a volume that the replica's own job no longer writes
+// to.
+bool leaves_volume_to_another_job(const Machine& m, const ContainerId& id) {
+    const auto& ledger = m.agent->placement().ledger();
+    const auto* promise = ledger.find(replica_id(id));
+    const auto* spec = m.agent->placement().view().spec(id.slot.job);
+    if (promise == nullptr || spec == nullptr) return false;
+    for (const auto& volume : job::volumes_of(promise->spec.container.mounts, id.slot.index)) {
+        const auto writes = [&](const job::Mount& mount) {
+            return mount.source == volume.name && !mount.read_only;
+        };
+        if (std::ranges::any_of(spec->container.mounts, writes)) continue;
+        for (const auto* other : ledger.with_volume(volume)) {
+            if (other->slot.job != id.slot.job) return true;
+        }
+    }
+    return false;
+}
+
 }  // namespace
 
 // S40: a container reaches no further than somebody on the node let its job. S41: no node takes a
@@ -162,7 +181,8 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             good = m.leaving;
             break;
         case StopReason::Replaced:
-            good = m.agent->placement().ledger().successor(e.id) != nullptr;
+            good = m.agent->placement().ledger().successor(e.id) != nullptr ||
+                   leaves_volume_to_another_job(m, e.id);
             for (const auto& held : view.claims_of(e.id.slot)) {
                 good = good || (held.claim.waits_for_stop &&
                                 placement::has_moved(held.claim.replaces, m.id, e.id.epoch));

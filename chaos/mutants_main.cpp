@@ -176,6 +176,7 @@ const std::vector<Case>& cases() {
                     {"S132"}),
         in_scenario("project-releases", Mutant::OutcomeByNumber, "OutcomeByNumber", {"S133"}),
         in_scenario("project-releases", Mutant::StartBesideRemoved, "StartBesideRemoved", {"S134"}),
+        in_scenario("project-releases", Mutant::StartBesideFormer, "StartBesideFormer", {"S134"}),
         in_scenario("project-releases", Mutant::OnlyAcceptorJudges, "OnlyAcceptorJudges", {"L50"}),
         in_scenario("history", Mutant::KeepSecrets, "KeepSecrets", {"S93"}),
         in_scenario("history", Mutant::RollbackMigrates, "RollbackMigrates", {"S94"}),

@@ -12,7 +12,7 @@ namespace {
 
 using std::chrono::seconds;
 
-// The image of each service. No node has room for "huge".
+// The image of each service. No node has room for "huge", and "bare" has left its volume to db2.
 using ShopImages = std::map<std::string, std::string>;
 
 ShopImages first_shop() {
@@ -23,8 +23,11 @@ job::Spec shop_service(const std::string& name, const std::string& image) {
     job::Spec out{.name = "shop/" + name, .replicas = name == "web" ? 2U : 1U};
     out.container.image = image;
     if (image == "huge") out.container.need.cpu_milli = 64'000;
-    if (name.starts_with("db"))
+    if (image == "bare") {
+        out.after.push_back({.job = "shop/db2", .condition = job::After::Condition::Healthy});
+    } else if (name.starts_with("db")) {
         out.container.mounts.push_back({.source = "rows", .target = "/rows"});
+    }
     return out;
 }
 
@@ -34,10 +37,10 @@ public:
 
     std::optional<Violation> run(std::uint64_t seed) {
         constexpr std::array kStories{
-            &ProjectRun::is_refused,         &ProjectRun::arrives_in_part,
-            &ProjectRun::loses_its_node,     &ProjectRun::follows_unfinished,
-            &ProjectRun::meets_concurrent,   &ProjectRun::hands_over,
-            &ProjectRun::interrupts_handover};
+            &ProjectRun::is_refused,          &ProjectRun::arrives_in_part,
+            &ProjectRun::loses_its_node,      &ProjectRun::follows_unfinished,
+            &ProjectRun::meets_concurrent,    &ProjectRun::hands_over,
+            &ProjectRun::interrupts_handover, &ProjectRun::moves_volume};
         start(seconds{5});
         await_outcome(send(any_host(), draft(first_shop())), placement::ReleaseResult::Succeeded);
         (this->*kStories.at(seed % kStories.size()))();
@@ -46,8 +49,11 @@ public:
 
     void container_runs(Instant /*now*/, const Machine& /*machine*/,
                         const placement::ContainerId& /*id*/) override {
-        if (replicas("shop/db").empty() || replicas("shop/db2").empty()) return;
-        oracles().fail("S134", "a service and its successor run with one volume");
+        if (replicas("shop/db2").empty()) return;
+        for (const auto& [host, id] : replicas("shop/db")) {
+            if (cluster().machine(host).containers.at(id).image == "bare") continue;
+            oracles().fail("S134", "a service and its successor run with one volume");
+        }
     }
 
 private:
@@ -131,6 +137,12 @@ private:
         await_outcome(send(any_host(), next), placement::ReleaseResult::Failed);
         cluster().run_for(seconds{20});
         if (rolls_back) await_shop("S132", first_shop(), 1);
+    }
+
+    void moves_volume() {
+        send(any_host(), draft({{"db", "bare"}, {"db2", "v2"}}));
+        crash_agent(any_host());
+        await_shop("L50", {{"db", "bare"}, {"db2", "v2"}, {"old", "v1"}, {"web", "v1"}}, 2);
     }
 
     // Each release rolls back, and sets the secret to its own count.

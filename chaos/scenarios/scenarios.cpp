@@ -42,7 +42,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"older-node", run_beside_older_node, 8},
         {"pods", run_pods, 8},
         {"dependencies", run_dependencies, 6},
-        {"project-releases", run_project_releases, 28},
+        {"project-releases", run_project_releases, 32},
         {"reloads", run_reloads, 8},
         {"secrets", run_secrets, 4},
         {"release-rollback", run_release_story<ReleaseStory::RollsBack>, 6},

@@ -99,4 +99,16 @@ std::string rerun_hint(const Job& job) {
         job.name);
 }
 
+void warn_of_stopped_companions(Context& context, const std::vector<Job>& jobs) {
+    for (const auto& job : jobs) {
+        const auto slot = std::ranges::find_if(job.slots, [](const api::Slot& one) {
+            return has_exited(one) && one.detail.code.cause == Cause::CompanionStopped;
+        });
+        if (slot == job.slots.end()) continue;
+        warn(context, fmt::format("{} {}; the other containers of a replica are stopped when its "
+                                  "main one exits, so keep that running until they are done",
+                                  job.name, slot->detail.text));
+    }
+}
+
 }  // namespace shoal::cli

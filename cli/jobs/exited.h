@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/client/responses.h"
+#include "cli/frame/context.h"
 #include "cli/text/json.h"
 
 #include <string>
@@ -32,5 +33,9 @@ namespace shoal::cli {
 
 // Says why a job with exited replicas is not started again, and how to restart it.
 [[nodiscard]] std::string rerun_hint(const Job& job);
+
+// Warns once for each job whose main container has ended a replica before a companion had
+// completed.
+void warn_of_stopped_companions(Context& context, const std::vector<Job>& jobs);
 
 }  // namespace shoal::cli

@@ -52,13 +52,21 @@ std::optional<Failure> refusal_of_replica(Context& context, const std::string& w
         std::move(hint), Cause::NoSuchJob};
 }
 
+// The advice for a name that no job has.
+std::string unknown_job_hint(Context& context, const std::string& word) {
+    const auto arguments = arguments_for_container(context, word);
+    if (arguments.empty()) return "shoal ls";
+    const auto job = arguments.substr(arguments.rfind(' ') + 1);
+    return "that is a container of " + job + ", and this command takes whole jobs; use that name";
+}
+
 Failure unknown_job_failure(Context& context, const std::vector<std::string>& jobs,
                             const std::string& word, const std::string& wanted) {
     if (auto refusal = refusal_of_replica(context, word, wanted)) return std::move(*refusal);
     const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
     return {Exit::Failed, wanted,
             "there is no such job" + (near ? "; did you mean '" + std::string{*near} + "'?" : ""),
-            "shoal ls"};
+            unknown_job_hint(context, word)};
 }
 
 // Selects the job's container that has `name` as its own name or as its `container_name`.
@@ -169,7 +177,7 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
         }
         if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
             return failed({Exit::Failed, wanted, "there is no job '" + meant.front() + "'",
-                           "shoal ls", Cause::NoSuchJob});
+                           unknown_job_hint(context, word), Cause::NoSuchJob});
         }
         for (const auto& job : meant) {
             if (std::ranges::find(out, job) == out.end()) out.push_back(job);

@@ -279,6 +279,9 @@ private:
         const auto since = settling_.unplaced_since();
         if (!since || now() - *since < kExplainAfter) return;
         reasons_.refresh(ahead_);
+        for (const auto& line : reasons_.take_news()) {
+            if (context_.talkative()) progress_.say(line);
+        }
         show();
     }
 
@@ -371,6 +374,7 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
     auto verdict = waiting.run();
     const bool is_undone = !verdict && waiting.is_undone_on_failure();
     if (!is_undone || !context.talkative()) show_jobs(context, waiting, ending);
+    warn_of_stopped_companions(context, waiting.jobs());
     if (verdict && *verdict == Exit::Ok) print_canary_hints(context, waiting.jobs());
     const bool names_next = ending != Ending::Project && ending != Ending::Recovery;
     if (verdict && *verdict == Exit::Ok && context.talkative() && names_next) {

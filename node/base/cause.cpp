@@ -48,7 +48,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "queued",
     "room-kept",
     "preempted",
-    "node-out-of-memory",
+    "companion-stopped",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -49,11 +49,11 @@ enum class Cause : std::uint8_t {
     Queued = 38,           // The node will have room for the replica when others have ended.
     RoomKept = 39,         // The node keeps its free room for a job that comes first.
     Preempted = 40,        // The replica stops for a job with a higher priority.
-    NodeOutOfMemory = 41,  // The program was killed because its node ran out of memory.
+    CompanionStopped = 41,  // The program has exited with 0 before a companion had completed.
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::NodeOutOfMemory;
+    return cause <= Cause::CompanionStopped;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

@@ -201,6 +201,7 @@ enum class Mutant : std::uint8_t {
     AdvanceOnOwnVerdict,  // a job that is proven in an unfinished release counts as good
     OutcomeByNumber,      // an outcome applies to a concurrent release with the same number
     StartBesideRemoved,   // a successor does not wait for the service that it replaces
+    StartBesideFormer,    // a volume's new writer does not wait for the service that gives it up
     // scarce room
     TasksPassTheLine,     // batch tasks take the room that a waiting job needs
     KeepRoomInVain,       // a node keeps room for a job that will never fit there

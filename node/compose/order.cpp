@@ -82,10 +82,25 @@ std::vector<std::size_t> sorted(const std::vector<Service>& services, const ByNa
     return out;
 }
 
+// Returns the part of a cycle's description that explains which companions cause this dependency.
+std::string companions_behind(const Service& service, const Dependency& dependency) {
+    const auto runs_in = [](const std::string& companion, const std::string& main) {
+        return companion.empty() ? std::string{}
+                                 : shown(companion) + " runs in the replicas of " + shown(main);
+    };
+    const auto own = runs_in(dependency.of_companion, service.name);
+    const auto awaited = runs_in(dependency.on_companion, dependency.service);
+    std::string out;
+    if (!own.empty()) out += "; " + own + ", which wait for its dependencies";
+    if (!awaited.empty()) out += "; " + awaited + ", which are awaited in its place";
+    return out;
+}
+
 // Walks among those that wait until it meets itself; says so where the circle closes.
 void complain_of_circle(const std::vector<Service>& services, const ByName& names,
                         std::set<std::size_t>& stuck, Problems& problems) {
     std::vector<std::size_t> way{*stuck.begin()};
+    std::map<std::size_t, const Dependency*> steps;
     for (;;) {
         const Dependency* step = nullptr;
         for (const auto& dependency : services[way.back()].after) {
@@ -93,6 +108,7 @@ void complain_of_circle(const std::vector<Service>& services, const ByName& name
             if (other != names.end() && stuck.contains(other->second)) step = &dependency;
         }
         if (step == nullptr) break;  // It waits for a circle that was told of.
+        steps[way.back()] = step;
         const auto next = names.at(step->service);
         const auto from = std::find(way.begin(), way.end(), next);
         if (from == way.end()) {
@@ -100,11 +116,13 @@ void complain_of_circle(const std::vector<Service>& services, const ByName& name
             continue;
         }
         std::string circle;
+        std::string companions;
         for (auto at = from; at != way.end(); ++at) {
             circle += shown(services[*at].name) + " -> ";
+            companions += companions_behind(services[*at], *steps.at(*at));
         }
         problems.add(step->mark, "depends_on: dependency cycle: " + circle + shown(step->service) +
-                                     "; remove one of these dependencies");
+                                     companions + "; remove one of these dependencies");
         break;
     }
     for (const auto one : way) {

@@ -103,6 +103,7 @@ void add_companion(Service& pod, const Service& companion) {
     for (const std::string& service : companion.companion.after) {
         container.after.push_back(container_name_of(service));
     }
+    pod.job.zero_oom_score = pod.job.zero_oom_score || companion.job.zero_oom_score;
     if (companion.job.on_partition == job::OnPartition::Keep) {
         pod.job.on_partition = job::OnPartition::Keep;
     }
@@ -116,11 +117,13 @@ void add_companion(Service& pod, const Service& companion) {
         auto& aliases = pod.job.naming.aliases;
         if (std::ranges::count(aliases, name) == 0) aliases.push_back(std::move(name));
     }
-    pod.after.insert(pod.after.end(), companion.after.begin(), companion.after.end());
+    for (const Dependency& dependency : companion.after) {
+        pod.after.emplace_back(dependency).of_companion = companion.name;
+    }
 }
 
 void redirect_to_pod(const Service& companion, Dependency& dependency) {
-    dependency.service = companion.companion_of;
+    dependency.on_companion = std::exchange(dependency.service, companion.companion_of);
     // Its replica is healthy only when the companion has completed.
     if (companion.companion.must_complete &&
         condition_of(dependency.condition) == job::After::Condition::Complete) {

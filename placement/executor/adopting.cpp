@@ -118,7 +118,6 @@ void Executor::ended_unseen(Instant now, const ContainerReport& report, Effects&
                             told->health != Health::NotReady &&
                             spec.restart != RestartPolicy::Never;
     if (starts_again(report) || was_unwell) return;
-    run.exit_code = report.exit_code;
     exited(now, id, report, out);
 }
 

@@ -244,7 +244,7 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
             [](Pod& pod, PodStep& /*step*/) { pod.start(); });
     }
     out.push_back(StartContainer{.id = id,
-                                 .container = container_to_start(*promise),
+                                 .container = container_to_start(view_, *promise),
                                  .host_ports = promise->host_ports,
                                  .dependencies = dependency_names(view_, promise->spec)});
 }
@@ -308,7 +308,6 @@ void Executor::replica_reported(Instant now, const ContainerReport& report, Effe
         // The replica has failed, even if its program answered the stop signal with status 0.
         run.restarting = false;
         run.act_at = kNever;
-        run.exit_code = 1;
         exited(now, report.id,
                {report.id, ContainerState::Exited, 1, failure.text, {}, failure.code}, out);
     } else if (run.restarting) {
@@ -340,9 +339,12 @@ bool Executor::starts_again(const ContainerReport& report) const {
            (policy == RestartPolicy::OnFailure && !is_clean(report));
 }
 
-void Executor::exited(Instant now, const ContainerId& id, const ContainerReport& report,
+void Executor::exited(Instant now, const ContainerId& id, const ContainerReport& own,
                       Effects& out) {
     Run& run = runs_.change(id);
+    const bool ends_pod = run.pod && is_clean(own) && !starts_again(own);
+    const ContainerReport report = ends_pod ? run.pod->result_of(own) : own;
+    run.exit_code = report.exit_code;
     if (Promise& promise = *ledger_.find(id); job::is_batch(promise.spec)) {
         const auto result = end_attempt(promise, report, trouble_.empty());
         if (!result) return;

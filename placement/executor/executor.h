@@ -234,7 +234,7 @@ private:
     [[nodiscard]] const Claim* told_before(const ContainerId& id) const;
     void hook_ended(Instant now, const CheckReport& report, Effects& out);
     void got_well(Instant now, const ContainerId& id, const StatusText& detail, Effects& out);
-    void exited(Instant now, const ContainerId& id, const ContainerReport& report, Effects& out);
+    void exited(Instant now, const ContainerId& id, const ContainerReport& own, Effects& out);
     void pulls(Instant now, const ContainerReport& report, Effects& out);
     void try_again(Instant now, const ContainerId& id, bool hopeless, Effects& out);
     void give_up(Instant now, const ContainerId& id, ClaimState state, bool of_node, Effects& out);

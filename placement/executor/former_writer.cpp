@@ -1,6 +1,11 @@
 // A release can move a volume between two jobs that both stay, as when a service leaves the pod of
-// another one. The new writer then waits for the end of the old one.
+// another one. The former writer and the new one then never run together.
+#include "node/base/mutant.h"
 #include "placement/executor/handover.h"
+#include "placement/executor/pod.h"
+#include "placement/model/image_group.h"
+#include "placement/rules/upkeep.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <chrono>
@@ -9,8 +14,6 @@
 namespace shoal::placement {
 namespace {
 
-// The two jobs can have different coordinators, so their awards arrive in any order.
-constexpr Duration kReplacementPatience = std::chrono::seconds{3};
 constexpr Duration kFormerWriterPoll = std::chrono::milliseconds{250};
 
 bool is_writer_of(const Template& container, const std::string& volume) {
@@ -26,27 +29,37 @@ bool is_former_writer(const View& view, const Promise& replica, const std::strin
            is_writer_of(replica.spec.container, volume) && !is_writer_of(spec->container, volume);
 }
 
-bool is_being_replaced(const View& view, const Promise& replica) {
-    return replica.draining ||
-           std::ranges::any_of(view.claims_at(replica.slot), [&](const auto& item) {
-               const Claim& claim = item.second;
-               return is_live(claim.state) && !view.is_outdated(claim) &&
-                      view.is_present(item.first.first);
-           });
+// Whether the replicas belong to two services of one project, and both write to the volume.
+bool are_both_writers(const std::string& volume, const Promise& a, const Promise& b) {
+    const auto writes = [&](const Promise& replica) {
+        return !job::is_batch(replica.spec) && is_writer_of(replica.spec.container, volume);
+    };
+    const auto project = job::project_of(a.slot.job);
+    return a.slot.job != b.slot.job && !project.empty() && project == job::project_of(b.slot.job) &&
+           writes(a) && writes(b);
 }
 
-// Returns a replica of another job from which `next` takes a volume, or null.
-const Promise* find_former_writer(const View& view, const Ledger& ledger, const Promise& next) {
-    const job::Spec& spec = next.spec;
-    for (const VolumeId& id : volumes_of(spec.container.mounts, next.slot.index)) {
-        const bool was_writer = spec.before && is_writer_of(spec.before->container, id.name);
-        if (was_writer || !is_writer_of(spec.container, id.name)) continue;
-        for (const Promise* other : ledger.with_volume(id)) {
-            if (other->slot.job != spec.name && is_former_writer(view, *other, id.name))
-                return other;
-        }
-    }
-    return nullptr;
+// False for a job that has shared the volume with the former writer all along.
+bool has_volume_moved(const View& view, const std::string& volume, const Promise& from,
+                      const Promise& to) {
+    const job::Spec* taker = view.stored(to.slot.job);
+    if (taker == nullptr || !are_both_writers(volume, from, to) ||
+        !is_former_writer(view, from, volume) || is_former_writer(view, to, volume))
+        return false;
+    const auto& before = taker->before;
+    if (before && before->template_gen != to.spec.template_gen &&
+        is_writer_of(before->container, volume))
+        return false;
+    if (taker->release.id == view.stored(from.slot.job)->release.id) return true;
+    // A later release has changed only one of the two jobs before the move was complete.
+    return taker->release.number > from.spec.release.number && !has_been_healthy(view, to.spec);
+}
+
+// Whether the former writer's job is not updated until `taker` runs.
+bool is_replaced_only_after(const View& view, const Promise& former, const std::string& taker) {
+    const auto partners = turn_partners(view, *view.spec(former.slot.job));
+    return std::ranges::count(dependency_names(view, former.spec), taker) != 0 ||
+           std::ranges::count(partners, taker, &job::Spec::name) != 0;
 }
 
 // Two jobs that exchange volumes would wait for each other, so such a predecessor stops first.
@@ -61,20 +74,54 @@ bool has_predecessor_that_gives_up_a_volume(const View& view, const Ledger& ledg
 
 }  // namespace
 
+// A former writer that has not begun is no obstacle, because it waits for the new writer.
+std::vector<const Promise*> Executor::Handover::former_writers() const {
+    std::vector<const Promise*> out;
+    for (const VolumeId& id : volumes_of(promise_.spec.container.mounts, id_.slot.index)) {
+        for (const Promise* other : executor_.ledger_.with_volume(id)) {
+            if (!has_volume_moved(view_, id.name, *other, promise_)) continue;
+            const Run* run = executor_.runs_.find({other->slot, other->epoch});
+            if (run == nullptr) continue;
+            if (run->state != ClaimState::Awarded || (run->pod && run->pod->has_containers()))
+                out.push_back(other);
+        }
+    }
+    return out;
+}
+
+// A replica can get the last good version of its job, which still writes to the volume. An award
+// can also arrive before its release, which alone tells whether two writers are meant to share.
+const Promise* Executor::Handover::rival_writer() const {
+    const auto known = view_.jobs.find(id_.slot.job);
+    const bool is_early =
+        known == view_.jobs.end() || known->second.gen < promise_.spec.template_gen;
+    for (const VolumeId& id : volumes_of(promise_.spec.container.mounts, id_.slot.index)) {
+        for (const Promise* other : executor_.ledger_.with_volume(id)) {
+            if (is_early ? are_both_writers(id.name, promise_, *other)
+                         : has_volume_moved(view_, id.name, promise_, *other))
+                return other;
+        }
+    }
+    return nullptr;
+}
+
 bool Executor::Handover::waits_for_former_writer() {
-    if (job::is_batch(promise_.spec) || run_.restarts != 0) return false;
-    const Ledger& ledger = executor_.ledger_;
-    const Promise* writer = find_former_writer(view_, ledger, promise_);
-    if (writer == nullptr || has_predecessor_that_gives_up_a_volume(view_, ledger, promise_))
+    const bool has_begun = run_.restarts != 0 || (run_.pod && run_.pod->has_containers());
+    if (has_begun || SHOAL_MUTANT(StartBesideFormer) ||
+        has_predecessor_that_gives_up_a_volume(view_, executor_.ledger_, promise_))
         return false;
-    auto& expected_until = state_.replacement_expected_until;
-    if (!expected_until) expected_until = now_ + kReplacementPatience;
-    if (now_ >= *expected_until && !is_being_replaced(view_, *writer)) return false;
+    const auto former = former_writers();
+    const Promise* writer = former.empty() ? rival_writer() : former.front();
+    if (writer == nullptr) return false;
     auto detail =
         own_words("waits for " + to_string(writer->slot) + " to stop writing to its volume");
     if (run_.detail != detail)
         executor_.set_state(now_, id_, ClaimState::Awarded, std::move(detail), out_);
     run_.act_at = now_ + kFormerWriterPoll;
+    for (const Promise* other : former) {
+        if (!other->draining && is_replaced_only_after(view_, *other, id_.slot.job))
+            executor_.stop(now_, {other->slot, other->epoch}, StopReason::Replaced, out_);
+    }
     return true;
 }
 

@@ -156,7 +156,7 @@ bool Executor::Handover::waits_for_hook() {
 
 bool Executor::Handover::needs_images_first() const {
     if (state_.has_images || job::is_batch(promise_.spec)) return false;
-    if (predecessor_runs(view_, promise_)) return true;
+    if (predecessor_runs(view_, promise_) || !former_writers().empty()) return true;
     const Promise* old = executor_.ledger_.find({id_.slot, promise_.after});
     return old != nullptr && !old->draining &&
            job::pod_images(old->spec.container) != job::pod_images(promise_.spec.container);

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -23,8 +24,6 @@ struct HandoverState {
     Instant probe_at = kNever;  // when a port is tried next
     // Set for a replica that is started again after a start of the agent, until it has started.
     std::optional<Instant> boot_wait_ends{};
-    // Until then, the replacement of another job's writer is expected, even if it has no claim yet.
-    std::optional<Instant> replacement_expected_until{};
     bool is_new = false;  // its version has yet to show that it works
     bool has_images = false;
     std::uint32_t image_failures = 0;
@@ -77,6 +76,10 @@ private:
     void port_checked(const CheckReport& report);
     bool waits_for_requests();
     void show_closed_port();
+    // The replicas of other jobs from which this one takes a volume.
+    [[nodiscard]] std::vector<const Promise*> former_writers() const;
+    // A replica of another job that has taken, or may be giving up, a volume of this one; or null.
+    [[nodiscard]] const Promise* rival_writer() const;
     [[nodiscard]] bool needs_images_first() const;
     [[nodiscard]] std::uint16_t closed_port() const;
 

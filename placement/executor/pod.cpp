@@ -116,8 +116,8 @@ void Pod::launch(std::size_t index, PodStep& step) {
     own.spec.container = job::container_template(step.promise.spec.container, member.name);
     // This is the order of continue_shutdown(): 0 for the companions, and 1 for the main container.
     const auto stop_order = static_cast<std::uint32_t>(main_ + 1 - std::min(index, main_ + 1));
-    step.out.push_back(StartContainer{id, container_to_start(own), own.host_ports, true, stop_order,
-                                      dependency_names(step.view, step.promise.spec)});
+    step.out.push_back(StartContainer{id, container_to_start(step.view, own), own.host_ports, true,
+                                      stop_order, dependency_names(step.view, step.promise.spec)});
 }
 
 void Pod::now_runs(std::size_t index, Health before, PodStep& step) {
@@ -188,6 +188,9 @@ void Pod::reported(const ContainerReport& report, PodStep& step) {
         if (!is_starting) return;
         member.phase = Phase::Pulling;
         member.detail = status_of(report);
+    } else if (report.state == ContainerState::Exited && report.exit_code == 0 &&
+               owes_health(index, step)) {
+        ended(index, {report.id, ContainerState::Exited, 1, "exited before it was healthy"}, step);
     } else if (member.is_up()) {
         // A container that exits while it is being stopped is reported a second time, as gone.
         if (!is_starting || report.state != ContainerState::Gone) ended(index, report, step);
@@ -195,6 +198,21 @@ void Pod::reported(const ContainerReport& report, PodStep& step) {
         is_gone_ = true;
         step.report = ContainerReport{.id = report.id, .state = ContainerState::Gone};
     }
+}
+
+bool Pod::owes_health(std::size_t index, const PodStep& step) const {
+    const Member& member = members_[index];
+    if (index <= main_ || !member.is_up() || member.must_complete || member_status(member).empty())
+        return false;
+    const auto tests_it = [&](const job::Probe& probe) {
+        return probe.container == member.name && probe.type != job::ProbeType::Liveness;
+    };
+    const auto waits_for_it = [&](const Member& other) {
+        return other.phase == Phase::Down && std::ranges::count(other.after, index) != 0;
+    };
+    return std::ranges::any_of(step.promise.spec.container.probes, tests_it) &&
+           (std::ranges::any_of(members_, waits_for_it) ||
+            is_awaited_until_healthy(step.view, step.promise.slot.job));
 }
 
 bool Pod::is_finished(std::size_t index, std::optional<std::int32_t> own_exit_code,
@@ -329,6 +347,10 @@ void Pod::continue_shutdown(bool repeats, PodStep& step) {
 
 // ---- status
 
+bool Pod::has_containers() const {
+    return std::ranges::any_of(members_, &Member::is_up);
+}
+
 bool Pod::runs(const std::string& name) const {
     const auto member = std::ranges::find(members_, name, &Member::name);
     return member != members_.end() && member->phase == Phase::Running;
@@ -364,6 +386,18 @@ StatusText Pod::obstacle() const {
         if (auto status = member_status(member); !status.empty()) return status;
     }
     return {};
+}
+
+ContainerReport Pod::result_of(ContainerReport report) const {
+    for (std::size_t i = main_ + 1; i < members_.size(); ++i) {
+        const Member& member = members_[i];
+        if (member.phase == Phase::Done && !member.has_failed) continue;
+        const auto when = " before container " + member.name + " had completed";
+        if (member.must_complete) return {report.id, ContainerState::Exited, 1, "exited" + when};
+        report.detail = "exited with status 0" + when;
+        report.code = {Cause::CompanionStopped};
+    }
+    return report;
 }
 
 }  // namespace shoal::placement

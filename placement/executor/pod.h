@@ -70,6 +70,7 @@ public:
 
     [[nodiscard]] bool is_gone() const { return is_gone_; }
 
+    [[nodiscard]] bool has_containers() const;
     [[nodiscard]] bool runs(const std::string& name) const;
     [[nodiscard]] bool runs_init_container() const;
 
@@ -80,6 +81,10 @@ public:
 
     // Why a sidecar or a companion keeps the replica from being ready; empty if none does.
     [[nodiscard]] StatusText obstacle() const;
+
+    // The result of a replica whose main container has exited with 0 for good. It names a companion
+    // that has not completed, and is a failure if that one must complete.
+    [[nodiscard]] ContainerReport result_of(ContainerReport report) const;
 
 private:
     enum class Phase : std::uint8_t { Down, Starting, Pulling, Running, Stopping, Done };
@@ -115,6 +120,8 @@ private:
     // Whether an additional container that has ended is never started again.
     [[nodiscard]] bool is_finished(std::size_t index, std::optional<std::int32_t> own_exit_code,
                                    const job::Spec& spec) const;
+    // Whether something waits for the companion to be healthy, and its probes have yet to pass.
+    [[nodiscard]] bool owes_health(std::size_t index, const PodStep& step) const;
     [[nodiscard]] static StatusText member_status(const Member& member);
     void launch(std::size_t index, PodStep& step);
     void now_runs(std::size_t index, Health before, PodStep& step);

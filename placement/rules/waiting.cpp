@@ -36,12 +36,21 @@ bool has_started(const Claim& claim) {
     }
 }
 
+// Jobs await a companion that must complete by the health of its replica, which may have ended
+// since.
+bool has_completed_companion(const View& view, const Claim& claim) {
+    const job::Spec* spec = view.spec(claim.slot.job);
+    return claim.state == ClaimState::Complete && spec != nullptr &&
+           std::ranges::any_of(spec->container.containers, &job::PodContainer::must_complete);
+}
+
 bool is_met(const View& view, const Held& held, After::Condition condition) {
     switch (condition) {
         case After::Condition::Started:
             return has_started(held.claim);
         case After::Condition::Healthy:
-            return held.claim.state == ClaimState::Healthy && view.is_present(held.node);
+            return (held.claim.state == ClaimState::Healthy && view.is_present(held.node)) ||
+                   has_completed_companion(view, held.claim);
         case After::Condition::Complete:
             return held.claim.state == ClaimState::Complete;
     }
@@ -250,6 +259,19 @@ bool is_on_its_way(const View& view, const After& after, Instant now, const OwnC
 }
 
 }  // namespace
+
+bool is_awaited_until_healthy(const View& view, const std::string& job) {
+    const auto dependents = view.dependents.find(job);
+    if (dependents == view.dependents.end()) return false;
+    const auto awaits_health = [&](const After& after) {
+        return after.job == job && after.condition == After::Condition::Healthy;
+    };
+    return std::ranges::any_of(dependents->second, [&](const std::string& name) {
+        const job::Spec* other = view.spec(name);
+        return other != nullptr && !view.has_begun(*other) &&
+               std::ranges::any_of(other->after, awaits_health);
+    });
+}
 
 std::optional<std::string> waits_after_boot(const View& view, const job::Spec& placed, Instant now,
                                             const OwnClaim& own_claim) {

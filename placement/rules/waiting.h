@@ -19,6 +19,9 @@ namespace shoal::placement {
 // What the job waits for, as a sentence; nothing: it may be placed.
 [[nodiscard]] std::optional<std::string> waits_for(const View& view, const job::Spec& spec);
 
+// Whether a job that has yet to be placed waits until this one is healthy.
+[[nodiscard]] bool is_awaited_until_healthy(const View& view, const std::string& job);
+
 // Returns the newest claim of a replica of this node, or nothing if the node has no such replica.
 using OwnClaim = std::function<std::optional<Claim>(const ContainerId&)>;
 

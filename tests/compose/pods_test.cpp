@@ -165,6 +165,16 @@ TEST(ComposeCompanions, CannotHaveSettingsOfTheWholeJob) {
         HasSubstr("dependency cycle"));
 }
 
+TEST(ComposeCompanions, AreNamedInACycleThatTheyCause) {
+    EXPECT_THAT(
+        complaints(file_with_companion("depends_on: [c]", "  c: {image: c, depends_on: [vpn]}")),
+        HasSubstr("'app' runs in the replicas of 'vpn', which wait for its dependencies"));
+    EXPECT_THAT(complaints("services:\n  vpn: {image: vpn, depends_on: [c]}\n"
+                           "  app: {image: app, network_mode: 'service:vpn'}\n"
+                           "  c: {image: c, depends_on: [app]}\n"),
+                HasSubstr("'app' runs in the replicas of 'vpn', which are awaited in its place"));
+}
+
 job::PodContainer companion_in(const Project& project) {
     EXPECT_TRUE(std::ranges::none_of(project.findings, is_refused));
     return valid_jobs_of(project).at("vpn").container.containers.at(0);

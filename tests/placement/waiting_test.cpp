@@ -71,6 +71,19 @@ TEST_F(Ordered, MayComeAfterTheEndOfAJob) {
     EXPECT_FALSE(asked_of(db_is(ClaimState::Complete)).empty());
 }
 
+TEST_F(Ordered, TakeAnEndedReplicaForHealthyOnlyIfItsCompanionHadToComplete) {
+    auto once = db();
+    once.restart = RestartPolicy::Never;
+    (void)lone.learns(once);
+    (void)lone.learns(web({{"db", Condition::Healthy}}));
+    EXPECT_TRUE(asked_of(db_is(ClaimState::Complete)).empty());
+    once.container.containers = {{.name = "seed",
+                                  .image = "s",
+                                  .restart = job::CompanionRestart::Never,
+                                  .must_complete = true}};
+    EXPECT_FALSE(asked_of(lone.learns(once, 2)).empty());
+}
+
 TEST_F(Ordered, SayWhenTheyWaitForWhatNeverComes) {
     const auto missing = lone.learns(web({{"cache", Condition::Started}}));
     EXPECT_EQ(pending(missing), "waiting for cache to start: there is no such job");

@@ -61,6 +61,8 @@ class Habits(ProcessTest):
             self.assertIn(f"shoal logs {target}", self.shoal(f"logs {name}", 1).err)
             self.assertIn(f"shoal exec {target} CMD", self.shoal(f"exec {name} true", 1).err)
             self.shoal(f"logs {target}")
+            for verb in ("stop", "restart"):
+                self.assertIn("that is a container of shop/web", self.shoal(f"{verb} {name}", 1).err)
         self.assertIn("shoal exec -c side shop/web CMD", self.shoal("run-service side true", 1).err)
 
     def test_a_privileged_one_off_command_names_its_node(self):

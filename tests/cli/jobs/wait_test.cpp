@@ -36,6 +36,16 @@ protected:
     }
 };
 
+TEST_F(Waits, WarnOfACompanionThatWasStoppedBeforeItHadCompleted) {
+    const std::string detail = "exited with status 0 before container side had completed";
+    auto job = job_now("web", {{.state = "complete"}, {.state = "complete", .detail = detail}});
+    job["slots"][1]["cause"] = "companion-stopped";
+    node_.answers("GET /v1/jobs/web", job.dump());
+    const auto ran = apply();
+    EXPECT_EQ(ran.exit, Exit::Ok);
+    EXPECT_THAT(ran.err, HasSubstr("warning: web " + detail));
+}
+
 TEST_F(Waits, InAPipeEachChangeIsALine) {
     becomes({{.state = "pending"}, {.state = "pending"}});
     becomes({{.state = "starting", .node = "b"}, {.state = "healthy"}});
@@ -164,6 +174,33 @@ TEST_F(Waits, SomebodyWhoBidsIsAReasonToGoOn) {
                   R"({"name": "web", "nodes": [{"node": "a", "bids": true, "price": 1}]})");
     EXPECT_EQ(run_web().exit, Exit::NotPlaced);
     EXPECT_GE(now_, seconds{300});
+}
+
+TEST_F(Waits, AQueuedOrPreemptedReplicaIsWaitedForAndThatIsSaidOnce) {
+    becomes({{.state = "pending"}});
+    for (const std::string cause : {"queued", "preempted"}) {
+        node_.answers("GET /v1/jobs/web/explain",
+                      R"({"name": "web", "nodes": [{"node": "a", "bids": false}],
+            "pending": [{"index": 0, "sentence": "no room", "cause": ")" +
+                          cause + "\"}]}");
+        now_ = {};
+        const auto ran = run_web();
+        EXPECT_EQ(ran.exit, Exit::NotPlaced);
+        EXPECT_GE(now_, seconds{300});
+        const std::string news = "web waits for room that other replicas hold; still waiting\n";
+        EXPECT_THAT(ran.err, HasSubstr(news));
+        EXPECT_EQ(ran.err.find(news), ran.err.rfind(news));
+    }
+}
+
+TEST_F(Waits, AJobThatIsNoLongerQueuedIsGivenUp) {
+    becomes({{.state = "healthy"}, {.state = "pending"}});
+    node_.answers(
+        "GET /v1/jobs/web/explain",
+        R"({"name": "web", "pending": [{"index": 1, "sentence": "x", "cause": "queued"}]})");
+    node_.answers("GET /v1/jobs/web/explain", kNobody);
+    EXPECT_EQ(run_web().exit, Exit::NotPlaced);
+    EXPECT_LT(now_, seconds{12});
 }
 
 TEST_F(Waits, AMissingExternalVolumeEndsTheWaitAlthoughNodesBid) {

@@ -45,10 +45,65 @@ TEST_F(FormerWriter, EndsBeforeTheNewWriterStarts) {
     EXPECT_TRUE(has<StartContainer>(node.waits(seconds{1})));
 }
 
-TEST_F(FormerWriter, IsNotAwaitedIfItsReplacementIsHeldBack) {
+TEST_F(FormerWriter, KeepsRunningAloneWhileItsReplacementIsHeldBack) {
+    (void)node.learns(without_volume, 2);
+    Effects effects = place(database);
+    LoneExecutor::append(effects, node.waits(seconds{60}));
+    EXPECT_FALSE(has<StartContainer>(effects));
+    EXPECT_FALSE(has<StopContainer>(effects));
+}
+
+TEST_F(FormerWriter, IsStoppedIfItsReplacementWaitsForTheNewWriter) {
+    without_volume.after = {{.job = "shop/db"}};
+    (void)node.learns(without_volume, 2);
+    const Effects awarded = place(database);
+    EXPECT_EQ(last_claim(awarded, writer).state, ClaimState::Draining);
+    EXPECT_FALSE(has<StartContainer>(awarded));
+    EXPECT_FALSE(has<StartContainer>(node.waits(seconds{5})));
+    (void)node.reports(writer, ContainerState::Gone);
+    EXPECT_TRUE(has<StartContainer>(node.waits(seconds{1})));
+}
+
+TEST_F(FormerWriter, IsNotStoppedBeforeTheNewWriterHasItsImage) {
+    without_volume.after = {{.job = "shop/db"}};
+    (void)node.learns(without_volume, 2);
+    node.lacks_images();
+    Effects effects = place(database);
+    LoneExecutor::append(effects, node.waits(seconds{5}));
+    EXPECT_FALSE(has<StopContainer>(effects));
+}
+
+TEST_F(FormerWriter, DoesNotStartAgainBesideTheNewWriter) {
+    (void)node.learns(without_volume, 2);
+    (void)place(database);
+    node = LoneExecutor{node.disk()};
+    node.view().see(JobChanged{without_volume.name, 2, without_volume});
+    node.view().see(JobChanged{database.name, 1, database});
+    Effects effects = node.starts();
+    LoneExecutor::append(effects, node.waits(seconds{5}));
+    const auto starts = all<StartContainer>(effects);
+    ASSERT_EQ(starts.size(), 1U);
+    EXPECT_EQ(starts.front().id.slot.job, "shop/db");
+}
+
+TEST_F(FormerWriter, IsNotAwaitedByAJobThatAlwaysSharedTheVolume) {
+    without_volume.release = {.number = 2, .id = {1, 2}};
+    (void)node.learns(without_volume, 2);
+    EXPECT_TRUE(has<StartContainer>(place(database)));
+}
+
+TEST_F(FormerWriter, IsStillAwaitedAfterALaterReleaseOfItsJob) {
+    database.release = {.number = 2, .id = {1, 2}};
+    without_volume.release = {.number = 3, .id = {1, 3}};
     (void)node.learns(without_volume, 2);
     EXPECT_FALSE(has<StartContainer>(place(database)));
-    EXPECT_TRUE(has<StartContainer>(node.waits(seconds{4})));
+}
+
+TEST_F(FormerWriter, IsAwaitedIfTheAwardArrivesBeforeItsRelease) {
+    (void)node.learns(writing_job("shop/vpn", 1, "data"));
+    EXPECT_FALSE(has<StartContainer>(node.takes(database, {{0, 1, {}}})));
+    (void)node.learns(database);
+    EXPECT_TRUE(has<StartContainer>(node.waits(seconds{1}))) << "the release lets both write";
 }
 
 TEST_F(FormerWriter, IsNoJobThatKeepsTheVolume) {
