@@ -160,6 +160,9 @@ private:
     [[nodiscard]] bool is_hopeless(milliseconds begun) {
         if (!is_pending() || context_.flags.timeout || now() - begun < kExplainAfter) return false;
         reasons_.refresh({job_});
+        for (const auto& line : reasons_.take_news()) {
+            if (context_.talkative()) context_.world.err << printable(line) << '\n';
+        }
         return now() - begun >= kHopeless && reasons_.nobody_bids();
     }
 

@@ -27,6 +27,10 @@ namespace {
 
 constexpr std::size_t kTroublesMax = 3;
 
+std::string age_in_words(double seconds) {
+    return short_age(std::chrono::milliseconds{static_cast<std::int64_t>(seconds * 1000)});
+}
+
 // The explanation with the troubles of this slot alone, and how the slot stands.
 Explanation about_slot(Explanation explanation, const Replica& slot) {
     auto pending = read_list<Received<api::Pending>>(items_at(explanation.json, "pending"));
@@ -38,7 +42,8 @@ Explanation about_slot(Explanation explanation, const Replica& slot) {
 
 // Why a replica does not run that has a place: how it ended, and what it wrote before.
 std::string trouble_of(Context& context, const std::string& job, const api::Slot& slot) {
-    const bool waits = slot.state == "starting" && !slot.detail.empty();
+    const bool waits = (slot.state == "starting" && !slot.detail.empty()) ||
+                       (slot.state == "draining" && slot.detail.code.cause == Cause::Preempted);
     if (slot.state != "failed" && slot.state != "backoff" && slot.state != "unhealthy" && !waits)
         return {};
     const auto said = last_words(context, job, slot);
@@ -73,6 +78,15 @@ std::string troubles_of(Context& context, const api::Explanation& explanation) {
         if (!trouble.empty() && ++told == kTroublesMax) break;
     }
     return out;
+}
+
+// "priority 10, class batch, queued for 2m"; empty for an ordinary service that is not queued.
+std::string rank_line(const api::Explanation& explanation) {
+    const auto& [priority, work] = explanation.rank;
+    if (priority == 0 && (work.empty() || work == "service") && !explanation.queued_s) return {};
+    auto out = fmt::format("priority {}, class {}", priority, printable(work));
+    if (explanation.queued_s) out += ", queued for " + age_in_words(*explanation.queued_s);
+    return out + "\n";
 }
 
 Outcome<View> explain_view(Context& context, const std::string& word) {
@@ -135,6 +149,7 @@ std::string explained(const Context& context, const api::Explanation& explanatio
         "{}: {} of {} healthy, coordinated by {}\n", printable(explanation.name),
         explanation.healthy, counted(explanation.wanted, "replica"),
         explanation.coordinator.empty() ? "nobody" : printable(explanation.coordinator));
+    text += rank_line(explanation);
     if (const auto& release = or_empty(explanation.release).summary.text; !release.empty()) {
         text += printable(release) + "\n";
     }
@@ -149,11 +164,10 @@ std::string explained(const Context& context, const api::Explanation& explanatio
     table.wrap_last_column(context.width());
     for (const auto& node : explanation.nodes) {
         const bool bids = node.bids;
-        const auto age = std::chrono::milliseconds{static_cast<std::int64_t>(node.age_s * 1000)};
         table.row({{node.node},
                    {bids ? "yes" : "no", bids ? Tone::Good : Tone::Warning},
                    {bids ? fmt::format("{:.6g}", static_cast<double>(node.price)) : "-"},
-                   {short_age(age) + " ago"},
+                   {age_in_words(node.age_s) + " ago"},
                    {join(node.reasons, "\n")}});
     }
     return text + "\n" + context.printed(table);

@@ -63,7 +63,12 @@ Cell note_of(const JobLine& job, const States& troubles, std::uint64_t done, Wal
     if (!release.text.empty()) parts.push_back(release.text);
     for (const auto& [state, count] : troubles) {
         parts.push_back(fmt::format("{} {}", count, state));
+        if (state != "pending" || !job.queued) continue;
+        parts.back() += fmt::format(" ({} queued for {})", job.queued->replicas,
+                                    age_of(job.queued->since, now));
     }
+    if (const auto priority = job.rank.effective_priority; priority != 0)
+        parts.push_back(fmt::format("priority {}", priority));
     if (const auto expiry = expiry_note(job, now); !expiry.empty()) parts.push_back(expiry);
     const bool bad = job.conflict || troubles.contains("failed") ||
                      troubles.contains("unhealthy") || troubles.contains("backoff") ||

@@ -2,7 +2,8 @@
 //
 // The wait succeeds when every replica has stayed healthy for a while (cli/jobs/settling.h) and no
 // release awaits its verdict. It fails early if a release fails or is paused, if a replica keeps
-// crashing, or if no node can run it and --timeout is not set. The jobs are kept in every case.
+// crashing, or if no node can run it and --timeout is not set. A replica that is queued or was
+// preempted is waited for. The jobs are kept in every case.
 #pragma once
 
 #include "cli/frame/context.h"

@@ -63,6 +63,7 @@ Cell trust_cell(const Status& status) {
 std::string degraded_jobs(std::vector<JobLine> jobs) {
     constexpr std::size_t kShownMax = 5;
     std::erase_if(jobs, [](const JobLine& job) {
+        if (job.queued && job.rank.work_class == "batch" && job.state != "failed") return true;
         return job.healthy >= job.replicas || !job.trigger.empty() ||
                !service_of_hook(job).empty() || job.state == "complete" || job.state == "healthy" ||
                job.state == "in-progress";
@@ -77,7 +78,21 @@ std::string degraded_jobs(std::vector<JobLine> jobs) {
     return join(parts, ", ");
 }
 
-Table table_of(const Status& status, const std::string& degraded) {
+// "12 replicas of 3 jobs, for up to 2m"; empty if nothing is queued.
+std::string queued_work(const std::vector<JobLine>& jobs, WallTime now) {
+    std::uint64_t replicas = 0;
+    std::vector<std::string> times;  // They all have one format, so they sort as texts.
+    for (const auto& job : jobs) {
+        if (!job.queued) continue;
+        replicas += job.queued->replicas;
+        times.push_back(job.queued->since);
+    }
+    if (times.empty()) return {};
+    return fmt::format("{} of {}, for up to {}", counted(replicas, "replica"),
+                       counted(times.size(), "job"), age_of(std::ranges::min(times), now));
+}
+
+Table table_of(const Status& status, const std::string& degraded, const std::string& queued) {
     Table table;
     table.row({{"node"}, {status.node}});
     table.row({{"id"}, {status.id}});
@@ -100,6 +115,7 @@ Table table_of(const Status& status, const std::string& degraded) {
                             counted(to_run, "replica")),
                 status.replicas_healthy >= to_run ? Tone::Plain : Tone::Warning}});
     if (!degraded.empty()) table.row({{"degraded"}, {degraded, Tone::Bad}});
+    if (!queued.empty()) table.row({{"queued"}, {queued, Tone::Warning}});
     for (const auto& release : status.releases) {
         Cell cell = release_cell(release);
         cell.text.insert(0, release.job + ": ");
@@ -139,7 +155,8 @@ Outcome<View> status_view(Context& context) {
     const bool shows_jobs = context.talkative() && status.jobs > 0;
     std::vector<JobLine> jobs;
     if (shows_jobs) jobs = fetch_jobs(context.client).value_or(jobs);
-    const auto table = table_of(status, degraded_jobs(jobs));
+    const auto table =
+        table_of(status, degraded_jobs(jobs), queued_work(jobs, context.world.wall()));
     View view{status.json, {status.node}, context.printed(table), {}};
     view.text += remarks(status);
     if (clocks.skipped > 0) {

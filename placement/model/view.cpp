@@ -65,6 +65,16 @@ void add_to_image_group(View& view, JobView& known, const job::Spec& spec) {
     if (!known.image_group.empty()) view.image_groups[known.image_group].insert(spec.name);
 }
 
+void remember_preemption(View& view, const SlotId& slot, const Claim& claim) {
+    if (claim.detail_code.cause == Cause::Preempted) {
+        if (view.spec(slot.job) != nullptr && claim.epoch >= view.highest_epoch(slot))
+            view.preempted[slot] = claim;
+    } else if (const auto known = view.preempted.find(slot);
+               known != view.preempted.end() && known->second.epoch < claim.epoch) {
+        view.preempted.erase(known);
+    }
+}
+
 }  // namespace
 
 void View::see(const JobChanged& job) {
@@ -75,7 +85,12 @@ void View::see(const JobChanged& job) {
     known = {job.gen, nullptr, job.sealed_at};
     routed.erase(job.job);
     prioritized.erase(job.job);
-    if (!job.spec) return;
+    if (!job.spec) {
+        preempted.erase(
+            preempted.lower_bound({job.job, 0}),
+            preempted.upper_bound({job.job, std::numeric_limits<std::uint32_t>::max()}));
+        return;
+    }
     if (job.spec->marks) {
         put_member_in_force(*this, known, *job.spec);
     } else {
@@ -174,6 +189,7 @@ void View::see(const ClaimSeen& seen) {
     const bool remembers = highest.size() < kSlotsRememberedMax || jobs.contains(seen.slot.job);
     if (seen.claim) {
         names.count(seen.slot.job, **seen.claim, 1);
+        remember_preemption(*this, seen.slot, **seen.claim);
         claims.set(seen.slot, {seen.node, seen.epoch}, *seen.claim);
         if (!remembers) return;
         auto& newest = begun[seen.slot.job];

@@ -103,6 +103,8 @@ struct View {
     FloatingAddresses addresses{};
     std::map<std::string, std::set<std::string>> image_groups{};  // -> their members
     std::set<std::string> prioritized{};  // the jobs whose priority is not 0
+    // The last claim of each preempted replica that this node has seen, until its slot has another.
+    std::map<SlotId, Claim> preempted{};
     SpecSharer share_spec{};
 
     void see(const JobChanged& job);

@@ -256,6 +256,12 @@ class Routes(DataRouteExamples, RouteTest):
         node = self.ask(a, "GET /v1/offers", query="?cpus=0.1&memory=64MiB")[0]["node"]
         self.ask(a, "POST /v1/offers/{node}/accept", node, body={"name": "task", "image": "x"})
         self.ask(a, "DELETE /v1/jobs/{name}", "task")
+        self.apply(a, name="backlog", image="x", replicas=2, memory="1100MiB", batch={"enabled": True},
+                   constraints=[f"node.name == {node}"])
+        self.settles(a, "GET /v1/jobs", lambda jobs: any("queued" in job for job in jobs))
+        self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: "queued_s" in why, name="backlog",
+                     query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "backlog")["coordinator"])
+        self.ask(a, "DELETE /v1/jobs/{name}", "backlog")
 
     def batches(self, a):
         self.ask(a, "GET /v1/timezones/{name}", "Europe/Berlin")

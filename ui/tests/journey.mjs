@@ -118,7 +118,25 @@ describe("the web page", () => {
     await page.getByRole("link", { name: "large has 0 of 1 replica healthy" }).click();
     await page.getByRole("columnheader", { name: "Memory" }).waitFor();
     await page.getByRole("row", { name: /n2 declines needs 900/ }).waitFor();
+    await page.getByText("It has the priority 0 and the class service.").waitFor();
     await confirm(page, "Stop", "shoal stop large");
+  });
+
+  it("shows queued work", async () => {
+    const tasks = [
+      "--completions",
+      "2",
+      "--replicas-max-per-node",
+      "1",
+      "--constraint",
+      "node.name==n1",
+      "--priority=-5",
+    ];
+    await shoal("run", "-d", "--name", "backlog", ...tasks, "test/busybox:1", "sleep", "600");
+    await show(page, "");
+    await page.getByRole("link", { name: "The queue has 1 task of 1 job." }).click();
+    await page.getByRole("row", { name: /backlog.*1 queued.*priority -5/ }).waitFor();
+    await shoal("rm", "backlog");
   });
 
   it("shows what does not work, and says what a filter hides", async () => {

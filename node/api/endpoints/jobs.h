@@ -61,15 +61,33 @@ SHOAL_SCHEMA("JobSummary", JobSummary, ROW(name).names(Owner::Job), ROW(image), 
              ROW(suspended).when(!value.trigger.empty()), ROW(next_run).if_set(), ROW(last_run),
              ROW(requested_run));
 
+// What decides the order in which jobs get free room.
+struct JobRank {
+    std::int64_t effective_priority = 0;
+    std::string work_class{};  // empty if the agent is older
+};
+
+SHOAL_FIELDS(JobRank, ROW(effective_priority).optional(), ROW(work_class).optional());
+
+// The pending replicas that will have room when batch tasks have ended.
+struct Queued {
+    std::uint64_t replicas = 0;
+    std::string since{};
+};
+
+SHOAL_SCHEMA("Queued", Queued, ROW(replicas), ROW(since));
+
 struct JobLine : JobSummary {
+    JobRank rank{};
     std::uint64_t pending = 0;
+    std::optional<Queued> queued{};
     bool sealed = false;
     std::vector<std::string> schedules{};
     std::optional<ReleaseLine> release{};  // missing if the release is current
 };
 
-SHOAL_SCHEMA("JobLine", JobLine, BASE(JobSummary), ROW(pending), ROW(sealed).if_set(),
-             ROW(schedules).if_set(), ROW(release));
+SHOAL_SCHEMA("JobLine", JobLine, BASE(JobSummary), FLAT(rank), ROW(pending), ROW(queued),
+             ROW(sealed).if_set(), ROW(schedules).if_set(), ROW(release));
 
 inline constexpr Endpoint<std::vector<JobLine>> kListJobs{"GET", "/v1/jobs", Permission::ViewState,
                                                           "lists the jobs"};
@@ -112,10 +130,12 @@ struct Bid {
     bool bids = false;
     std::uint64_t price = 0;
     std::vector<std::string> reasons{};
+    std::vector<std::string> causes{};  // the code of each reason
     double age_s = 0;
 };
 
-SHOAL_SCHEMA("Bid", Bid, ROW(node), ROW(bids), ROW(price), ROW(reasons), ROW(age_s));
+SHOAL_SCHEMA("Bid", Bid, ROW(node), ROW(bids), ROW(price), ROW(reasons), ROW(causes).optional(),
+             ROW(age_s));
 
 struct Explanation {
     std::string name{};
@@ -126,10 +146,13 @@ struct Explanation {
     std::vector<Bid> nodes{};
     std::string remark{};
     std::optional<ReleaseLine> release{};
+    JobRank rank{};
+    std::optional<double> queued_s{};  // only at the coordinator
 };
 
 SHOAL_SCHEMA("Explanation", Explanation, ROW(name).names(Owner::Job), ROW(coordinator), ROW(wanted),
-             ROW(healthy), ROW(pending), ROW(nodes), ROW(remark).if_set(), ROW(release));
+             ROW(healthy), ROW(pending), ROW(nodes), ROW(remark).if_set(), ROW(release), FLAT(rank),
+             ROW(queued_s));
 
 inline constexpr Endpoint<Explanation> kExplainJob{"GET", "/v1/jobs/{name}/explain",
                                                    Permission::ViewState,

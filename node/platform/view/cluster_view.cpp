@@ -63,6 +63,10 @@ std::string ClusterView::sentence(const std::string& job) const {
     return agent_->placement().sentence(job);
 }
 
+Instant ClusterView::queued_since(const std::string& job) const {
+    return agent_->placement().queued_since(job);
+}
+
 bool ClusterView::is_alone() const {
     const auto members = membership().members();
     return std::none_of(members.begin(), members.end(), [&](const auto& member) {

@@ -58,6 +58,8 @@ public:
     // The last bids for a job, and why it lacks replicas. Only its coordinator knows them.
     [[nodiscard]] std::vector<placement::Verdict> verdicts(const std::string& job) const;
     [[nodiscard]] std::string sentence(const std::string& job) const;
+    // When a node first promised the coordinator room for the job; kNever if none does now.
+    [[nodiscard]] Instant queued_since(const std::string& job) const;
 
 private:
     const agent::Agent* agent_;

@@ -568,6 +568,7 @@ export type Before = {
 export type Bid = {
   age_s: number;
   bids: boolean;
+  causes?: string[];
   node: string;
   price: number;
   reasons: string[];
@@ -700,13 +701,16 @@ export type Event = Cause & {
 
 export type Explanation = {
   coordinator: string;
+  effective_priority?: number;
   healthy: number;
   name: string;
   nodes: Bid[];
   pending: Pending[];
+  queued_s?: number;
   release?: ReleaseLine;
   remark?: string;
   wanted: number;
+  work_class?: string;
 };
 
 export type Failover = {
@@ -845,10 +849,13 @@ export type JobFailover = {
 };
 
 export type JobLine = JobSummary & {
+  effective_priority?: number;
   pending: number;
+  queued?: Queued;
   release?: ReleaseLine;
   schedules?: string[];
   sealed?: boolean;
+  work_class?: string;
 };
 
 export type JobRelease = ReleaseLine & {
@@ -1494,6 +1501,11 @@ export type PrunedImages = {
   bytes: number;
   names?: string[];
   removed: string[];
+};
+
+export type Queued = {
+  replicas: number;
+  since: string;
 };
 
 export type Release = ReleaseLine & ReleaseStatus & {

@@ -57,10 +57,19 @@ function nodeConcern(node: ClusterNode): Concern[] {
   return [{ tone: toneOf(node.standing), link, text }];
 }
 
+const isQueuedBatch = (job: Job): boolean => !!job.queued && job.work_class === "batch" && job.state !== "failed";
+
+/** A backlog can have thousands of jobs, so it is one concern. */
+function queueConcern(jobs: Job[]): Concern[] {
+  const tasks = jobs.reduce((sum, job) => sum + (job.queued?.replicas ?? 0), 0);
+  const text = `The queue has ${counted(tasks, "task")} of ${counted(jobs.length, "job")}.`;
+  return jobs.length === 0 ? [] : [{ tone: "wait", link: href("projects", ""), text }];
+}
+
 function jobConcern(job: Job, slots: Slot[]): Concern[] {
   const state = jobState(job);
   const tone = toneOf(state);
-  if (tone === "good" || tone === "idle") return [];
+  if (tone === "good" || tone === "idle" || isQueuedBatch(job)) return [];
   if (job.trigger)
     return [
       { tone, link: href("services", job.name, { tab: "runs" }), text: `The last run of ${job.name} has failed.` },
@@ -72,7 +81,8 @@ function jobConcern(job: Job, slots: Slot[]): Concern[] {
   const worst =
     slots.find((slot) => toneOf(slotState(slot)) === "bad") ?? slots.find((slot) => slot.state !== "healthy");
   const isPending = worst?.state === "pending";
-  const cause = isPending ? "; no node has taken the rest" : worst?.detail ? `: ${worst.detail}` : "";
+  const rest = job.queued ? "; the rest is queued" : "; no node has taken the rest";
+  const cause = isPending ? rest : worst?.detail ? `: ${worst.detail}` : "";
   const text = `${job.name} has ${job.healthy} of ${counted(job.replicas, "replica")} healthy${cause}.`;
   return [{ tone, link: href("services", job.name, { tab: isPending ? "explain" : "" }), text }];
 }
@@ -103,6 +113,7 @@ export function concerns(
   const all: Concern[] = [
     ...nodes.flatMap(nodeConcern),
     ...jobs.flatMap((job) => jobConcern(job, slotsOf.get(job.name) ?? [])),
+    ...queueConcern(jobs.filter(isQueuedBatch)),
     ...maintenanceConcerns(routes),
     ...warnings.map(warningConcern),
   ];

@@ -1,6 +1,6 @@
 // Why replicas are not placed: a sentence, and a table of nodes and reasons.
 import { path } from "../core/api";
-import { byName } from "../core/format";
+import { byName, duration } from "../core/format";
 import { useApi } from "../core/live";
 import type { Explanation } from "../core/types";
 import { Await, Name, Panel, State } from "../parts/basics";
@@ -49,10 +49,11 @@ export function Explain({ job }: { job: string }) {
   return (
     <Panel>
       <Await value={current.data ? current : own}>
-        {({ pending, remark, nodes }) => {
+        {({ pending, remark, nodes, effective_priority, work_class, queued_s }) => {
           const sentences = new Set([
             ...pending.map((one) => one.sentence || "The nodes have not responded yet."),
             ...(remark ? [remark] : []),
+            ...(queued_s === undefined ? [] : [`It has been queued for ${duration(queued_s)}.`]),
           ]);
           return (
             <>
@@ -69,6 +70,12 @@ export function Explain({ job }: { job: string }) {
                     {sentence}
                   </li>
                 ))}
+                {work_class && (
+                  <li>
+                    <i class="mark idle" />
+                    {`It has the priority ${effective_priority} and the class ${work_class}.`}
+                  </li>
+                )}
               </ul>
               <Reasons nodes={nodes} />
             </>

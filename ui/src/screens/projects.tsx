@@ -65,9 +65,15 @@ function ServiceTable({ jobs, slotsOf }: { jobs: Job[]; slotsOf: (job: Job) => S
                 <State is={jobState(job)} />{" "}
                 {job.expires && (
                   <span class="faint">
-                    expires <Time at={job.expires} />
+                    expires <Time at={job.expires} />{" "}
                   </span>
                 )}
+                {job.queued && (
+                  <span class="faint">
+                    {job.queued.replicas} queued <Time at={job.queued.since} />{" "}
+                  </span>
+                )}
+                {!!job.effective_priority && <span class="faint">priority {job.effective_priority}</span>}
               </>
             ),
           },

@@ -57,7 +57,9 @@ export function ReplicaTable({ slots, usage, of }: { slots: Slot[]; usage: Usage
           kind: "wide text",
           cell: (slot) =>
             slot.state === "pending" ? (
-              <a href={`#/services/${slot.job}?tab=explain`}>Why is it not placed?</a>
+              <a href={`#/services/${slot.job}?tab=explain`}>
+                {slot.cause === "preempted" ? slot.detail : "Why is it not placed?"}
+              </a>
             ) : (
               remarks(slot)
             ),

@@ -65,7 +65,7 @@ std::vector<std::string> mounted_volume_names(const job::Spec& spec) {
 }  // namespace
 
 void list_jobs(const CallOf<api::kListJobs>& call) {
-    call.reply(view_jobs(call.member().cluster(), call.clock().wall()));
+    call.reply(view_jobs(call.member().cluster(), call.clock().now(), call.clock().wall()));
 }
 
 void show_time_zone(const CallOf<api::kShowTimeZone>& call) {

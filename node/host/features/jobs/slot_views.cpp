@@ -227,6 +227,9 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
         } else {
             out.detail = own_words(volume_away(agent, job, index));
         }
+        const auto victim = view.preempted.find({job, index});
+        if (out.detail.empty() && victim != view.preempted.end())
+            out.detail = status_of(victim->second);
         return out;
     }
     const auto& claim = held->claim;

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/job_platforms.h"
+#include "node/host/features/jobs/queue_views.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/slot_views.h"
@@ -21,6 +22,7 @@
 #include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
+#include "placement/rules/queued_work.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -114,14 +116,20 @@ void add_totals(const ClusterView& agent, api::Status& status) {
     status.committed = view_resources(ledger.used());
 }
 
-std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now) {
+std::vector<api::JobLine> view_jobs(const ClusterView& agent, Instant now, WallTime wall) {
     std::vector<api::JobLine> out;
+    placement::QueuedWork work{agent.view(), now};
     for (const auto& job : agent.jobs()) {
         const auto slots = slots_of(agent, job.name, job.spec);
-        api::JobLine line{summarize_job(agent, job.spec, to_json(job.spec), now)};
+        api::JobLine line{summarize_job(agent, job.spec, to_json(job.spec), wall)};
+        line.rank = view_rank(agent.view(), job.spec);
         line.replicas = job.wanted;
         line.healthy = job.healthy;
         line.pending = static_cast<std::uint64_t>(std::ranges::count_if(slots, is_unplaced));
+        if (const auto queued = line.pending == 0 ? 0 : work.of(job.spec).count; queued != 0) {
+            line.queued =
+                api::Queued{queued, show_time(unplaced_since(agent, job.spec, now, wall))};
+        }
         line.sealed = agent.view().jobs.at(job.name).sealed_at != 0;
         for (const auto& schedule : job.spec.schedule) {
             line.schedules.push_back(schedule.cron + " " + schedule.timezone);
@@ -221,6 +229,9 @@ std::vector<std::string> reasons_in(const placement::Verdict& verdict, const job
             cause_of(reason) != Cause::NodeLeaving) {
             text = "maintenance";
         }
+        // These reasons travel with a filter that older nodes know.
+        if (reason.cause == Cause::Queued || reason.cause == Cause::RoomKept) text = "queue";
+        if (reason.cause == Cause::Preempted) text = "priority";
         out.push_back(text.append(": ").append(reason.detail));
     }
     return out;
@@ -243,11 +254,15 @@ api::Bid current_bid(const ClusterView& cluster, const job::Spec& spec,
                  .price = verdict.price,
                  .reasons = reasons_in(verdict, spec),
                  .age_s = static_cast<double>((now - verdict.at).count()) / 1e6};
+    for (const auto& reason : verdict.reasons) {
+        out.causes.emplace_back(to_string(cause_of(reason)));
+    }
     if (out.bids && !view.is_present(verdict.node)) {
         out.bids = false;
         out.price = 0;
         out.reasons.emplace_back("absent: is ")
             .append(to_string(standing_of(cluster, verdict.node)));
+        out.causes.emplace_back(to_string(Cause::Other));
     }
     return out;
 }
@@ -262,6 +277,8 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
     api::Explanation out;
     const auto sentence = agent.sentence(name);
     const auto slots = slots_of(agent, name, *spec);
+    if (const Instant since = agent.queued_since(name); since != kNever)
+        out.queued_s = static_cast<double>((now - since).count()) / 1e6;
     for (const auto& slot : slots) {
         if (!is_unplaced(slot)) continue;
         const auto index = static_cast<std::uint32_t>(slot.index);
@@ -272,6 +289,10 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
             why.code.cause = Cause::VolumeUnavailable;
         } else if (slot.state != "waiting" && awaits_volumes(view, *spec, index)) {
             why.code.cause = Cause::TakeoverPending;
+        } else if (!says_why && out.queued_s) {
+            why.code.cause = Cause::Queued;
+        } else if (slot.detail.code.cause == Cause::Preempted) {
+            why.code.cause = Cause::Preempted;
         }
         out.pending.push_back({index, why, slot.of});
     }
@@ -279,6 +300,7 @@ std::optional<api::Explanation> view_explain(const ClusterView& agent, Instant n
         out.nodes.push_back(current_bid(agent, *spec, last, now));
     }
     out.name = name;
+    out.rank = view_rank(view, *spec);
     out.coordinator = display_name(agent, coordinator_of(view, name));
     out.wanted = slots.size();
     out.healthy = agent.summary_of(*spec).healthy;

@@ -16,7 +16,8 @@ namespace shoal::host {
 // jobs, replicas_wanted, replicas_healthy, replicas_complete
 void add_totals(const ClusterView& agent, api::Status& status);
 
-[[nodiscard]] std::vector<api::JobLine> view_jobs(const ClusterView& agent, WallTime now);
+[[nodiscard]] std::vector<api::JobLine> view_jobs(const ClusterView& agent, Instant now,
+                                                  WallTime wall);
 // Every slot of every job, as in view_job, with the job's name.
 [[nodiscard]] std::vector<api::JobSlot> view_slots(const ClusterView& agent);
 // Nothing: there is no such job.

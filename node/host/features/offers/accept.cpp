@@ -7,6 +7,7 @@
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/host/features/jobs/views.h"
+#include "node/host/features/offers/offered_room.h"
 #include "node/host/features/offers/offers.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -114,8 +115,9 @@ void await_claim(const Pending& pending) {
         return pending->reply(
             {written_of(pending->receipt), name, display_name(cluster, owner.first)});
     }
-    const auto waited = member->clock().now() - pending->written_at;
-    auto why = obstacle(cluster, pending->target, placement::reserved(*spec));
+    const auto now = member->clock().now();
+    const auto waited = now - pending->written_at;
+    auto why = obstacle(cluster, now, pending->target, placement::reserved(*spec));
     if (why.empty() && waited >= kClaimTimeout) why = pending->timeout_reason;
     if (!why.empty()) return withdraw(*member, pending, why);
     if (waited >= kExplainAfter && !std::exchange(pending->has_asked, true)) {
@@ -154,7 +156,8 @@ void accept(const CallOf<api::kAcceptOffer>& call) {
     auto spec = parse_task(call.body);
     if (!spec) return call.respond(error(spec.error()));
     const auto& cluster = call.member().cluster();
-    jobs::limit_docker_sockets(call.caller, *spec);
+    spec->from_offer = spec->restart == job::RestartPolicy::Never && can_share_room(cluster.view());
+    jobs::adapt_to_token(cluster, call.caller, *spec);
     const auto allowed = jobs::allow_job(cluster, call.caller, *spec);
     if (!allowed) return call.respond(error(allowed.error()));
     const auto target = find_node(cluster, call.name);
@@ -169,7 +172,7 @@ void accept(const CallOf<api::kAcceptOffer>& call) {
             return call.respond(error(Errc::Conflict, "job '" + spec->name + "' already exists",
                                       "give each task a name of its own"));
         }
-        const auto why = obstacle(cluster, *target, placement::reserved(*spec));
+        const auto why = obstacle(cluster, call.clock().now(), *target, placement::reserved(*spec));
         if (!why.empty()) return call.respond(declined(cluster, *target, why));
     }
     submit_task(call, std::move(*spec), *target, options->submission);

@@ -3,28 +3,48 @@
 #include "node/api/quantities.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_json.h"
+#include "node/host/features/jobs/queue_views.h"
+#include "node/host/features/offers/offered_room.h"
 #include "node/host/router/answers.h"
+#include "placement/model/room.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/precedence.h"
+#include "placement/rules/queued_work.h"
+#include "placement/rules/room_holds.h"
 
 #include <algorithm>
-#include <map>
+#include <chrono>
 #include <utility>
 
 namespace shoal::host::offers {
 namespace {
 
-std::map<NodeId, job::Resources> free_resources(const placement::View& view) {
-    std::map<NodeId, job::Resources> out;
+// After this time, a waiting line may let tasks pass, so only it can tell whether room is kept.
+constexpr std::chrono::milliseconds kRoomKeptFor = std::chrono::minutes{10};
+
+// The room that nodes keep for takeovers, moves and queued services, as far as the view shows it.
+RoomByNode room_kept_for_others(const ClusterView& cluster, Instant now, WallTime wall) {
+    const auto& view = cluster.view();
+    RoomByNode out;
+    const auto keep = [&](const NodeId& node, const job::Spec& spec) {
+        out[node] = placement::sum_of(out[node], placement::reserved(spec));
+    };
     for (const auto& [node, facts] : view.facts) {
-        out[node] = facts.capacity;
+        for (const auto& replica : placement::expected_replicas(view, node, now)) {
+            keep(node, *replica.spec);
+        }
     }
-    for (const auto& [slot, claims] : view.claims) {
-        for (const auto& [owner, claim] : claims) {
-            // A replica that is stopping still holds its room.
-            if (!is_live(claim.state) && claim.state != placement::ClaimState::Draining) continue;
-            auto& left = out[owner.first];
-            left.cpu_milli -= std::min(left.cpu_milli, claim.need.cpu_milli);
-            left.memory_bytes -= std::min(left.memory_bytes, claim.need.memory_bytes);
+    placement::QueuedWork work{view, now};
+    for (const auto& [name, known] : view.jobs) {
+        if (!known.spec || placement::work_class(*known.spec) == placement::WorkClass::Batch)
+            continue;
+        const auto queued = work.of(*known.spec);
+        if (queued.count == 0 ||
+            wall.ms - unplaced_since(cluster, *known.spec, now, wall).ms >= kRoomKeptFor.count()) {
+            continue;
+        }
+        for (const NodeId& node : queued.nodes) {
+            keep(node, *known.spec);
         }
     }
     return out;
@@ -63,16 +83,19 @@ Result<job::Resources> requested_need(const api::OfferQuery& query) {
 
 }  // namespace
 
-std::string obstacle(const ClusterView& cluster, const NodeId& node, job::Resources need) {
-    return obstacle_with(cluster, node, need, free_resources(cluster.view())[node]);
+std::string obstacle(const ClusterView& cluster, Instant now, const NodeId& node,
+                     job::Resources need) {
+    return obstacle_with(cluster, node, need, offered_room(cluster.view(), now, need)[node]);
 }
 
 void list(const CallOf<api::kListOffers>& call) {
     const auto need = call.read_query().and_then(requested_need);
     if (!need) return call.respond(error(need.error()));
     const auto& cluster = call.member().cluster();
+    const auto now = call.clock().now();
+    const auto kept = room_kept_for_others(cluster, now, call.clock().wall());
     std::vector<api::Offer> out;
-    for (const auto& [node, left] : free_resources(cluster.view())) {
+    for (const auto& [node, left] : offered_room(cluster.view(), now, *need, kept)) {
         if (standing_of(cluster, node) != Standing::Alive) continue;
         if (!obstacle_with(cluster, node, *need, left).empty()) continue;
         const auto& facts = cluster.view().facts.at(node);

@@ -9,8 +9,9 @@
 
 namespace shoal::host::offers {
 
-// Why the node cannot take a task that reserves `need`, as in "is cordoned". Empty if it can.
-[[nodiscard]] std::string obstacle(const ClusterView& cluster, const NodeId& node,
+// Why the node cannot take a task that reserves `need`, as in "is cordoned". Empty if it can, or
+// if that is for its waiting line to decide.
+[[nodiscard]] std::string obstacle(const ClusterView& cluster, Instant now, const NodeId& node,
                                    job::Resources need);
 
 void list(const CallOf<api::kListOffers>& call);
