@@ -322,6 +322,10 @@ std::vector<Check> checks_of(const Patient& patient) {
     if (const auto near = warnings_of_kind(patient.status, "state-full"); !near.empty()) {
         out.push_back(warning("limits", join(near, "\n"), "see docs/reference/limits.md"));
     }
+    if (const auto low = warnings_of_kind(patient.status, "memory-short"); !low.empty()) {
+        out.push_back(warning("memory", join(low, "\n"),
+                              "shoal stats shows what the containers use; reserve that much"));
+    }
     return out;
 }
 

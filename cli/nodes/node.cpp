@@ -70,6 +70,7 @@ std::string notes(const api::Node& node, std::string_view separator = ", ") {
         if (!note.empty()) out.push_back(note);
     }
     if (!node.disk_warning.empty()) out.emplace_back("disk filling");
+    if (node.short_of_memory) out.emplace_back("short of memory");
     return join(out, separator);
 }
 

@@ -452,10 +452,9 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         ++facts_.devices_came;
         publish_facts();
     }
-    if (told.disk_warning) {
-        facts_.disk_warning = *told.disk_warning;
-        publish_facts();
-    }
+    if (told.disk_warning) facts_.disk_warning = *told.disk_warning;
+    if (told.short_of_memory) facts_.short_of_memory = *told.short_of_memory;
+    if (told.disk_warning || told.short_of_memory) publish_facts();
     if (!told.devices) return;
     if (placement_.view().is_helped_by(*told.devices)) {
         ++facts_.devices_came;

@@ -207,11 +207,12 @@ struct HostFacts {
     std::optional<placement::NearLimits> limits{};
     std::optional<placement::SelfRegistrations> registered{};
     std::optional<placement::OutdatedImages> outdated_images{};
+    std::optional<bool> short_of_memory{};  // see placement::NodeFacts
 };
 
 auto fields(Is<HostFacts> auto& v) {
     return std::tie(v.facts, v.devices, v.gateway, v.disk_warning, v.limits, v.registered,
-                    v.outdated_images);
+                    v.outdated_images, v.short_of_memory);
 }
 
 // A new kind of input is added last: recordings name them by their place.

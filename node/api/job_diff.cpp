@@ -117,6 +117,12 @@ json named_entries(const std::string& field, const json& value) {
     return out;
 }
 
+// A stated OOM score of 0 is stored outside the template.
+bool toggles_zero_oom_score(const FieldChange& change) {
+    return change.field.ends_with("process.oom_score_adj") &&
+           change.kind != FieldChange::Kind::Changed && (change.before == 0 || change.after == 0);
+}
+
 void add_field_changes(const ComparedField& field, const json& before, const json& after,
                        std::vector<FieldChange>& out) {
     const auto old_entries = named_entries(field.name, before);
@@ -130,6 +136,7 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
         if (old_value == new_value) continue;
         out.push_back(change_between(field, old_value, new_value));
         out.back().field.append(".").append(entry.key());
+        if (toggles_zero_oom_score(out.back())) out.back().replaces_containers = false;
     }
     if (out.size() > count) return;
     // If no file differs, their order does.

@@ -1,5 +1,6 @@
 #include "node/api/content.h"
 #include "node/api/job_json.h"
+#include "node/api/json.h"
 #include "node/api/nearest.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
@@ -375,6 +376,10 @@ void imply_standby(const json& object, job::Spec& spec) {
     if (spec.on_volume_loss == job::OnVolumeLoss::Standby && !has_copies) spec.standby.copies = 1;
 }
 
+bool states_zero_oom_score(const json& container) {
+    return member(member(container, "process"), "oom_score_adj") == 0;
+}
+
 }  // namespace
 
 Result<job::Spec> parse_job(const json& job) {
@@ -396,6 +401,9 @@ Result<job::Spec> parse_job(const json& job) {
         spec.on_partition = job::OnPartition::Keep;
     }
     imply_standby(job, spec);
+    const json& others = items_at(job, "containers");
+    spec.zero_oom_score = states_zero_oom_score(job) ||
+                          std::any_of(others.begin(), others.end(), states_zero_oom_score);
     if (const auto good = job::validate_submitted(spec); !good) return fail(good.error());
     return spec;
 }

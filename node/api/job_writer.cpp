@@ -206,7 +206,16 @@ private:
 }  // namespace
 
 json to_json(const job::Spec& spec, const TellContent& tell_content) {
-    return Writer{tell_content}.object(spec);
+    json out = Writer{tell_content}.object(spec);
+    // Older agents refuse these members, even with their default values.
+    if (spec.priority == 0) out.erase("priority");
+    if (spec.preempts) out.erase("preempts");
+    if (!spec.zero_oom_score) return out;
+    out["process"].emplace("oom_score_adj", 0);  // Any other score is there already, and stays.
+    for (json& container : out["containers"]) {
+        container["process"].emplace("oom_score_adj", 0);
+    }
+    return out;
 }
 
 json to_json(const job::Route& route) {

@@ -70,6 +70,7 @@ void mark_as_hook(Service& hook, job::HookKind kind, const Service& service) {
     hook.job.hold = {};
     hook.job.routes.clear();
     hook.job.on_change = {};
+    hook.job.priority = 0;  // It inherits that of its service.
 }
 
 Service pre_start_service(const Service& service, std::size_t index) {
@@ -174,7 +175,9 @@ Service one_off_service(const Service& service, const PreStartHook& command, con
     out.job.naming = service.job.naming;
     mark_as_hook(out, job::HookKind::None, {});  // It runs like a hook, but belongs to no release.
     out.job.on_partition = job::OnPartition::Keep;  // It must not run on two nodes.
+    out.job.priority = service.job.priority;        // It applies if the service is not deployed.
     out.job.remove_after_ms = kKeptMs;
+    out.job.zero_oom_score = service.job.zero_oom_score;  // The service may not be deployed.
     auto& container = out.job.container = pre_start_container(service, command);
     container.labels[job::kImageVolumesLabel] = job::kScratchImageVolumes;
     container.process.hostname = service.job.container.process.hostname;

@@ -144,6 +144,8 @@ public:
         }
         container_.process =
             read_process(member_, container_.need.memory_bytes, out_.privileges, problems_);
+        out_.job.zero_oom_score =
+            is_said(at(from_, "oom_score_adj")) && container_.process.oom_score_adj == 0;
         read_device_limits(from_, around_.ignored, out_, problems_);
         read_namespaces(from_, around_.ignored, out_, problems_);
         if (container_.process.host_network) listen_on_the_host();

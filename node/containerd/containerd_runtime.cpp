@@ -434,6 +434,12 @@ std::optional<oci::Usage> ContainerdRuntime::usage(const placement::ContainerId&
     return std::nullopt;
 }
 
+oci::Memory ContainerdRuntime::memory() const {
+    const auto& settings = keeper_->site()->settings;
+    return oci::read_group_memory(settings.cgroup_parent + "/" + settings.name_space,
+                                  settings.host);
+}
+
 void ContainerdRuntime::check(const placement::CheckContainer& request, Checked done) {
     keeper_->check(request, std::move(done));
 }

@@ -33,6 +33,7 @@ public:
     [[nodiscard]] std::shared_ptr<void> hold(const Selector& selects, const Held& held) override;
 
     [[nodiscard]] std::optional<oci::Usage> usage(const placement::ContainerId& id) override;
+    [[nodiscard]] oci::Memory memory() const override;
 
     [[nodiscard]] Images* images() override { return images_.get(); }
 

@@ -25,6 +25,7 @@ using std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kLaneRetry{300};
 constexpr std::chrono::seconds kRetrySlowly{2};
+constexpr std::chrono::seconds kOomKillPatience{5};
 constexpr std::int32_t kKilled = 128 + SIGKILL;
 
 }  // namespace
@@ -261,21 +262,41 @@ Awaitable<Result<void>> Lane::try_start(const placement::StartContainer& request
     const auto cleared = co_await remove(*site_, name_);
     if (!cleared) co_return fail(cleared.error());
     shortage_ = {};
+    oom_kill_by_ = {};
     const auto launched = co_await launch(*site_, request);
     co_return launched;
 }
 
 // Reports once that a process of the container was killed for lack of memory. If it was the program
 // itself, its end says so.
+//
+// The event alone proves no kill. With cgroup v1, every container below a full parent cgroup gets
+// it, and before the kernel has chosen a victim. So the count of kills is watched for a moment.
 void Lane::saw_oom() {
-    if (std::exchange(shortage_.killed, true) || !running_) return;
+    const auto now = steady_clock::now();
+    const bool is_watching = std::exchange(oom_kill_by_, now + kOomKillPatience) > now;
+    if (is_watching || shortage_.killed || !running_) return;
     asio::co_spawn(
         site_->executor, [self = shared_from_this()]() { return self->tell_of_shortage(); },
         LogsException{"reporting an out-of-memory event"});
 }
 
+void Lane::note_kills(const Usage& usage) {
+    shortage_.killed = usage.oom_kills > 0;
+    shortage_.stayed_below_limit = !usage.reached_memory_limit;
+}
+
 Awaitable<void> Lane::tell_of_shortage() {
     const auto self = shared_from_this();
+    for (;;) {
+        const auto usage = co_await site_->client.usage(name_);
+        if (!running_ || shortage_.killed || site_->closed) co_return;
+        if (usage) note_kills(*usage);
+        if (shortage_.killed) break;
+        if (steady_clock::now() >= oom_kill_by_) co_return;
+        co_await pause(site_->executor, kLaneRetry);
+        if (site_->closed) co_return;
+    }
     auto runs = co_await running_report();
     // Another run of the container may have begun meanwhile.
     if (!running_ || !shortage_.killed || site_->closed) co_return;
@@ -357,7 +378,8 @@ placement::ContainerReport Lane::exit_report() const {
 Awaitable<void> Lane::run(const Ended& /*ended*/) {
     if (!end_) co_return;  // A stop saw it first.
     const auto usage = co_await site_->client.usage(name_);
-    if (usage && usage->oom_kills > 0) shortage_.killed = true;
+    if (usage && usage->oom_kills > 0) note_kills(*usage);
+    if (!usage && steady_clock::now() < oom_kill_by_) shortage_.killed = true;  // The event counts.
     const auto report = exit_report();
     end_.reset();
     if (!in_pod_) release_network();  // The report can start a successor, which needs the address.

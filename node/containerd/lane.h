@@ -88,6 +88,7 @@ private:
     [[nodiscard]] bool stop_is_asked() const;
     void begin_watch();
     Awaitable<placement::ContainerReport> running_report();
+    void note_kills(const Usage& usage);
     Awaitable<void> tell_of_shortage();
     // An error with a cause does not quote the command.
     void failed_to_start(const std::string& why, Cause cause = {});
@@ -103,6 +104,7 @@ private:
     bool in_pod_ = false;        // Only a stop releases its network.
     bool ends_replica_ = false;  // The stop that is under way releases the network.
     oci::Shortage shortage_;
+    Moment oom_kill_by_{};    // The last out-of-memory event may lead to a kill until then.
     std::optional<End> end_;  // of the last one that ran here
     Gate changed_;            // the program ended, or has to stop sooner
     Moment stop_by_ = Moment::max();

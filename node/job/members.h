@@ -141,7 +141,7 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"pids_limit", "maximum number of processes and threads; default 4096", "--pids-limit", "N"}, kPlain, wish.pids_limit);
     see(Member{"cpu_shares", "relative CPU weight, 2 to 262144; default: derived from the CPU reservation or limit", "--cpu-shares", "N"}, kPlain, wish.cpu_shares);
     see(Member{"memswap_limit", "limit of memory plus swap, or -1 for unlimited swap; requires a memory limit", "--memory-swap", "BYTES"}, kPlain, wish.memswap_limit);
-    see(Member{"oom_score_adj", "OOM score adjustment, -1000 to 1000; higher values are killed first when memory runs out", "--oom-score-adj", "N"}, kPlain, wish.oom_score_adj);
+    see(Member{"oom_score_adj", "OOM score adjustment, -1000 to 1000; higher values are killed first when memory runs out; default: 900 for batch tasks, 0 for other containers with a memory setting or a writable volume, and otherwise 500", "--oom-score-adj", "N"}, kPlain, wish.oom_score_adj);
     see(Member{"extra_hosts", "add a host name for an address, or for host-gateway (the node); not with --network host", "--add-host", "NAME=ADDRESS"}, kPlain, wish.extra_hosts);
     see(Member{"dns", "DNS server to use instead of the node's; not with --network host", "--dns", "ADDRESS"}, kPlain, wish.dns);
     see(Member{"dns_search", "DNS search domain", "--dns-search", "DOMAIN"}, kPlain, wish.dns_search);
@@ -436,6 +436,8 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"endpoint_mode", "vip, or dnsrr to resolve the job's name to the address of each replica", "--endpoint-mode", "MODE", 4}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
     see(Member{"constraints", "placement constraint, such as 'node.labels.disk == ssd' or 'node.zone != west'", "--constraint", "TEXT"}, form::Constraints{}, spec.constraints);
     see(Member{"max_replicas_per_node", "maximum number of replicas on one node; 0 means no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
+    see(Member{"priority", "when nodes are full, a job with a higher priority gets room first, and stops replicas of a lower priority; default 0, may be negative", "--priority", "N", 6}, kPlain, spec.priority);
+    see(Member{"preempts", "whether replicas of a lower priority may be stopped for this job; default true", "", "", 6}, kPlain, spec.preempts);
     see(Member{"restart", "restart policy: always, on-failure or never; 'run' defaults to always with --publish, --replicas or --global, and otherwise to on-failure, so a command that exits with 0 is not restarted", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
     see(Member{"remove_after_ms", "remove the job this long after all its replicas have exited; 0 keeps it", "--remove-after", "TIME", 2}, form::Span{}, spec.remove_after_ms);
     see(Member{"ttl_ms", "time to live: remove the job, and the volumes that it created, this long after it was last submitted or renewed; 0 keeps it", "", "", 4}, form::Span{}, spec.ttl_ms);

@@ -62,6 +62,7 @@ struct ProcessWish {
     std::uint64_t cpu_shares = 0;    // 0: by the cores it needs
     std::int64_t memswap_limit = 0;  // memory and swap in bytes; 0: no swap; -1: no limit
     std::uint64_t shm_size = 0;      // bytes; 0: 64 MiB
+    // 0: a default, unless the job has `zero_oom_score`.
     std::int32_t oom_score_adj = 0;
     std::vector<std::string> tmpfs{};  // "/scratch:size=64m"
 

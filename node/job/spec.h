@@ -294,6 +294,9 @@ struct Spec {
     std::int32_t priority = 0;            // see docs/decisions/scarce-room.md
     bool preempts = true;                 // Replicas of a lower priority may be stopped for it.
     bool from_offer = false;              // It is a task that a framework has placed.
+    // The job states an oom_score_adj of 0, so none of its containers gets a default score. This is
+    // outside the template, whose hash must stay what it was when 0 meant the same as no score.
+    bool zero_oom_score = false;
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -307,7 +310,7 @@ auto fields(Is<Spec> auto& v) {
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
                     v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
-                    v.priority, v.preempts, v.from_offer, v.rest);
+                    v.priority, v.preempts, v.from_offer, v.zero_oom_score, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

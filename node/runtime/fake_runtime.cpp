@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <fstream>
 #include <iterator>
 #include <memory>
@@ -132,6 +133,11 @@ void FakeRuntime::list(Listed done) {
     }
     asio::post(loop_,
                [done = std::move(done), all = std::move(all)]() mutable { done(std::move(all)); });
+}
+
+oci::Memory FakeRuntime::memory() const {
+    const char* meminfo = std::getenv("SHOAL_TEST_MEMINFO");  // NOLINT(concurrency-mt-unsafe)
+    return meminfo == nullptr ? oci::Memory{} : oci::read_host_memory(meminfo);
 }
 
 void FakeRuntime::start(const placement::StartContainer& request) {

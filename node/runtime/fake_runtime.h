@@ -39,6 +39,9 @@ public:
     void reload(const placement::ReloadContainer& request, Checked done) override;
     void stop(const placement::StopContainer& request) override;
     void check(const placement::CheckContainer& request, Checked done) override;
+    // Reads the file that SHOAL_TEST_MEMINFO names. The host's memory means nothing to this
+    // runtime.
+    [[nodiscard]] oci::Memory memory() const override;
 
 private:
     void load();

@@ -75,6 +75,9 @@ public:
         return std::nullopt;
     }
 
+    // The memory that all containers share.
+    [[nodiscard]] virtual oci::Memory memory() const { return {}; }
+
     // Says which replicas answer to which names of services, whenever that changes. Containers that
     // start after the call know it.
     virtual void serve(const ServiceTable& /*services*/) {}

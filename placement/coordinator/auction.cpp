@@ -39,7 +39,7 @@ std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const N
         return std::nullopt;
     }
     const auto facts = view.facts.find(need.replaces->node);
-    if (facts == view.facts.end() || !facts->second.disk_warning.empty()) return std::nullopt;
+    if (facts == view.facts.end() || is_running_short(facts->second)) return std::nullopt;
     return facts->first;
 }
 

@@ -23,10 +23,9 @@
 namespace shoal::placement {
 namespace {
 
+constexpr std::uint32_t kShortagePrice = 1500;  // more than fullness and a missing image together
 // Each further replica of the same bid costs more. Spreading the replicas of one job or of one
 // image group is up to the coordinator.
-constexpr std::uint32_t kFillingDiskPrice =
-    1500;  // more than fullness and a missing image together
 constexpr std::uint32_t kStep = 10;
 constexpr std::uint32_t kSlotsPerBidMax = 64;
 
@@ -192,8 +191,8 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
             .lacks_image = images_.lacks(request.image),
             .in_line = in_line,
             .harm = admission.harm};
-    const std::uint32_t base = base_price(request, ledger_, images_) +
-                               (facts_.disk_warning.empty() ? 0 : kFillingDiskPrice);
+    const std::uint32_t base =
+        base_price(request, ledger_, images_) + (is_running_short(facts_) ? kShortagePrice : 0);
     while (bid.prices.size() < std::min(most, admission.slots)) {
         const auto count = static_cast<std::uint32_t>(bid.prices.size()) + 1;
         if (!bid.harm && !ledger_.lacking(request.need, request.ports, count, instead).empty())

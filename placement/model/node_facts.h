@@ -43,6 +43,7 @@ struct NodeFacts {
     std::string architecture{};                // see node/job/platform.h
     std::string disk_warning{};                // which disks are filling; empty: none
     bool lacks_memory_controller = false;      // Its kernel cannot limit a container's memory.
+    bool short_of_memory = false;              // Little is available, whatever is reserved.
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
@@ -50,7 +51,12 @@ auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
                     v.availability, v.strict_permits, v.share_servers, v.architecture,
-                    v.disk_warning, v.lacks_memory_controller);
+                    v.disk_warning, v.lacks_memory_controller, v.short_of_memory);
+}
+
+// New work prefers other nodes to such a node.
+[[nodiscard]] inline bool is_running_short(const NodeFacts& facts) {
+    return !facts.disk_warning.empty() || facts.short_of_memory;
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

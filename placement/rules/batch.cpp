@@ -1,6 +1,7 @@
 #include "placement/rules/batch.h"
 
 #include "node/base/mutant.h"
+#include "placement/rules/oom_score.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/run_rules.h"
 
@@ -38,8 +39,9 @@ std::vector<WantedSlot> admitted_slots(const View& view, const job::Spec& spec,
     return out;
 }
 
-Template container_to_start(const Promise& promise) {
+Template container_to_start(const View& view, const Promise& promise) {
     Template out = promise.spec.container;
+    out.process.oom_score_adj = oom_score(view, promise.spec);
     const job::LatestRun& run = promise.spec.run;
     if (run.time_ms != 0) {
         out.environment["SHOAL_RUN_TIME"] = format_run_time(run.for_ms, run.utc_offset);

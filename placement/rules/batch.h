@@ -26,9 +26,9 @@ inline constexpr std::int32_t kTimedOutExitCode = 124;
 [[nodiscard]] std::vector<WantedSlot> admitted_slots(const View& view, const job::Spec& spec,
                                                      std::vector<WantedSlot> wanted);
 
-// Returns the promise's template, with SHOAL_INDEX and SHOAL_COUNT for a replicated batch, and with
-// SHOAL_RUN_TIME for a run.
-[[nodiscard]] Template container_to_start(const Promise& promise);
+// Returns the promise's template with its OOM score, with SHOAL_INDEX and SHOAL_COUNT for a
+// replicated batch, and with SHOAL_RUN_TIME for a run.
+[[nodiscard]] Template container_to_start(const View& view, const Promise& promise);
 
 // The following functions change Promise::attempts, and the caller then persists the promise.
 

@@ -27,6 +27,19 @@ struct JobDiff : testing::Test {
     job::Spec after;
 };
 
+TEST_F(JobDiff, AnOomScoreOfZeroReplacesContainersOnlyInPlaceOfAnotherScore) {
+    using testing::Field;
+    before.container.containers = {{.name = "side", .image = "side:1"}};
+    after = before;
+    after.zero_oom_score = true;
+    const auto keeps = Field(&FieldChange::replaces_containers, false);
+    EXPECT_THAT(diff_specs(before, after), testing::ElementsAre(keeps, keeps));
+    EXPECT_THAT(diff_specs(after, before), testing::ElementsAre(keeps, keeps));
+    before.container.process.oom_score_adj = 7;
+    EXPECT_THAT(diff_specs(before, after),
+                testing::ElementsAre(Field(&FieldChange::replaces_containers, true), keeps));
+}
+
 TEST_F(JobDiff, ListsTheChangedFieldsInTheOrderOfTheTable) {
     EXPECT_THAT(lines(true), testing::IsEmpty());
     after.restart = job::RestartPolicy::Never;

@@ -105,6 +105,15 @@ TEST(JobJson, ComesBackAsItWent) {
     EXPECT_EQ(shown(*read), job);
 }
 
+TEST(JobJson, HasAPriorityOnlyWhereItIsSet) {
+    EXPECT_FALSE(shown({}).contains("priority"));
+    EXPECT_FALSE(shown({}).contains("preempts"));
+    EXPECT_EQ(shown(parse_job(job_with("priority", INT32_MIN)).value())["priority"], INT32_MIN);
+    EXPECT_EQ(shown(parse_job(job_with("preempts", false)).value())["preempts"], false);
+    EXPECT_THAT(complaint("priority", "2147483648"),
+                HasSubstr("priority: expected a whole number"));
+}
+
 TEST(JobJson, OfAPodComesBackAsItWent) {
     const auto pod = json::parse(R"({"name": "web", "image": "web:1",
         "containers": [{"name": "proxy", "role": "sidecar", "image": "proxy:1", "entrypoint": "",
@@ -257,6 +266,19 @@ TEST(JobJson, RefusesInvalidStandbysAndBackups) {
         const auto parsed = parse_job(object);
         EXPECT_THAT(parsed ? "" : parsed.error().detail, HasSubstr(expected)) << text;
     }
+}
+
+TEST(JobJson, TellsAStatedOomScoreOfZeroFromNone) {
+    const auto pod_with = [](const char* process) {
+        const json side = {{"name", "side"}, {"image", "s:1"}, {"process", json::parse(process)}};
+        return parse_job(job_with("containers", json::array({side}))).value();
+    };
+    const auto silent = pod_with("{}");
+    const auto zero = pod_with(R"({"oom_score_adj": 0})");
+    EXPECT_FALSE(parse_job(shown(silent)).value().zero_oom_score);
+    EXPECT_TRUE(zero.zero_oom_score);
+    EXPECT_TRUE(parse_job(shown(zero)).value().zero_oom_score);
+    EXPECT_TRUE(zero.container == silent.container);
 }
 
 // ---- the manual

@@ -37,8 +37,16 @@ std::string process_complaint(const std::string& keys) {
 TEST(Process, SaysNothingWhereTheFileDoesNot) {
     EXPECT_EQ(process(""), "{}");
     EXPECT_EQ(process("    privileged: false\n    read_only: false\n    tty: false\n"
-                      "    cap_add: []\n    oom_score_adj: 0\n    shm_size: 0\n"),
+                      "    cap_add: []\n    shm_size: 0\n"),
               "{}");
+}
+
+TEST(Process, KeepsAnOomScoreOfZeroOutsideTheTemplate) {
+    const std::string zero = "    oom_score_adj: 0\n";
+    EXPECT_EQ(process(zero), R"({"oom_score_adj":0})");
+    EXPECT_TRUE(service(zero).job.container == service("").job.container);
+    EXPECT_EQ(job::members_above(kFirstLevel, service(zero).job),
+              job::members_above(kFirstLevel, service("").job));
 }
 
 TEST(Process, RunsAsWhoAndWhereTheFileSays) {

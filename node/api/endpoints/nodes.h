@@ -100,6 +100,7 @@ struct Node : Link, Maintenance {
     std::optional<Verdict> verdict{};
     std::string exclusion{};
     std::string disk_warning{};
+    bool short_of_memory = false;
 };
 
 SHOAL_SCHEMA("Node", Node, BASE(Link), BASE(Maintenance), ROW(name), ROW(id), ROW(self),
@@ -107,7 +108,7 @@ SHOAL_SCHEMA("Node", Node, BASE(Link), BASE(Maintenance), ROW(name), ROW(id), RO
              ROW(counts_for_level), ROW(incarnation), ROW(draining), ROW(capacity), ROW(committed),
              ROW(replicas), ROW(runtime), ROW(routes), ROW(privileged), ROW(binds),
              ROW(share_servers), ROW(detail), ROW(verdict).or_null(), ROW(exclusion).optional(),
-             ROW(disk_warning).optional());
+             ROW(disk_warning).optional(), ROW(short_of_memory).optional());
 
 inline constexpr Endpoint<std::vector<Node>> kListNodes{"GET", "/v1/nodes", Permission::ViewState,
                                                         "lists the nodes, this one first"};

@@ -57,20 +57,30 @@ Task task_of(const ::containerd::v1::types::Process& from) {
     return {from.id(), state_of(from.status()), from.pid(), from.exit_status()};
 }
 
+// cgroup v1 does not count whose limit has caused a kill, so the peak has to tell. The last
+// allocation before a kill may have been several pages.
+bool has_peaked_at_limit(const ::io::containerd::cgroups::v1::MemoryEntry& entry) {
+    constexpr std::uint64_t kMargin = 1U << 20U;
+    return entry.limit() != 0 && entry.max() + kMargin >= entry.limit();
+}
+
 Result<Usage> usage_of(const google::protobuf::Any& any) {
     namespace v1 = ::io::containerd::cgroups::v1;
     namespace v2 = ::io::containerd::cgroups::v2;
     if (any.type_url().ends_with("io.containerd.cgroups.v1.Metrics")) {
         v1::Metrics metrics;
         if (!metrics.ParseFromString(any.value())) return fail(Errc::Malformed, "metrics");
-        return Usage{metrics.cpu().usage().total(), metrics.memory().usage().usage(),
-                     metrics.pids().current(), metrics.memory_oom_control().oom_kill()};
+        const auto& memory = metrics.memory();
+        return Usage{metrics.cpu().usage().total(), memory.usage().usage(),
+                     metrics.pids().current(), metrics.memory_oom_control().oom_kill(),
+                     has_peaked_at_limit(memory.usage()) || has_peaked_at_limit(memory.swap())};
     }
     if (any.type_url().ends_with("io.containerd.cgroups.v2.Metrics")) {
         v2::Metrics metrics;
         if (!metrics.ParseFromString(any.value())) return fail(Errc::Malformed, "metrics");
         return Usage{metrics.cpu().usage_usec() * 1000, metrics.memory().usage(),
-                     metrics.pids().current(), metrics.memory_events().oom_kill()};
+                     metrics.pids().current(), metrics.memory_events().oom_kill(),
+                     metrics.memory_events().oom() > 0};
     }
     return fail(Errc::Malformed, "metrics of an unknown type: " + any.type_url());
 }

@@ -66,6 +66,7 @@ struct Usage {
     std::uint64_t memory_bytes = 0;
     std::uint64_t pids = 0;
     std::uint64_t oom_kills = 0;
+    bool reached_memory_limit = false;  // its own, and not that of a parent cgroup
 };
 
 struct Event {

@@ -2,6 +2,7 @@
 
 #include "node/host/core/node_names.h"
 #include "node/host/core/space_watch.h"
+#include "node/runtime/oci/usage.h"
 
 #include <fstream>
 #include <thread>
@@ -13,13 +14,9 @@ api::HostUsage host_usage(const Member& member) {
                        .cpus = std::thread::hardware_concurrency(),
                        .disks = member.space().usage()};
     std::ifstream{"/proc/loadavg"} >> out.load1 >> out.load5 >> out.load15;
-    std::ifstream memory{"/proc/meminfo"};
-    std::string name;
-    std::string unit;
-    for (std::uint64_t kib = 0; std::getline(memory >> name >> kib, unit);) {
-        if (name == "MemTotal:") out.memory_bytes = kib * 1024;
-        if (name == "MemAvailable:") out.memory_available_bytes = kib * 1024;
-    }
+    const auto memory = oci::read_host_memory();
+    out.memory_bytes = memory.total_bytes;
+    out.memory_available_bytes = memory.available_bytes;
     return out;
 }
 

@@ -171,7 +171,10 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
             .folders = folders,
             .changed = [this](const std::string& wrong) { space_changed(wrong); },
             .oldest_write = [this] { return journal_->waiting_since(); },
-            .filling = [this](const std::string& text) { publish({.disk_warning = text}); }});
+            .filling = [this](const std::string& text) { publish({.disk_warning = text}); },
+            .memory = [this] { return runtime() == nullptr ? oci::Memory{} : runtime()->memory(); },
+            .memory_capacity = birth_.facts.capacity.memory_bytes,
+            .memory_changed = [this](bool is_short) { publish({.short_of_memory = is_short}); }});
 
     images_ = std::make_unique<MemberImages>(
         dependencies_.loop, birth_.spool_path,

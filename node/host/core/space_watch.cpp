@@ -20,6 +20,9 @@ namespace {
 constexpr std::size_t kDiskBlock = 4096;
 // A larger disk counts as one of this size, because a few per cent of it are still plenty.
 constexpr std::uint64_t kCountedBytesMax = 100ULL << 30U;
+constexpr std::uint64_t kCountedMemoryMax = 32ULL << 30U;  // for the same reason
+constexpr double kMemoryShortPercent = 10;
+constexpr double kMemoryRelievedPercent = 15;
 
 // Does something that the disk itself has to answer, not the kernel's cache.
 void touch(const WatchedFolder& folder) {
@@ -98,6 +101,12 @@ std::string low_sentence(const std::vector<Space>& spaces, bool was_low) {
     return fmt::format("has less than {:.0f} % free at {}", limit, fullest->folder);
 }
 
+bool is_memory_short(oci::Memory memory, std::uint64_t capacity, bool was_short) {
+    const auto counted = std::min({memory.total_bytes, capacity, kCountedMemoryMax});
+    return percent_free(memory.available_bytes, counted) <
+           (was_short ? kMemoryRelievedPercent : kMemoryShortPercent);
+}
+
 bool are_roomy(const std::vector<Space>& spaces) {
     return std::all_of(spaces.begin(), spaces.end(), [](const Space& one) {
         return one.free_percent >= SpaceWatch::kRoomyPercent;
@@ -113,6 +122,9 @@ void SpaceWatch::begin() {
         if (!folder.path.empty()) ask(folder, now);
     }
     judge(now);
+    const bool is_low =
+        world_.memory && is_memory_short(world_.memory(), world_.memory_capacity, memory_short_);
+    if (std::exchange(memory_short_, is_low) != is_low) world_.memory_changed(is_low);
     alarm_.set_at(period_end(kEvery), [this] { begin(); });
 }
 

@@ -1,10 +1,12 @@
 // Watches the disks of this node: those of its data directory, its volumes and containerd. While
-// an essential one is full or does not answer, the node takes no further work.
+// an essential one is full or does not answer, the node takes no further work. The same
+// periodic check notices when the node is short of memory.
 #pragma once
 
 #include "node/api/endpoints/hosts.h"
 #include "node/platform/sys/alarm.h"
 #include "node/platform/sys/disks.h"
+#include "node/runtime/oci/usage.h"
 
 #include <asio/io_context.hpp>
 
@@ -44,6 +46,11 @@ public:
         std::function<std::optional<Moment>()> oldest_write{};
         // Receives each new result of filling_warning(); may be empty.
         std::function<void(const std::string& warning)> filling{};
+        // Measures the memory for containers; may be empty.
+        std::function<oci::Memory()> memory{};
+        std::uint64_t memory_capacity = 0;  // of the node
+        // Receives each new result of is_memory_short().
+        std::function<void(bool is_short)> memory_changed{};
     };
 
     static constexpr std::chrono::seconds kEvery{2};
@@ -96,6 +103,7 @@ private:
     bool low_ = false;
     bool short_ = false;
     bool roomy_ = false;
+    bool memory_short_ = false;  // as last told
 };
 
 // The sentence for the fullest of these, or nothing. `was_low`: it takes more to be well again.
@@ -106,6 +114,10 @@ void mark_shortages(api::DiskUsage& disk, const api::DiskUsage& previous);
 
 // For example "running out of inodes for data, volumes"; empty if nothing is low.
 [[nodiscard]] std::string filling_warning(const std::vector<api::DiskUsage>& disks);
+
+// Memory is short below 10 %, until 15 % is available. It counts as at most the node's capacity, so
+// that a small node on a large host is not judged by the size of that host.
+[[nodiscard]] bool is_memory_short(oci::Memory memory, std::uint64_t capacity, bool was_short);
 
 // Each of these has room for more than is used here: for spare copies of images, say.
 [[nodiscard]] bool are_roomy(const std::vector<Space>& spaces);

@@ -14,9 +14,9 @@ constexpr std::int32_t kBySignal = 128;
 constexpr std::int32_t kSignals = 64;
 constexpr double kMebibyte = 1U << 20U;
 
-std::string about_limit(std::uint64_t limit) {
-    if (limit == 0) return "the node had no memory left";
-    return fmt::format("its limit is {:.6g} MiB", static_cast<double>(limit) / kMebibyte);
+std::string about_limit(const Shortage& shortage) {
+    if (shortage.limit == 0 || shortage.stayed_below_limit) return "the node had no memory left";
+    return fmt::format("its limit is {:.6g} MiB", static_cast<double>(shortage.limit) / kMebibyte);
 }
 
 }  // namespace
@@ -31,13 +31,13 @@ std::string describe_exit(std::int32_t code, const Shortage& shortage) {
                                : fmt::format("exited with status {}", code);
     if (!shortage.killed) return how;
     if (is_out_of_memory(code, shortage)) {
-        return "out of memory: " + how + "; " + about_limit(shortage.limit);
+        return "out of memory: " + how + "; " + about_limit(shortage);
     }
     return how + "; before that, " + describe(shortage);
 }
 
 std::string describe(const Shortage& shortage) {
-    return "one of its processes was killed, out of memory: " + about_limit(shortage.limit);
+    return "one of its processes was killed, out of memory: " + about_limit(shortage);
 }
 
 std::string describe_start_failure(const std::string& error) {

@@ -11,6 +11,7 @@ namespace shoal::host::oci {
 struct Shortage {
     bool killed = false;      // one process or more
     std::uint64_t limit = 0;  // of the container, in bytes; 0: it has none, so the node was short
+    bool stayed_below_limit = false;  // The node was short although the container has a limit.
 };
 
 // "exited with status 3", "out of memory: killed by signal 9; its limit is 32 MiB". A program that

@@ -4,6 +4,7 @@
 #include "node/base/ascii.h"
 #include "node/platform/sys/files.h"
 
+#include <algorithm>
 #include <sstream>
 #include <string_view>
 #include <unistd.h>
@@ -160,6 +161,36 @@ std::optional<Usage> read_usage(const std::string& cgroups_path, const HostFacts
                                 const KernelFiles& files) {
     return host.unified ? of_version_2(files.cgroups + cgroups_path, files.proc)
                         : of_version_1(files, cgroups_path);
+}
+
+Memory read_host_memory(const std::string& meminfo) {
+    Memory out;
+    auto lines = words_of(meminfo);
+    std::string name;
+    std::string unit;
+    for (std::uint64_t kib = 0; std::getline(lines >> name >> kib, unit);) {
+        if (name == "MemTotal:") out.total_bytes = kib * 1024;
+        if (name == "MemAvailable:") out.available_bytes = kib * 1024;
+    }
+    return out;
+}
+
+Memory read_group_memory(std::string cgroups_path, const HostFacts& host,
+                         const KernelFiles& files) {
+    Memory out = read_host_memory(files.proc + "/meminfo");
+    const auto root = files.cgroups + (host.unified ? "" : "/memory");
+    const std::string scope = host.unified ? "" : "total_";
+    for (; cgroups_path.starts_with('/'); cgroups_path.erase(cgroups_path.rfind('/'))) {
+        const auto group = root + cgroups_path + "/memory.";
+        const auto limit = number_in(group + (host.unified ? "max" : "limit_in_bytes"));
+        if (!limit || *limit >= kNoLimit) continue;
+        const auto all = number_in(group + (host.unified ? "current" : "usage_in_bytes"));
+        const auto cache = number_of(group + "stat", scope + "active_file") +
+                           number_of(group + "stat", scope + "inactive_file");
+        const auto used = std::min(*limit, without_cache(all.value_or(0), cache));
+        out = {std::min(out.total_bytes, *limit), std::min(out.available_bytes, *limit - used)};
+    }
+    return out;
 }
 
 }  // namespace shoal::host::oci

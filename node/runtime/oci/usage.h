@@ -37,4 +37,16 @@ struct KernelFiles {
 [[nodiscard]] std::optional<Usage> read_usage(const std::string& cgroups_path,
                                               const HostFacts& host, const KernelFiles& files = {});
 
+struct Memory {
+    std::uint64_t total_bytes = 0;      // 0: not known
+    std::uint64_t available_bytes = 0;  // It includes the file cache that the kernel can drop.
+    friend bool operator==(const Memory&, const Memory&) = default;
+};
+
+[[nodiscard]] Memory read_host_memory(const std::string& meminfo = "/proc/meminfo");
+
+// The memory of the host, as far as the limits of this control group and its ancestors allow.
+[[nodiscard]] Memory read_group_memory(std::string cgroups_path, const HostFacts& host,
+                                       const KernelFiles& files = {});
+
 }  // namespace shoal::host::oci

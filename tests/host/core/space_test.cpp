@@ -46,6 +46,17 @@ TEST(Space, IsFillingBelowTenPerCentUntilTwelveAreFree) {
     EXPECT_EQ(warning_at(12), "running out of inodes for data");
 }
 
+TEST(Space, MemoryIsShortBelowTenPerCentUntilFifteenAreAvailable) {
+    constexpr std::uint64_t kTebibyte = 1ULL << 40U;
+    EXPECT_FALSE(is_memory_short({1000, 100}, 2000, false));
+    EXPECT_TRUE(is_memory_short({1000, 99}, 2000, false));
+    EXPECT_TRUE(is_memory_short({1000, 149}, 2000, true));
+    EXPECT_FALSE(is_memory_short({1000, 150}, 2000, true));
+    EXPECT_FALSE(is_memory_short({1000, 50}, 200, false)) << "a small node on a large host";
+    EXPECT_FALSE(is_memory_short({kTebibyte, 4ULL << 30U}, kTebibyte, false));
+    EXPECT_FALSE(is_memory_short({}, 2000, true)) << "not known";
+}
+
 class Watched : public ::testing::Test {
 protected:
     using Moment = SpaceWatch::Moment;

@@ -24,6 +24,14 @@ TEST(Ending, IsMemorysFaultOnlyWhereTheProgramItselfWasKilled) {
               "one of its processes was killed, out of memory: the node had no memory left");
 }
 
+TEST(Ending, BlamesTheNodeIfTheContainerStayedBelowItsLimit) {
+    auto shortage = kShort;
+    shortage.stayed_below_limit = true;
+    EXPECT_EQ(describe_exit(137, shortage),
+              "out of memory: killed by signal 9; the node had no memory left");
+    EXPECT_TRUE(is_out_of_memory(137, shortage));
+}
+
 TEST(Ending, HasTheLimitFromTheSpec) {
     SpecWish wish;
     wish.image.command = {"serve"};

@@ -42,6 +42,29 @@ protected:
     std::string root_;
 };
 
+TEST_F(UsageTest, TheMemoryOfAGroupIsBoundedByItsAncestorsAndItsHost) {
+    const auto memory = [&](bool unified) {
+        return read_group_memory("/shoal/a", {.unified = unified}, {root_, root_ + "/proc"});
+    };
+    EXPECT_EQ(memory(true), Memory{});
+    file("/proc/meminfo", "MemTotal:    100 kB\nHugePages_Total:   0\nMemAvailable:     10 kB\n");
+    file("/shoal/a/memory.max", "max\n");
+    file("/memory/shoal/memory.limit_in_bytes", "9223372036854771712\n");
+    EXPECT_EQ(memory(true), (Memory{102'400, 10'240}));
+    EXPECT_EQ(memory(false), (Memory{102'400, 10'240}));
+
+    file("/shoal/memory.max", "5000\n");
+    file("/shoal/memory.current", "4900\n");
+    file("/shoal/memory.stat", "inactive_file 20\nactive_file 3\n");
+    EXPECT_EQ(memory(true), (Memory{5000, 123}));
+    file("/memory/shoal/a/memory.limit_in_bytes", "50000\n");
+    file("/memory/shoal/a/memory.usage_in_bytes", "49000\n");
+    file("/memory/shoal/a/memory.stat", "active_file 1\ntotal_active_file 200\n");
+    EXPECT_EQ(memory(false), (Memory{50'000, 1200}));
+    file("/memory/shoal/a/memory.usage_in_bytes", "0\n");
+    EXPECT_EQ(memory(false), (Memory{50'000, 10'240}));
+}
+
 TEST_F(UsageTest, IsReadFromVersion1) {
     file("/memory/shoal/a/web/memory.usage_in_bytes", "5000000\n");
     file("/memory/shoal/a/web/memory.stat",

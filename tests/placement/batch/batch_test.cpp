@@ -95,7 +95,7 @@ TEST(Batches, TellEachContainerItsIndex) {
     ASSERT_EQ(starts.size(), 1U);
     EXPECT_EQ(starts[0].container.environment.at("SHOAL_INDEX"), "5");
     EXPECT_EQ(starts[0].container.environment.at("SHOAL_COUNT"), "8");
-    EXPECT_THAT(container_to_start(Promise{.spec = job()}).environment, IsEmpty());
+    EXPECT_THAT(container_to_start(View{}, Promise{.spec = job()}).environment, IsEmpty());
 }
 
 TEST(Batches, RetryAsOftenAsTheySayAndCountEachEndOnce) {

@@ -284,7 +284,7 @@ TEST_F(PlannedRuns, ServeARequestOnce) {
     EXPECT_EQ(plan(1), "running");
     EXPECT_EQ(plan(1, "step"), "");
     EXPECT_FALSE(waits_for(view_, web()).has_value());
-    EXPECT_EQ(container_to_start(Promise{.spec = web()}).environment.at("SHOAL_RUN_TIME"),
+    EXPECT_EQ(container_to_start(view_, Promise{.spec = web()}).environment.at("SHOAL_RUN_TIME"),
               "2027-01-15T07:00:00Z");
     replica(ClaimState::Complete);
     EXPECT_EQ(plan(2), "complete");

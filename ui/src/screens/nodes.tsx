@@ -38,7 +38,8 @@ function Standing({ node }: { node: ClusterNode }) {
   return (
     <>
       <State is={node.standing} /> {node.mode !== "open" && <State is={node.mode} />}{" "}
-      {node.disk_warning && <State is="disk filling" tone="wait" />}
+      {node.disk_warning && <State is="disk filling" tone="wait" />}{" "}
+      {node.short_of_memory && <State is="short of memory" tone="wait" />}
     </>
   );
 }

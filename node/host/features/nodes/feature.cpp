@@ -61,10 +61,14 @@ api::Warnings NodesFeature::warnings(const Member& member) const {
     if (!address_warning().empty()) out.push_back({"address", address_warning()});
     const auto& view = member.cluster().view();
     for (const auto& [node, facts] : view.facts) {
-        if (facts.disk_warning.empty() || !view.is_present(node)) continue;
-        out.push_back({"disk-filling",
-                       fmt::format("node {0} is {1}; shoal node inspect {0}",
-                                   display_name(member.cluster(), node), facts.disk_warning)});
+        if (!is_running_short(facts) || !view.is_present(node)) continue;
+        const auto name = display_name(member.cluster(), node);
+        const auto add = [&](const char* kind, const std::string& state) {
+            out.push_back(
+                {kind, fmt::format("node {0} is {1}; shoal node inspect {0}", name, state)});
+        };
+        if (!facts.disk_warning.empty()) add("disk-filling", facts.disk_warning);
+        if (facts.short_of_memory) add("memory-short", "short of memory");
     }
     for (const auto& text : name_clashes(member.cluster())) {
         out.push_back({"node-name", text});

@@ -72,6 +72,7 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
     out.routes = facts.routes;
     out.privileged = facts.privileged;
     if (cluster.view().is_present(node)) out.disk_warning = facts.disk_warning;
+    out.short_of_memory = facts.short_of_memory && cluster.view().is_present(node);
     out.binds = facts.binds;
     out.share_servers = facts.share_servers;
     out.capacity = view_resources(facts.capacity);
