@@ -11,7 +11,8 @@ add_test(NAME guarantees.disk COMMAND ${python} ${lab}/world.py ${python} ${CMAK
 # The actions are named, so that a new kind of action does not change these tests.
 add_test(NAME guarantees.two_nodes COMMAND ${chaos} --seed 7 --play rename,move,lose-disk,restore)
 add_test(NAME guarantees.three_nodes COMMAND ${chaos} --seed 17 --play label,blackout,empty-mount-point,power-cut-in-move)
+add_test(NAME guarantees.full_nodes COMMAND ${chaos} --seed 7 --play fill-nodes,move,change-priorities,drain,empty-nodes)
 add_test(NAME guarantees.teams COMMAND ${chaos} --seed 1 --teams --play take-alias,take-host,take-port,take-image)
-set_tests_properties(guarantees.disk guarantees.two_nodes guarantees.three_nodes guarantees.teams
+set_tests_properties(guarantees.disk guarantees.two_nodes guarantees.three_nodes guarantees.full_nodes guarantees.teams
     PROPERTIES LABELS containerd TIMEOUT 900
     ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;PYTHONPATH=${lab}")

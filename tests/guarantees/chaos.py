@@ -65,6 +65,7 @@ def parse_options():
     parser.add_argument("--members", action="store_true", help="releases of three services that take turns")
     parser.add_argument("--failover", action="store_true", help="takeovers, reboots and drains of a site's database")
     parser.add_argument("--dependencies", action="store_true", help="stops, reboots and piped input of a project")
+    parser.add_argument("--full", action="store_true", help="keep the nodes full from the start; also with --failover")
     parser.add_argument("--logs", default=ROOT / "build/chaos", help="where failed seeds leave their logs")
     parser.add_argument("--check", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -77,6 +78,8 @@ def parse_options():
         parser.error(f"--{chosen[0]} needs two or three nodes")
     if options.members and options.nodes in (1, 2, 5):
         parser.error("--members needs three nodes")
+    if options.full and (options.nodes == 5 or chosen not in ([], ["failover"])):
+        parser.error("--full needs the default run on one to three nodes, or --failover")
     known = by_flag.get(chosen[0], names) if chosen else names
     if unknown := set(options.play) - set(known):
         parser.error(f"there is no action '{min(unknown)}'; --help lists them")
@@ -106,7 +109,7 @@ def play(options, seed):
 
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
-    kinds = ("teams", "releases", "address", "callers", "members", "failover", "dependencies")
+    kinds = ("teams", "releases", "address", "callers", "members", "failover", "dependencies", "full")
     flags += "".join(f" --{kind}" for kind in kinds if getattr(options, kind))
     if options.pauses:
         flags += f" --pauses {options.pauses}"

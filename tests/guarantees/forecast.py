@@ -2,6 +2,7 @@
 import time
 
 from fleet import job
+from scarcity.load import is_load
 from violations import Violation
 
 LONGEST_AWAITED_MS = 120_000  # A replica that is replaced later than this counts as one that waits.
@@ -15,9 +16,11 @@ class Forecast:
         assert ran.code in (0, 4), f"True forecast: {ran}"
         forecast, = ran.json()["nodes"]
         self.fleet, self.node, self.standing = fleet, node, forecast["standing"]
-        self.jobs = {one["job"]: one for one in forecast["jobs"]}
+        # Fillers and tasks compete for what is left, so their fate depends on the moment of the power cut.
+        self.jobs = {one["job"]: one for one in forecast["jobs"] if not is_load(one["job"])}
         self.survivor = next(member for member in fleet.members if member is not node)
-        if missing := {one["job"] for one in asked.ask("ps") if one["node"] == node.name} - set(self.jobs):
+        present = {one["job"] for one in asked.ask("ps") if one["node"] == node.name and not is_load(one["job"])}
+        if missing := present - set(self.jobs):
             raise Violation("True forecast", f"it does not mention {sorted(missing)}")
 
     def compare(self, counts):

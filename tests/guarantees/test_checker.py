@@ -8,6 +8,7 @@ from types import SimpleNamespace
 from data.checker import Checker, records_in
 from failover import verdicts
 from project_releases.migrations import running_migrations
+from scarcity.priorities import Priorities
 from violations import KNOWN_FAULTS, KnownFault, Violation, known_fault
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -165,6 +166,35 @@ class Takeovers(unittest.TestCase):
         for forecast in (self.TAKES_OVER, self.WAITS):
             with self.assertRaisesRegex(Violation, "^True forecast"):
                 verdicts.judge_failing_standby(forecast)
+
+
+class Preemptions(unittest.TestCase):
+    def setUp(self):
+        self.priorities = Priorities()
+        for name, priority in (("shop", 10), ("load/filler", -10), ("load/backlog", -10)):
+            self.priorities.change(name, priority)
+        self.priorities.end_changes()
+
+    def preempt(self, victim, preemptor):
+        self.priorities.judge({"subject": f"{victim}.0", "text": f"stops on n1: preempted by {preemptor}, which has"})
+
+    def test_only_a_higher_priority_preempts(self):
+        self.preempt("load/filler", "web")
+        self.preempt("web", "shop/db")
+        for victim, preemptor in (("load/filler", "load/backlog"), ("shop/web", "shop/db"), ("shop/db", "web")):
+            with self.assertRaisesRegex(Violation, "^Priorities"):
+                self.preempt(victim, preemptor)
+
+    def test_an_earlier_priority_counts_until_the_change_has_ended(self):
+        self.priorities.change("shop", 0)
+        self.preempt("web", "shop/db")
+        self.priorities.end_changes()
+        with self.assertRaisesRegex(Violation, "^Priorities"):
+            self.preempt("web", "shop/db")
+
+    def test_an_event_that_names_no_preemptor(self):
+        with self.assertRaisesRegex(Violation, "^Priorities"):
+            self.priorities.judge({"subject": "load/filler.0", "text": "stops on n1"})
 
 
 class Lists(unittest.TestCase):

@@ -4,6 +4,7 @@ from datetime import datetime
 
 from data import storage
 from data.project import now
+from scarcity.load import is_load
 
 
 def members_agree(run, _after):
@@ -16,7 +17,7 @@ def members_agree(run, _after):
 
 
 def replicas_are_healthy(run, _after):
-    replicas = run.fleet.members[0].ask("ps")
+    replicas = [one for one in run.fleet.members[0].ask("ps") if not is_load(one["job"])]
     expected = sum(1 + project.settings.reader for project in run.projects)
     assert [one["state"] for one in replicas] == ["healthy"] * expected, f"Recovery: the replicas are {replicas}"
 

@@ -68,6 +68,7 @@ def down_and_up(run, project, _draw):
 def mount_elsewhere(run, project, _draw):
     """Another job mounts the volume of the stopped service, and is removed."""
     run.shoal("stop", "-y", project.name)
+    run.load.priorities.change("look", project.priority)  # Jobs that share a volume have the same priority.
     run.shoal("run", "--name", "look", "--init", "-v", f"{project.volume.removesuffix('.0')}:/data:ro",
               make_image.NAME, "sleep", "1000")
     run.shoal("rm", "-y", "look")
@@ -85,7 +86,7 @@ def label(run, project, draw):
 @action(nodes(2, 3))
 def drain(run, _project, draw):
     node = draw.choice(run.fleet.members)
-    run.shoal("node", "drain", "-y", node.name, *draw.choice([[], ["--volumes"]]))
+    run.drain(node, *draw.choice([[], ["--volumes"]]))
     run.shoal("node", "uncordon", node.name)
 
 
@@ -123,7 +124,7 @@ def join(run, _project, _draw):
 @action(nodes(2, 3), weight=0.5)
 def leave(run, _project, draw):
     node = draw.choice(run.fleet.members)
-    run.shoal("node", "drain", "-y", "--volumes", node.name)
+    run.drain(node, "--volumes")
     run.leave(node)
     run.discard(node)
 

@@ -12,6 +12,7 @@ from typing import NamedTuple
 import make_image
 from data.checker import Checker, records_in
 from fleet import IMAGE_WITH_VOLUME
+from scarcity.load import DATABASE_MIB
 
 # A line in the log acknowledges a record, so it follows the fsync. A record has 16 bytes, and never spans two blocks.
 SCRIPT = """file=/data/$PROJECT.records; log=/records/$PROJECT.log; mark=$(head -c8 /proc/sys/kernel/random/uuid)
@@ -49,7 +50,7 @@ class Project:
     def __init__(self, fleet, number, settings):
         self.fleet, self.settings = fleet, settings
         self.name, self.port = f"p{number}", 8000 + number
-        self.service, self.revision = "db", 0
+        self.service, self.revision, self.priority = "db", 0, 0
         # The default place is a tmpfs, and the guarantees do not cover a host directory there.
         self.directory = pathlib.Path(tempfile.mkdtemp(dir=os.environ["TMPDIR"]))
         self.volume = self.holder = self.standby = None  # as listed after the last action
@@ -94,7 +95,7 @@ class Project:
             "image": make_image.NAME if mounts else IMAGE_WITH_VOLUME, "restart": "always",
             "command": ["sh", "-c", SCRIPT.replace("$", "$$")], "ports": [f"{self.port}:9000"],
             "environment": {"PROJECT": self.name, "NODE": "{{.Node.Hostname}}", "REVISION": str(self.revision)},
-            "volumes": [*mounts, f"{self.fleet.records}:/records"],
+            "volumes": [*mounts, f"{self.fleet.records}:/records"], "mem_reservation": f"{DATABASE_MIB}m",
             "stop_signal": "SIGWINCH", "stop_grace_period": "2s",  # Like a database, it writes while it stops.
             "deploy": {"placement": {"constraints": [f"node.labels.avoid!={self.name}"]}},
             "x-shoal": {"standby": bool(standby) and {"every": "5s"}, "backup": backup}}}
@@ -107,7 +108,8 @@ class Project:
                                   "x-shoal": {"on_volume_node_loss": "recreate"}}
         path = self.directory / "compose.yaml"
         path.write_text(json.dumps({"name": self.name, "services": services,
-                                    "volumes": {"data": {}} if storage == "named" else {}}))
+                                    "volumes": {"data": {}} if storage == "named" else {},
+                                    **({"x-shoal": {"priority": self.priority}} if self.priority else {})}))
         return str(path)
 
     def _request_forever(self):

@@ -8,12 +8,13 @@ import tempfile
 import time
 
 import releases
-from data import disk_faults, operations, outages, storage  # noqa: F401  Importing them registers their actions.
+from data import disk_faults, full_nodes, operations, outages, storage  # noqa: F401  This registers their actions.
 from data.actions import ACTIONS, in_random_order
 from data.checks import CHECKS
 from data.project import Project, Settings, now
 from fleet import LOSSES, Fleet
 from harness import DEADLINE, SHOAL
+from scarcity.load import Load
 from violations import Violation
 
 TRY_AGAIN = (6, 7)  # the exit codes for a conflict and for an unavailable node
@@ -32,7 +33,8 @@ class Data:
         size = draw.choice([1, 2, 2, 3, 3, 3])
         self.fleet = Fleet(options.nodes or size, machines=4)
         self.fleet.invariants.append(self.judge_logs)
-        if draw.random() < 0.25:
+        self.load, self.stays_full = Load(self.fleet, counts, self.shoal), options.full
+        if draw.random() < 0.25 and not self.stays_full:
             program = releases.unpack(list(releases.COMMITS)[-1], tempfile.mkdtemp())
             for member in self.fleet.members:
                 member.agent.program = program
@@ -51,6 +53,8 @@ class Data:
             self.shoal("backup", "init", str(self.target), "--password-file", "-", stdin=storage.PASSWORD.encode())
         for project in self.projects:
             self.up(project)
+        if self.stays_full:
+            self.load.fill(random.Random(f"{self.seed}/full"))
         self.settle()
         for project in saved:
             operations.back_up(self, project, None)
@@ -84,6 +88,7 @@ class Data:
             self.fleet.eventually(check, self, after)
         for project in self.projects:
             project.checker().end_consents()
+        self.load.settle()
 
     def old_nodes(self):
         return [member for member in self.fleet.members if member.agent.program != SHOAL]
@@ -102,7 +107,7 @@ class Data:
         self.fleet.note(f"  {project.name} has {settings}")
         return project
 
-    def shoal(self, *words, at=None, stdin=b"", may_fail=False):
+    def shoal(self, *words, at=None, stdin=b"", may_fail=False, codes=(0,)):
         """Runs a command of the operator on a node that has no fault, or on the given one."""
         usable = [member for member in self.fleet.members if member not in self.fleet.harmed] or [self.through]
         node = at or (self.through if self.through in usable else usable[0])
@@ -116,7 +121,7 @@ class Data:
         ran = self.fleet.eventually(attempt)
         self.judge_logs()
         if ran.code != 0:
-            if not may_fail:
+            if not may_fail and ran.code not in codes:
                 raise Violation("Recovery", f"shoal {' '.join(words)}: {ran}")
             self.fleet.note(f"    exit {ran.code}: {' '.join(ran.err.split())}")
         return ran
@@ -150,6 +155,10 @@ class Data:
         if node not in self.fleet.members:
             self.fleet.members.append(node)
         node.load(self.fleet.images)
+
+    def drain(self, node, *flags):
+        if self.shoal("node", "drain", "-y", node.name, *flags, codes=self.load.drain_codes()).code != 0:
+            self.load.check_drained(node)
 
     def leave(self, node):
         self.shoal("leave", "-y", at=node)

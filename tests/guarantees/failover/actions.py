@@ -156,9 +156,10 @@ def drain_during(run, draw, kind, begin):
     if events()[1] != "ended":
         raise Violation("Whole runs", f"during the drain of {holder.name}, the {kind} run has logged {events()}")
     command.expect("Whole runs", 0)
-    drain.expect("Whole runs", 0)
+    if drain.expect("Whole runs", *run.load.drain_codes()) != 0:
+        run.load.check_drained(holder)
     if not run.has_moved():
-        raise Violation("Whole runs", f"the drain has exited with 0, but the database is still on {holder.name}")
+        raise Violation("Whole runs", f"the drain has ended, but the database is still on {holder.name}")
     holder.shoal("node", "uncordon", holder.name)
 
 
@@ -171,3 +172,24 @@ def drain_in_migration(run, draw):
 @action
 def drain_in_nightly_job(run, draw):
     drain_during(run, draw, "nightly", lambda node: Command(run.fleet, node, "job", "run", "shop/nightly"))
+
+
+@action
+def fill_nodes(run, draw):
+    """The nodes stay full during the following actions, until `empty-nodes`."""
+    run.load.fill(draw)
+
+
+@action
+def change_priorities(run, draw):
+    with run.load.restarting_nothing():
+        run.shop.priority = draw.choice([0, 10])
+        run.load.priorities.change("shop", run.shop.priority)
+        run.up(draw.choice(run.fleet.members)).expect("Recovery", 0)
+        run.load.draw_priorities(draw)
+        run.settle()
+
+
+@action
+def empty_nodes(run, _draw):
+    run.load.remove()

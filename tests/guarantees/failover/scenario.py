@@ -11,6 +11,7 @@ from failover.shop import AFTER_SECONDS, DATABASE_JOB, VOLUME, Shop
 from fleet import Fleet, get, job
 from lab import FLOATING
 from project_releases.command import Command
+from scarcity.load import Load, is_load
 from violations import Violation
 
 # A standby that must not take over gets this long to do so. On two nodes, it needs about 10 s more than `after`.
@@ -27,6 +28,7 @@ class Failover:
         self.script, self.seed = options.play, options.seed
         self.shop, self.client = Shop(self.fleet.records), Client(self.fleet.records / "client")
         self.holder = self.standby = None  # as listed after the last action
+        self.load, self.stays_full = Load(self.fleet, counts, self.shoal), options.full
 
     def start(self):
         self.fleet.note(f"{len(self.fleet.members)} nodes")
@@ -34,12 +36,22 @@ class Failover:
         self.up(self.fleet.members[0]).expect("Recovery", 0)
         self.fleet.members[0].shoal("address", "add", "-y", FLOATING)
         self.client.start()
+        if self.stays_full:
+            self.load.fill(random.Random(f"{self.seed}/full"))
         self.settle()
 
     def choose(self, number, draw):
         # The name has a generator of its own, so that --play repeats the choices within the action.
-        name = self.script[number - 1] if self.script else drawn_action(self.seed, number)
+        possible = self.possible_actions()
+        name = self.script[number - 1] if self.script else drawn_action(possible, self.seed, number)
+        if name not in possible:
+            raise ValueError(f"the state of the nodes does not allow the action {name}")
         return name, lambda: self.perform(ACTIONS[name], draw)
+
+    def possible_actions(self):
+        if not self.load.is_running:
+            return ACTIONS.keys() - {"change-priorities", "empty-nodes"}
+        return ACTIONS.keys() - ({"fill-nodes", "empty-nodes"} if self.stays_full else {"fill-nodes"})
 
     def perform(self, action, draw):
         if draw.random() < 0.5 and not self.holder.host.has(FLOATING):
@@ -53,6 +65,9 @@ class Failover:
 
     def others(self, node):
         return [member for member in self.fleet.members if member is not node]
+
+    def shoal(self, *words):
+        Command(self.fleet, self.fleet.members[0], *words).expect("Recovery", 0)
 
     def up(self, node):
         return Command(self.fleet, node, "up", "-y", self.shop.compose_file())
@@ -86,6 +101,7 @@ class Failover:
         """Waits until the site works and would survive a power cut. No row may be missing that is not written off."""
         after, wall = time.monotonic(), time.time()
         self.fleet.eventually(self.check_members)
+        self.load.settle()
         self.fleet.eventually(self.check_site, after)
         self.fleet.eventually(self.check_standby, wall)
         self.fleet.eventually(self.check_protected)
@@ -135,8 +151,10 @@ class Failover:
         told, = ran.json()["nodes"]
         database = next((one for one in told["jobs"] if one["job"] == DATABASE_JOB), None)
         assert database, f"True forecast: it does not mention the database: {told}"
-        return verdicts.Forecast(asked, ran.code, database["outcome"], database.get("data_loss_ms", 0) / 1000,
-                                 tuple(one["code"] for one in told["weaknesses"]))
+        weaknesses = tuple(one["code"] for one in told["weaknesses"] if not is_load(one.get("job")))
+        # It is no weakness of the site that the remaining nodes have no room for the fillers.
+        code = 0 if told["weaknesses"] and not weaknesses else ran.code
+        return verdicts.Forecast(asked, code, database["outcome"], database.get("data_loss_ms", 0) / 1000, weaknesses)
 
     def operators_forecast(self, draw):
         forecast = self.forecast(draw.choice([one for one in self.fleet.members if one not in self.fleet.harmed]))
@@ -228,6 +246,6 @@ class Failover:
         self.counts.update({"takeovers": 1, "rows lost in takeovers": len(lost)})
 
 
-def drawn_action(seed, number):
+def drawn_action(names, seed, number):
     """Each action draws its own rank, so a new action changes only the steps in which it comes first."""
-    return min(ACTIONS, key=lambda name: random.Random(f"{seed}/{number}/{name}").random())
+    return min(names, key=lambda name: random.Random(f"{seed}/{number}/{name}").random())

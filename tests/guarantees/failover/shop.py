@@ -6,6 +6,7 @@ import tempfile
 
 import make_image
 from project_releases.files import shell
+from scarcity.load import DATABASE_MIB
 
 DATABASE_JOB, VOLUME = "shop/db", "shop_data"
 AFTER_SECONDS = 3
@@ -46,6 +47,7 @@ class Shop:
     def __init__(self, records):
         self.records, self.path = records, pathlib.Path(tempfile.mkdtemp(), "compose.yaml")
         self.version, self.database_revision, self.max_loss = 1, 1, LONG_MAX_LOSS
+        self.priority = 0
 
     @contextlib.contextmanager
     def holding(self, kind):
@@ -68,12 +70,14 @@ class Shop:
         standby = {"every": "5s", "after": f"{AFTER_SECONDS}s", "max_loss": f"{self.max_loss}s", "unwitnessed": True}
         database = {**self.container(DATABASE, "data:/data", HANDLER=QUERIES, NODE="{{.Node.Hostname}}",
                                      REVISION=self.database_revision),
-                    **server, "deploy": update, "x-shoal": {"on_volume_node_loss": "standby", "standby": standby}}
+                    **server, "deploy": update, "mem_reservation": f"{DATABASE_MIB}m",
+                    "x-shoal": {"on_volume_node_loss": "standby", "standby": standby}}
         web = {**self.container(SERVE, HANDLER=PAGES, VERSION=self.version), **server, **needs_database,
                "deploy": {"replicas": 2, **update},
                "pre_start": [{"command": shell(RUN), "environment": {"KIND": "migration"}}],
                "x-shoal": {"routes": [{"host": "*", "port": 9000, "tls": "off"}]}}
         nightly = {**self.container(RUN, KIND="nightly"), **needs_database, "triggers": {"schedule": ["0 0 29 2 *"]}}
         self.path.write_text(json.dumps({"name": "shop", "services": {"db": database, "web": web},
-                                         "jobs": {"nightly": nightly}, "volumes": {"data": {}}}))
+                                         "jobs": {"nightly": nightly}, "volumes": {"data": {}},
+                                         **({"x-shoal": {"priority": self.priority}} if self.priority else {})}))
         return str(self.path)
