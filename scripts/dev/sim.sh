@@ -36,8 +36,8 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        address | build | data | docker | first-light | gateway | membership | images | large | network | page | \
-            nacos | registry | release | schedulers | schedules | waiting)
+        address | build | data | docker | first-light | full | gateway | membership | images | large | network | \
+            page | nacos | registry | release | schedulers | schedules | waiting)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -79,6 +79,16 @@ bench_first_light() {
     need ci
     compile release shoal bare_start containerd_test_image >&2
     as_root 'measuring with real containers' tests/bench/first_light.py "$@"
+}
+
+# Services on nodes that a backlog keeps full.
+bench_full() {
+    have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench full'
+    need ci
+    compile release shoal >&2
+    as_root 'measuring with real containers' env \
+        PYTHONPATH="$root/scripts/lab:$root/scripts/demo:$root/tests/process:$root/tests/containerd:$root/tests/images" \
+        tests/bench/alone.py full_rounds.py "$@"
 }
 
 # The gateway beside other proxies. Traefik and Caddy come from conda-forge, if micromamba is there.

@@ -57,21 +57,21 @@ def keepalived(member, folder):
             process.terminate()
 
 
-def answered_at(address):
+def answered_at(address, host, timeout=0.9):
     with contextlib.suppress(OSError, http.client.HTTPException):
-        with contextlib.closing(http.client.HTTPConnection(address, timeout=0.9)) as connection:
-            connection.request("GET", "/passwd", headers={"Host": "static.test"})
+        with contextlib.closing(http.client.HTTPConnection(address, timeout=timeout)) as connection:
+            connection.request("GET", "/passwd", headers={"Host": host})
             return time.monotonic() if connection.getresponse().status == 200 else None
     return None
 
 
-def first_answer(address):
+def first_answer(address, host="static.test"):
     """A new client begins every 50 ms, so the result does not depend on TCP's retransmissions."""
     clients, end = [], time.monotonic() + DEADLINE
     with ThreadPoolExecutor(40) as pool:
         while not (times := [client.result() for client in clients if client.done() and client.result()]):
             assert time.monotonic() < end, f"{address} does not answer"
-            clients.append(pool.submit(answered_at, address))
+            clients.append(pool.submit(answered_at, address, host))
             time.sleep(0.05)
     return min(times)
 
