@@ -10,6 +10,7 @@
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
 #include "cli/deploy/older_nodes.h"
+#include "cli/deploy/project_priority.h"
 #include "cli/deploy/project_release.h"
 #include "cli/deploy/project_selection.h"
 #include "cli/deploy/project_tree.h"
@@ -94,6 +95,8 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = check_canary_flags(arguments.canary);
     if (done && arguments.has_deadline)
         done = apply_deadline_flag(file->project, arguments.deadline);
+    if (done && arguments.has_priority)
+        done = apply_priority_flag(file->project, arguments.priority);
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
@@ -310,6 +313,11 @@ void add_up_command(Program& program) {
                     "fail the release if it makes no progress for this long")
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_deadline = true; });
+    raising
+        .add_option("--priority", arguments->priority,
+                    "priority of the services that have none of their own, instead of the file's")
+        .type_name("N")
+        .when_given([raw = arguments.get()] { raw->has_priority = true; });
     raising.add_flag("--dry-run", arguments->dry_run,
                      "print what would change, and write, build and pull nothing");
     raising.add_flag(

@@ -4,6 +4,7 @@
 #include "cli/data/folder_edits.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/older_nodes.h"
+#include "cli/deploy/project_priority.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/stale_folders.h"
 #include "cli/jobs/hooks.h"
@@ -104,6 +105,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         job = with_released_companions(context, std::move(job), project, *existing, *digests);
         job = with_released_files(context, std::move(job), project, *existing, *digests);
     }
+    apply_token_priorities(context, wanted, *existing);
     const auto adapted = adapt_owners_and_names(context, wanted, *existing);
     if (!adapted) return failed(adapted.error());
     auto steps = plan_with_helm_hooks(context, project, wanted, *existing, *digests);

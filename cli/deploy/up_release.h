@@ -22,6 +22,8 @@ struct UpArguments {
     bool rollback = false;
     std::string deadline{};
     bool has_deadline = false;
+    std::string priority{};
+    bool has_priority = false;
     bool ignore_docker = false;
     bool from_docker = false;
     std::string import_release{};  // the ID after which an import has named its anonymous volumes

@@ -104,7 +104,8 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
                       std::make_move_iterator(texts.end())},
         .services = words.services,
         .ignored = std::move(ignored),
-        .routes_from_labels = words.routes_from_labels};
+        .routes_from_labels = words.routes_from_labels,
+        .priority_classes = words.priority_classes};
     if (auto usable = check_manifest_use(words, place, out); !usable) return failed(usable.error());
     auto stored = read_kv_variables(context, words.env_kv);
     if (!stored) return failed(stored.error());
@@ -196,6 +197,9 @@ void add_key_options(Command& command, ComposeWords& words) {
         "PATH");
     command.add_flag("--routes-from-labels", words.routes_from_labels,
                      "turn labels of Traefik or Caddy, and variables of nginx-proxy, into routes");
+    command.add_flag(
+        "--priority-classes", words.priority_classes,
+        "apply the PriorityClasses of Kubernetes manifests, which can stop other jobs");
     command.add_flag("--strict", words.strict,
                      "treat ignored keys as unsupported, and fail on them");
 }

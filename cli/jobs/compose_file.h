@@ -23,6 +23,7 @@ struct ComposeWords {
     std::vector<std::string> services{};  // those that the command is about; none: all
     std::vector<std::string> env_kv{};    // prefixes in the key-value store
     bool routes_from_labels = false;
+    bool priority_classes = false;
     bool is_offline = false;  // The result must not depend on what the cluster runs.
 };
 

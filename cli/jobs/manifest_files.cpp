@@ -44,6 +44,7 @@ manifests::Source as_manifests(const compose::Source& source) {
     out.directory = source.directory;
     out.read = [](const std::string& path) { return read_file(path, compose::kStreamMax); };
     out.ignored = source.ignored;
+    out.priority_classes = source.priority_classes;
     return out;
 }
 
@@ -97,8 +98,13 @@ bool has_manifests(const compose::Source& source) {
 
 Outcome<void> check_manifest_use(const ComposeWords& words, const ComposePlace& place,
                                  const compose::Source& source) {
-    if (!has_manifests(source)) return {};
     const auto wanted = "read " + place.shown();
+    if (!has_manifests(source)) {
+        if (!words.priority_classes) return {};
+        return failed({Exit::Usage, wanted,
+                       "--priority-classes: a Compose file has no such classes",
+                       "leave out the flag, and set 'x-shoal.priority'"});
+    }
     if (const char* problem = flag_for_compose_only(words)) {
         return failed({Exit::Usage, wanted, problem, "leave out the flag"});
     }

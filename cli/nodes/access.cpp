@@ -9,9 +9,11 @@
 #include "node/api/access_token.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
+#include "node/job/priority.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -26,6 +28,7 @@ struct AccessArguments {
     std::string role{};
     std::vector<std::string> projects{};
     std::vector<std::string> prefixes{};
+    std::string max_priority = "0";
     std::string lifetime{};
     bool has_lifetime = false;
 };
@@ -37,8 +40,17 @@ Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments)
         return failed(
             {Exit::Usage, wanted, "the role deploy requires a project", "add --project NAME"});
     }
-    api::NewAccessToken body{
-        .role = arguments.role, .projects = arguments.projects, .kv = arguments.prefixes};
+    const auto max_priority = parse_number<std::int32_t>(arguments.max_priority);
+    if (!max_priority) {
+        return failed({Exit::Usage,
+                       wanted,
+                       fmt::format("--max-priority: expected {}", job::kPriorityRule),
+                       {}});
+    }
+    api::NewAccessToken body{.role = arguments.role,
+                             .projects = arguments.projects,
+                             .kv = arguments.prefixes,
+                             .max_priority = *max_priority};
     if (arguments.has_lifetime) {
         const auto lifetime = api::parse_duration(arguments.lifetime, std::chrono::days{3650});
         if (!lifetime || lifetime->count() == 0) {
@@ -67,13 +79,21 @@ Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments)
 Outcome<View> access_token_list(Context& context) {
     const auto answer = context.client.call(api::kListAccessTokens, {"list the access tokens"});
     if (!answer) return failed(naming_older_agent(answer.error()));
-    Table table{{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"}};
+    const bool has_limits =
+        std::ranges::any_of(*answer, [](const auto& token) { return token.max_priority != 0; });
+    std::vector<std::string> header{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"};
+    if (has_limits) header.emplace_back("MAX PRIORITY");
+    Table table{header};
     for (const auto& token : *answer) {
-        table.row({{token.name},
-                   {token.role},
-                   {join(token.projects, ",")},
-                   {join(token.kv, ",")},
-                   token_expiry_cell(token.expired, token.expires)});
+        std::vector<Cell> cells{{token.name},
+                                {token.role},
+                                {join(token.projects, ",")},
+                                {join(token.kv, ",")},
+                                token_expiry_cell(token.expired, token.expires)};
+        if (has_limits) {
+            cells.push_back({token.role == "deploy" ? std::to_string(token.max_priority) : ""});
+        }
+        table.row(std::move(cells));
     }
     return View{
         json_of(*answer), column(*answer, &api::AccessToken::name), context.printed(table), {}};
@@ -138,6 +158,9 @@ void add_access_commands(Program& program) {
         .type_name("PREFIX")
         .one_value()
         .keep_all();
+    add.add_option("--max-priority", arguments->max_priority,
+                   "highest priority that a deploy token can give to a job (default: 0)")
+        .type_name("N");
     add.add_option("--for", arguments->lifetime,
                    "lifetime of the token, such as 90d (default: unlimited)")
         .type_name("DURATION")

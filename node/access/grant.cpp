@@ -137,6 +137,9 @@ Result<void> validate(const Grant& grant) {
         return fail(Errc::TooLarge,
                     "a token has at most 16 projects and 16 key prefixes, of 2048 bytes together");
     }
+    if (grant.role != Role::Deploy && grant.max_priority != 0) {
+        return fail(Errc::Malformed, "max_priority: only the role deploy has this limit");
+    }
     if (auto checked = validate_projects(grant); !checked) return checked;
     return validate_prefixes(grant);
 }

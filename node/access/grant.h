@@ -37,7 +37,10 @@ struct Grant {
     Role role = Role::Admin;
     std::vector<std::string> projects{};     // empty: all for admin and read, otherwise none
     std::vector<std::string> kv_prefixes{};  // empty: all keys for admin, otherwise none
+    std::int32_t max_priority = 0;           // of the jobs of a deploy token
     friend bool operator==(const Grant&, const Grant&) = default;
+
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
 
     [[nodiscard]] bool is_admin() const { return role == Role::Admin; }
 
@@ -47,7 +50,7 @@ struct Grant {
 };
 
 auto fields(Is<Grant> auto& v) {
-    return std::tie(v.name, v.role, v.projects, v.kv_prefixes);
+    return std::tie(v.name, v.role, v.projects, v.kv_prefixes, v.max_priority);
 }
 
 // Whether this entry of Grant::projects, such as "pr-*", covers all names with its prefix.

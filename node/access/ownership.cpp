@@ -1,5 +1,6 @@
 #include "node/access/ownership.h"
 
+#include "node/access/priority_limit.h"
 #include "node/access/shared_names.h"
 #include "node/job/docker_socket.h"
 #include "node/job/one_off.h"
@@ -243,7 +244,8 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
         if (mount.kind != job::MountKind::Volume) continue;
         if (auto good = check_volume_mount(grant, inventory, spec, mount); !good) return good;
     }
-    return check_naming(grant, view, spec);
+    checked = check_naming(grant, view, spec);
+    return checked ? check_priority(grant, view, spec) : checked;
 }
 
 bool is_unused_volume(const placement::View& view, const std::string& volume) {

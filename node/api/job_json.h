@@ -16,7 +16,8 @@ namespace shoal::api {
 // Adds to the JSON of a file what is told of its content.
 using TellContent = std::function<void(const job::File&, nlohmann::ordered_json&)>;
 
-// Every member in the order of the table, also those that are as they are when nothing is said.
+// The members in the order of the table. Only `linger_ms`, `priority` and `preempts` are left out
+// while they have their defaults.
 [[nodiscard]] nlohmann::ordered_json to_json(const job::Spec& spec,
                                              const TellContent& tell_content);
 

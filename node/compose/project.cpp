@@ -9,6 +9,7 @@
 #include "node/compose/first_release.h"
 #include "node/compose/loader/model.h"
 #include "node/compose/loader/schema.h"
+#include "node/compose/priorities.h"
 #include "node/compose/project_services.h"
 #include "node/compose/proxy_labels.h"
 #include "node/compose/remarks.h"
@@ -65,6 +66,7 @@ public:
         read_services({source_, variables_, own_variables_, as_before_}, out_, problems_);
         check_batches(out_, problems_);
         out_.deadline_ms = read_project_deadline(out_, problems_);
+        read_priorities(out_, problems_);
         revert_first_release_keys(out_, as_before_);
         leave_out_apparmor_profiles(out_, source_.ignored);
         leave_out_build_platforms(out_, source_.ignored);

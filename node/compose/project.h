@@ -33,6 +33,7 @@ struct Source {
     // Whether COMPOSE_PROJECT_NAME holds the name of the project. Releases up to 0.4.0 left it
     // alone.
     bool sets_name_variable = true;
+    bool priority_classes = false;  // It applies only to Kubernetes manifests.
 };
 
 // What named the project: a person (-p or COMPOSE_PROJECT_NAME), the file's `name`, or its folder.

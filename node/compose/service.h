@@ -52,6 +52,7 @@ struct Service {
     std::string pull_policy = "missing";  // or "always", "never", "build"
     std::optional<Build> build{};
     bool says_replicas = false;  // so that `scale` is taken back
+    bool says_priority = false;  // so that the priority of the project does not apply
     // What is spoken at a port ("http", "https", ...), by the port as the API writes it.
     std::map<std::string, std::string> app_protocols{};
     std::vector<Dependency> after{};

@@ -31,8 +31,9 @@ constexpr auto kKindRules = std::to_array<KindRule>({
      "there is no Kubernetes API to grant access to"},
     {"HorizontalPodAutoscaler", Treatment::Harmless,
      "shoal does not autoscale; 'minReplicas' applies if the workload sets no 'replicas'"},
-    {"VerticalPodAutoscaler PodDisruptionBudget PriorityClass StorageClass IngressClass",
-     Treatment::Harmless, "it configures a part of Kubernetes that shoal does not have"},
+    {"PriorityClass", Treatment::Harmless, kPrioritiesOnRequest},
+    {"VerticalPodAutoscaler PodDisruptionBudget StorageClass IngressClass", Treatment::Harmless,
+     "it configures a part of Kubernetes that shoal does not have"},
     {"*.monitoring.coreos.com GrafanaDashboard.*", Treatment::Harmless,
      "no operator reads it; Prometheus can discover the replicas through shoal"},
     {"*.cert-manager.io ManagedCertificate.*", Treatment::Harmless,
@@ -219,10 +220,12 @@ const Blob* Inventory::find_value(DataKind kind, const Field& name, const Field&
     return nullptr;
 }
 
-Inventory read_inventory(const Objects& objects, const std::string& project) {
+Inventory read_inventory(const Objects& objects, const std::string& project,
+                         bool priority_classes) {
     Inventory out{.project = project,
                   .name_space = objects.name_space,
                   .claims = read_claims(objects, project)};
+    if (priority_classes) out.priority_classes = read_priority_classes(objects);
     for (const Object& object : objects.all) {
         if (is_listed(object.kind, "ConfigMap Secret")) read_data(object, out);
     }
@@ -230,6 +233,7 @@ Inventory read_inventory(const Objects& objects, const std::string& project) {
         if (is_listed(object.kind, kWorkloadKinds) || is_listed(object.kind, kSupportingKinds)) {
             continue;
         }
+        if (priority_classes && object.kind == "PriorityClass") continue;
         note_effects(object, out);
         report_other(object, out);
     }

@@ -4,9 +4,11 @@
 #include "node/base/bytes.h"
 #include "node/manifests/claims.h"
 #include "node/manifests/objects.h"
+#include "node/manifests/priority_classes.h"
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -31,6 +33,7 @@ struct Inventory {
     std::set<std::string> issued_secrets{};               // that cert-manager would create
     std::map<std::string, std::uint32_t> min_replicas{};  // of autoscalers, by "KIND/NAME"
     std::set<std::string> helm_secrets{};                 // the Secrets that Helm manages
+    std::optional<PriorityClasses> priority_classes{};    // only on request
     bool has_empty_role = false;
 
     // Returns null if the object is missing. That is refused unless it is optional.
@@ -42,6 +45,7 @@ struct Inventory {
 };
 
 // Reads or reports every object except workloads, Services, Ingresses and NetworkPolicies.
-[[nodiscard]] Inventory read_inventory(const Objects& objects, const std::string& project);
+[[nodiscard]] Inventory read_inventory(const Objects& objects, const std::string& project,
+                                       bool priority_classes = false);
 
 }  // namespace shoal::manifests

@@ -146,7 +146,7 @@ tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source&
     const Objects objects = read_objects(documents, report);
     if (!report.problems.empty()) return problems_of(report);
     const auto named = name_project(source, objects.name_space, report);
-    const Inventory inventory = read_inventory(objects, named.name);
+    const Inventory inventory = read_inventory(objects, named.name, source.priority_classes);
     auto workloads = read_workloads(objects, inventory);
     LabelIndex index;
     for (const Workload& workload : workloads) {

@@ -21,6 +21,7 @@ struct Source {
     std::string directory{};     // of the first file, absolute; the last resort for a project name
     compose::FileReader read{};  // opens what a kustomization lists
     std::vector<compose::Path> ignored{};  // the paths of --allow-ignored
+    bool priority_classes = false;         // see priority_classes.h
 };
 
 // Each workload becomes one service, whose job is valid even if there are refusals among the

@@ -206,6 +206,7 @@ void read_pod(const Inventory& inventory, Workload& workload) {
     const Field& spec = workload.pod;
     job::Spec& out = workload.service.job;
     read_scheduling(spec, workload.labels, out);
+    read_pod_priority(spec, inventory.priority_classes, workload.service);
     Pod pod{inventory, workload};
     pod.grace_ms = spec["terminationGracePeriodSeconds"].seconds_as_ms(kGraceSeconds);
     read_containers(pod);

@@ -144,9 +144,7 @@ void read_scheduling(const Field& pod, const TextMap& labels, job::Spec& out) {
             "the replicas of this workload are spread as evenly as the nodes allow");
     }
     pod.ignore_keys("tolerations", "nodes have no taints");
-    pod.ignore_keys(
-        "schedulerName=default-scheduler priorityClassName priority=0 preemptionPolicy overhead",
-        "shoal has one scheduler, without priorities");
+    pod.ignore_keys("schedulerName=default-scheduler overhead", "shoal has one scheduler");
     pod.refuse_keys("schedulingGates schedulingGroup workloadRef",
                     "nothing would hold the pod back; remove it");
 }

@@ -49,7 +49,7 @@ std::vector<job::After> restored_dependencies(const View& view, const job::Spec&
     return out;
 }
 
-// The recorded job with the current number of replicas and time to live. It has no
+// The recorded job with the current number of replicas, priority and time to live. It has no
 // canaries and waits for no hook job, because release_settings() resets both.
 job::Spec restored_job(const View& view, const job::Spec& recorded) {
     const job::Spec& current = latest_version(view, recorded.name);
@@ -59,6 +59,8 @@ job::Spec restored_job(const View& view, const job::Spec& recorded) {
     if (stopped != current.container.labels.end() && out.replicas == 0) {
         out.container.labels.insert(*stopped);
     }
+    out.priority = current.priority;
+    out.preempts = current.preempts;
     out.ttl_ms = current.ttl_ms;
     out.expires = current.expires;
     job::keep_protection(out, current);
@@ -95,11 +97,15 @@ RollbackStep step_for_newer_job(const job::Spec& spec, const RollbackOptions& op
                 "it was created later, and has a volume");
 }
 
-std::string remark_on_protection(const job::Spec& recorded, const job::Spec& restored) {
+std::string remark_on_kept_settings(const job::Spec& recorded, const job::Spec& restored) {
     const bool is_same = recorded.standby == restored.standby &&
                          recorded.backup == restored.backup &&
                          recorded.on_volume_loss == restored.on_volume_loss;
-    return is_same ? "" : "it keeps its current standby and backup settings";
+    std::string out = is_same ? "" : "it keeps its current standby and backup settings";
+    if (recorded.priority != restored.priority || recorded.preempts != restored.preempts) {
+        out.append(out.empty() ? "" : "; ").append("it keeps its current priority");
+    }
+    return out;
 }
 
 std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets,
@@ -152,7 +158,7 @@ Result<RollbackStep> restoring_step(const View& view, const JobHistory& history,
     job::Spec restored = restored_job(view, wanted.spec);
     const auto filled = fill_secrets(view, history, wanted, options.secrets, restored);
     if (!filled) return fail(filled.error());
-    out.reason = remark_on_protection(wanted.spec, restored);
+    out.reason = remark_on_kept_settings(wanted.spec, restored);
     const bool restarts = std::ranges::any_of(restored.container.secrets, [&](const auto& mount) {
         return options.stored_secrets.contains(mount.source);
     });

@@ -10,13 +10,14 @@ struct AccessToken {
     std::string role{};
     std::vector<std::string> projects{};
     std::vector<std::string> kv{};
+    std::int32_t max_priority = 0;
     std::string created{};
     std::string expires{};
     bool expired = false;
 };
 
-SHOAL_SCHEMA("AccessToken", AccessToken, ROW(name), ROW(role), ROW(projects), ROW(kv), ROW(created),
-             ROW(expires).if_set(), ROW(expired));
+SHOAL_SCHEMA("AccessToken", AccessToken, ROW(name), ROW(role), ROW(projects), ROW(kv),
+             ROW(max_priority).if_set(), ROW(created), ROW(expires).if_set(), ROW(expired));
 
 inline constexpr Endpoint<std::vector<AccessToken>> kListAccessTokens{
     "GET", "/v1/access", Permission::Administer, "lists the access tokens, without their secrets"};
@@ -28,10 +29,12 @@ struct NewAccessToken {
     std::string role{};
     std::vector<std::string> projects{};
     std::vector<std::string> kv{};
+    std::int32_t max_priority = 0;
     std::optional<std::int64_t> lifetime_ms{};
 };
 
 SHOAL_FIELDS(NewAccessToken, ROW(role), ROW(projects).optional(), ROW(kv).optional(),
+             ROW(max_priority).if_set().may_be_negative(),
              ROW(lifetime_ms)
                  .fractional_duration()
                  .at_most(kTokenLifetimeMaxMs)

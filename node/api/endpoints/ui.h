@@ -47,10 +47,12 @@ struct SessionRights {
     std::string name{};
     std::string role{};
     std::vector<std::string> projects{};
+    std::int32_t max_priority = 0;
     std::string expires{};
 };
 
-SHOAL_FIELDS(SessionRights, ROW(name), ROW(role), ROW(projects), ROW(expires).if_set());
+SHOAL_FIELDS(SessionRights, ROW(name), ROW(role), ROW(projects), ROW(max_priority).if_set(),
+             ROW(expires).if_set());
 
 inline constexpr Endpoint<SessionRights> kShowSession{
     "GET", "/v1/sessions/current", Permission::ViewState, "returns the rights of the caller"};

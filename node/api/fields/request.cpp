@@ -18,6 +18,10 @@ std::uint64_t largest_number(const Row& row, const Codec& codec) {
     return std::min(row.syntax.max, codec.max);
 }
 
+std::int64_t smallest_number(const Row& row, const Codec& codec) {
+    return row.syntax.allows_negative ? -static_cast<std::int64_t>(codec.max) - 1 : 0;
+}
+
 std::chrono::days longest_duration(const Row& row, const Codec& codec) {
     const auto max = largest_number(row, codec);
     if (max >= std::numeric_limits<std::int64_t>::max()) return std::chrono::days{365};
@@ -51,7 +55,8 @@ std::string expectation_of(const Row& row, const Codec& codec) {
         case Kind::Signed:
         case Kind::Unsigned:
             if (!row.syntax.is_duration) {
-                return "expected a number from 0 to " + std::to_string(largest_number(row, codec));
+                return "expected a number from " + std::to_string(smallest_number(row, codec)) +
+                       " to " + std::to_string(largest_number(row, codec));
             }
             return "expected milliseconds, or a duration of at most " +
                    std::to_string(largest_number(row, codec) / kDayMs) + R"( days, as "1m30s")";
@@ -83,6 +88,10 @@ public:
 private:
     [[nodiscard]] bool is_valid(const Codec& codec, const json& source) const {
         if (codec.kind == Kind::Json) return true;  // The handler validates it.
+        if (codec.max != 0 && source.type() == json::value_t::number_integer) {
+            const auto number = source.get<std::int64_t>();
+            return number < 0 && number >= smallest_number(row_, codec);
+        }
         if (codec.max != 0) return requested_number(row_, codec, source).has_value();
         if (!codec.accepts(source.type())) return false;
         return codec.kind != Kind::List || codec.item->kind != Kind::Text ||

@@ -129,6 +129,11 @@ Row& Row::at_most(std::uint64_t max) {
     return *this;
 }
 
+Row& Row::may_be_negative() {
+    syntax.allows_negative = true;
+    return *this;
+}
+
 Row& Row::duration() {
     syntax.is_duration = true;
     return *this;

@@ -53,6 +53,7 @@ struct Row {
         const char* expectation = nullptr;
         bool is_duration = false;
         bool allows_fraction = false;
+        bool allows_negative = false;
         bool is_tolerant = false;
         Flag flag = Flag::Word;
     };
@@ -78,6 +79,8 @@ struct Row {
 
     // A request with a larger number is refused.
     Row& at_most(std::uint64_t max);
+    // A request may give every value of the field's signed type.
+    Row& may_be_negative();
     // A request may also give the milliseconds as a text, such as "1m30s".
     Row& duration();
     // The same, and a number may have a fraction, which is dropped.

@@ -130,7 +130,7 @@ private:
 
     // These keys are not imported, which must not leave volumes without protection unnoticed.
     void refuse_included_protection(const Value& included, const Value& root) {
-        for (const char* key : {"standby", "backup", "routes", "deadline"}) {
+        for (const char* key : {"standby", "backup", "routes", "deadline", "priority"}) {
             const Value& value = at(at(included, "x-shoal"), key);
             if (!is_said(value) || is_said(at(at(root, "x-shoal"), key))) continue;
             problems_.add(value.mark,

@@ -63,9 +63,16 @@ bool is_from_outdated_node(const Node& node, const http::Request& request) {
            agent::read_outdated(node.member()->cluster().store()).contains(relay->node);
 }
 
-// A node below this level refuses the token.
+// A node below this level refuses the token, or ignores its priority limit.
 std::uint32_t level_of_grant(const access::Grant& grant) {
+    if (grant.max_priority != 0) return kWaitingLineLevel;
     return access::has_project_pattern(grant) ? kProjectReleaseLevel : kAccessLevel;
+}
+
+// The feature for which the token needs more than kAccessLevel.
+std::string newer_part_of(const access::Grant& grant, const char* of_pattern) {
+    if (grant.max_priority != 0) return " with a priority limit";
+    return access::has_project_pattern(grant) ? of_pattern : "";
 }
 
 // Only for counting and removing tokens. A thousand signatures would block the loop.
@@ -170,8 +177,9 @@ OperationResult<void> check_new_access_token(const Member& member, const access:
     const std::string lack = "does not support access tokens";
     auto supported = require_level(member.cluster(), now, kAccessLevel, lack);
     if (supported) {
-        supported = require_level(member.cluster(), now, level_of_grant(grant),
-                                  lack + " for a prefix or for over 16 projects");
+        supported =
+            require_level(member.cluster(), now, level_of_grant(grant),
+                          lack + newer_part_of(grant, " for a prefix or for over 16 projects"));
     }
     if (!supported) return supported;
     if (find_access_token(member, name)) {
@@ -254,11 +262,10 @@ OperationResult<std::string> relayed_caller(const ClusterView& cluster, const Ca
         facts != cluster.view().facts.end() && facts->second.level >= level_of_grant(caller.grant);
     if (!has_roles && !caller.grant.is_admin()) {
         const auto name = display_name(cluster, to);
-        return reject(
-            Errc::Conflict,
-            "node " + name + " runs an older shoal, which does not support roles" +
-                (access::has_project_pattern(caller.grant) ? " for a prefix of projects" : ""),
-            "upgrade " + name + ", or use a token with the role admin");
+        return reject(Errc::Conflict,
+                      "node " + name + " runs an older shoal, which does not support roles" +
+                          newer_part_of(caller.grant, " for a prefix of projects"),
+                      "upgrade " + name + ", or use a token with the role admin");
     }
     return api::to_base64(to_text(access::encode_grant(caller.grant)));
 }

@@ -163,7 +163,9 @@ json job_schemas() {
     wanted["properties"]["name"]["x-owner"] = "job";
     json all = json::array();
     for (const auto& member : wanted["properties"].items()) {
-        if (member.key() != "linger_ms") all.push_back(member.key());  // It is left out if unset.
+        const auto& key = member.key();
+        const bool is_optional = key == "linger_ms" || key == "priority" || key == "preempts";
+        if (!is_optional) all.push_back(key);
     }
     wanted["required"] = json::array({"name", "image"});
     const json told{{"$ref", "#/components/schemas/NewJob"}};

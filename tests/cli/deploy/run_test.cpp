@@ -325,6 +325,7 @@ TEST_F(Runs, WordsAfterTheImageAreTheContainers) {
     EXPECT_EQ(command({"img", "--", "--replicas", "9"}), (json{"--replicas", "9"}));
     EXPECT_EQ(command({"img", "-i", "a.mp4"}), (json{"-i", "a.mp4"}));
     EXPECT_EQ(command({"img", "--pid", "/run/pid"}), (json{"--pid", "/run/pid"}));
+    EXPECT_EQ(command({"img", "--priority", "high"}), (json{"--priority", "high"}));
     EXPECT_EQ(command({"img", "ls", "--", "x"}), (json{"ls", "--", "x"}));
     EXPECT_EQ(command({"img", "-eA=1", "-p", "1:1", "serve"}), (json{"serve"}));
     EXPECT_EQ(command({"run", "run"}), (json{"run"})) << "an image may be called that";

@@ -24,6 +24,7 @@ api::AccessToken describe_access_token(const access::TokenRecord& record, WallTi
             .role = std::string{access::role_name(record.grant.role)},
             .projects = record.grant.projects,
             .kv = record.grant.kv_prefixes,
+            .max_priority = record.grant.max_priority,
             .created = show_time(record.created),
             .expires = record.expires.ms == 0 ? "" : show_time(record.expires),
             .expired = record.has_expired(now)};
@@ -37,8 +38,9 @@ Result<access::TokenRecord> requested_access_token(const CallOf<api::kAddAccessT
     if (body->lifetime_ms == 0) {
         return fail(Errc::Malformed, std::string{"lifetime_ms: "} + api::kExpectedTokenLifetime);
     }
-    access::TokenRecord record{.grant = {call.name, *role, body->projects, body->kv},
-                               .created = call.clock().wall()};
+    access::TokenRecord record{
+        .grant = {call.name, *role, body->projects, body->kv, body->max_priority},
+        .created = call.clock().wall()};
     if (body->lifetime_ms) record.expires = WallTime{record.created.ms + *body->lifetime_ms};
     if (const auto checked = access::validate(record.grant); !checked) return fail(checked.error());
     return record;

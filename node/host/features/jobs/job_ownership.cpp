@@ -8,6 +8,7 @@
 #include "node/images/records.h"
 #include "node/job/docker_socket.h"
 #include "node/job/pod.h"
+#include "node/job/priority.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -86,7 +87,10 @@ OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
 
 }  // namespace
 
-void limit_docker_sockets(const Caller& caller, job::Spec& spec) {
+void adapt_to_token(const ClusterView& cluster, const Caller& caller, job::Spec& spec) {
+    if (!caller.grant.is_admin()) {
+        job::apply_priority_limit(spec, cluster.view().spec(spec.name), caller.grant.max_priority);
+    }
     // A socket lists projects by name, so of those with a prefix it shows only the job's own.
     auto projects = caller.grant.projects;
     const std::string own{job::project_of(spec.name)};

@@ -7,8 +7,9 @@
 
 namespace shoal::host::jobs {
 
-// Makes each Docker socket that names no projects show only those of the caller's access token.
-void limit_docker_sockets(const Caller& caller, job::Spec& spec);
+// Adapts a submitted job to the caller's access token. A Docker socket that names no projects shows
+// only those of the token, and the priority follows job::apply_priority_limit().
+void adapt_to_token(const ClusterView& cluster, const Caller& caller, job::Spec& spec);
 
 // Denied: the caller may not write this version of the job. Conflict: the job's image name belongs
 // to other projects, which holds for an administrator too. This refuses a request before it pulls

@@ -234,7 +234,7 @@ void remove_retired_jobs(Member& member, const std::string& last, const WriteOpt
 
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done, const job::ReleaseInfo& release) {
-    limit_docker_sockets(caller, spec);
+    adapt_to_token(member.cluster(), caller, spec);
     const auto allowed = allow_job(member.cluster(), caller, spec);
     if (!allowed) return done(reject(allowed.error()), {});
     const auto& view = member.cluster().view();

@@ -123,7 +123,7 @@ private:
         }
         if (auto good = add_name(spec->name); !good) return good;
         out_.submitted.insert(spec->name);
-        jobs::limit_docker_sockets(call_.caller, *spec);
+        jobs::adapt_to_token(call_.member().cluster(), call_.caller, *spec);
         auto prepared =
             jobs::prepare_submission(call_.member(), *spec, options_, out_.release.info);
         if (!prepared) return reject(jobs::about_job(spec->name, prepared.error()));

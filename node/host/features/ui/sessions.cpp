@@ -53,7 +53,10 @@ Result<TokenRecord> requested_session(const CallOf<api::kCreateSession>& call) {
         .grant = {access::session_name(owner.name, random_hex(4)), role, owner.projects},
         .created = now,
         .expires = {now.ms + lifetime}};
-    if (role == Role::Deploy) out.grant.kv_prefixes = owner.kv_prefixes;
+    if (role == Role::Deploy) {
+        out.grant.kv_prefixes = owner.kv_prefixes;
+        out.grant.max_priority = owner.max_priority;
+    }
     if (role == Role::Deploy && owner.is_admin())
         out.grant.projects = all_projects(call.member().cluster().view());
     if (role == Role::Deploy && out.grant.projects.empty()) {
@@ -151,7 +154,8 @@ void redeem_code(const CallOf<api::kRedeemCode>& call) {
 
 void show_session(const CallOf<api::kShowSession>& call) {
     const access::Grant& grant = call.caller.grant;
-    api::SessionRights out{grant.name, std::string{access::role_name(grant.role)}, grant.projects};
+    api::SessionRights out{grant.name, std::string{access::role_name(grant.role)}, grant.projects,
+                           grant.max_priority};
     const auto token = find_access_token(call.member(), grant.name);
     if (token && token->expires.ms != 0) out.expires = show_time(token->expires);
     call.reply(std::move(out));
