@@ -142,6 +142,8 @@ const std::vector<Case>& cases() {
         in_scenario("batches", Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}),
         in_scenario("batches", Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}),
         in_scenario("batches", Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}),
+        in_scenario("large-batch", Mutant::ForgetPackedResults, "ForgetPackedResults", {"S190"}),
+        in_scenario("large-batch", Mutant::TasksFillTheLog, "TasksFillTheLog", {"L71"}),
         in_scenario("hooks", Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}),
         in_scenario("hooks", Mutant::ProveUnverified, "ProveUnverified", {"S100"}),
         in_scenario("hooks", Mutant::StopOutdatedHooks, "StopOutdatedHooks", {"S140"}),

@@ -82,6 +82,7 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const DiskSpace& space) { executor_.set_low_disk(space.low); },
                    [&](const RuntimeTroubled& troubled) { executor_.troubled(troubled.why); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
+                   [&](const LogSpace& space) { executor_.set_low_log(space.low); },
                    [&](const SelfExcluded& self) { view_.excluded = self.excluded; },
                    [&](const OutdatedImages& found) { changes_.outdated_images = found; },
                    [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },

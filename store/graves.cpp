@@ -57,12 +57,11 @@ void Store::lose(std::map<NodeId, OriginLog>::iterator log, Effects& out) {
     const auto records = log->second.records();
     logs_.erase(log);
     foreign_fingerprint_ -= position_hash({head.origin, head.log_epoch, head.seq});
-    const auto remains = remains_.find(head.origin);
     Batch rows{{Table::Heads, head_row(head).key, std::nullopt}};
     for (const auto& [key, stored] : records) {
         rows.push_back(erased_record_row(head.origin, key));
         // Facts that remain must not seem gone for a moment: placement would act on it.
-        if (remains != remains_.end() && remains->second.contains(key)) continue;
+        if (is_in_epitaph(head.origin, key)) continue;
         out.push_back(FactChanged{.origin = head.origin, .key = key, .seq = head.seq});
     }
     persist_lazily(std::move(rows), out);

@@ -102,6 +102,12 @@ public:
     // What was published last of that fact is not on the disk, and so not in own_log().
     [[nodiscard]] bool is_pending(const std::string& key) const { return own_.is_pending(key); }
 
+    // True if that node's log was given up, and the fact is among those that stand in its place.
+    [[nodiscard]] bool is_in_epitaph(const NodeId& origin, const std::string& key) const {
+        const auto found = remains_.find(origin);
+        return found != remains_.end() && found->second.contains(key);
+    }
+
     // Equal on two nodes that hold the same.
     [[nodiscard]] std::uint64_t logs_fingerprint() const;
 

@@ -7,8 +7,9 @@ constexpr std::uint64_t kScenarioRequests = std::uint64_t{1} << 41U;  // above a
 
 }  // namespace
 
-ScenarioRun::ScenarioRun(Host nodes, const ScenarioOptions& options)
-    : cluster_{{.nodes = nodes, .hash = false, .narrate = options.narrate}, options.seed},
+ScenarioRun::ScenarioRun(Host nodes, const ScenarioOptions& options, const agent::Config& config)
+    : cluster_{{.nodes = nodes, .hash = false, .narrate = options.narrate, .agent = config},
+               options.seed},
       oracles_{cluster_},
       workload_{cluster_, oracles_, Random{options.seed}},
       random_{~options.seed} {

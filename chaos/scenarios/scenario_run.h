@@ -23,7 +23,7 @@ protected:
     using Replica = std::pair<Host, placement::ContainerId>;
     using Replicas = std::set<Replica>;
 
-    ScenarioRun(Host nodes, const ScenarioOptions& options);
+    ScenarioRun(Host nodes, const ScenarioOptions& options, const agent::Config& config = {});
 
     [[nodiscard]] Cluster& cluster() { return cluster_; }
 

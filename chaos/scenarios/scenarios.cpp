@@ -26,6 +26,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"address-providers", run_provider_addresses, 4},
         {"alerts", run_alerts, 6},
         {"batches", run_batches, 16},
+        {"large-batch", run_large_batch, 4},
         {"connected-volumes", run_connected_volumes, 60},
         {"expiry", run_expiry, 6},
         {"image-groups", run_image_groups, 6},

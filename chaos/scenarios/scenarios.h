@@ -64,6 +64,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_connected_volumes(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_alerts(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_batches(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_large_batch(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_callers(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_expiry(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_history(const ScenarioOptions& options);

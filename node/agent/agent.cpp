@@ -110,6 +110,8 @@ Effects Agent::step(Instant now, const Input& input) {
         if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
         run_errands(now, out);
     }
+    tend_own_log();
+    run_errands(now, out);
     drop_untrusted(trust_, out);
     return out;
 }

@@ -14,6 +14,7 @@
 #include "node/agent/file_keeper.h"
 #include "node/agent/grave.h"
 #include "node/agent/release_keeper.h"
+#include "node/agent/result_keeper.h"
 #include "node/agent/types.h"
 #include "node/base/random.h"
 #include "node/base/signer.h"
@@ -114,6 +115,8 @@ private:
     void bury(const Grave& grave, const Blob& epitaph);
     void bury_the_long_dead(Instant now);
     void forget_the_gone();
+    void announce(const store::FactChanged& changed, Effects& out);
+    void tend_own_log();
     void tell_of_volume(const store::FactChanged& changed);
     void weigh_image(ByteView record);
     void tell_of_withheld(bool with_substitutes);
@@ -141,7 +144,8 @@ private:
     WallReading wall_{};
     placement::NodeFacts facts_{};  // without what maintenance_ applies to them
     placement::NodeMaintenance maintenance_{};
-    bool unwell_ = false;  // as placement was told last
+    bool unwell_ = false;      // as placement was told last
+    bool log_is_low_ = false;  // likewise
 
     // The steps of leaving: move replicas away, stop what still runs here, hand over what was
     // written here, then go.
@@ -176,6 +180,7 @@ private:
     placement::Placement placement_;
     FileKeeper files_;
     ReleaseKeeper releases_{store_, placement_};
+    ResultKeeper results_{store_, placement_.view()};
     trust::Trust trust_;
     ClaimDecoder decode_claim_;
     std::deque<Errand> errands_;

@@ -8,6 +8,9 @@ namespace shoal::agent {
 
 inline const std::string kSelfFact = "node/self";  // placement::NodeFacts
 inline constexpr std::string_view kClaimPrefix = "alloc/";
+// Packs of claims: node/agent/result_pack.h. They sort right after the claims, so that placement
+// hears of both in one input.
+inline constexpr std::string_view kPackPrefix = "allocs/";
 inline constexpr std::string_view kVolumePrefix = "volume/";  // placement::VolumeRecord
 inline constexpr std::string_view kJobPrefix = "job/";
 inline constexpr std::string_view kKvPrefix = "kv/";

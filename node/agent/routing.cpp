@@ -224,6 +224,26 @@ void Agent::tell_own_health() {
     }
 }
 
+void Agent::tend_own_log() {
+    if (auto edits = results_.take_edits(); !edits.empty()) {
+        errands_.push_back(store::Input{store::Publish{std::move(edits)}});
+    }
+    const bool is_low = results_.is_log_low();
+    if (std::exchange(log_is_low_, is_low) != is_low) {
+        errands_.push_back(placement::Input{placement::LogSpace{is_low}});
+    }
+}
+
+void Agent::announce(const store::FactChanged& changed, Effects& out) {
+    // After a boot, placement would drop the results of jobs that it does not know.
+    tell_of_withheld(is_own_claim(changed, self_));
+    if (auto note = note_in(changed)) queue_note(errands_, std::move(*note));
+    queue_copy_fact(errands_, changed);
+    queue_address(errands_, changed.key, changed.origin, changed.value);
+    tell_placement(changed);
+    out.push_back(changed);
+}
+
 void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
     std::visit(Overloaded{
                    [&](const store::Send& e) { send_stream(e.to, e.message, out); },
@@ -231,14 +251,11 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        out.push_back(Persist{agent_token(Owner::Store, e.token), e.sync, e.batch});
                    },
                    [&](const store::FactChanged& e) {
-                       // After a boot, placement would drop the results of jobs that it does not
-                       // know.
-                       tell_of_withheld(is_own_claim(e, self_));
-                       if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
-                       queue_copy_fact(errands_, e);
-                       queue_address(errands_, e.key, e.origin, e.value);
-                       tell_placement(e);
-                       out.push_back(e);
+                       const auto claims = results_.see(e);
+                       if (!claims) return announce(e, out);
+                       for (const store::FactChanged& claim : *claims) {
+                           announce(claim, out);
+                       }
                    },
                    [&](const store::EntryChanged& e) {
                        if (const auto grave = parse_grave(e.key)) bury(*grave, e.winner.body);
@@ -292,6 +309,7 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 out.push_back(Persist{agent_token(Owner::Placement, e.token), true, e.batch});
             },
             [&](const placement::PublishClaim& e) {
+                if (!e.claim) results_.retract({e.slot, e.epoch});
                 errands_.push_back(store::Input{publication_of(e, placement_.view())});
             },
             [&](const placement::PublishVolume& e) {
@@ -440,6 +458,7 @@ void Agent::tell_of_job(const store::EntryChanged& changed) {
         if (releases_.withholds(placement::release_name(opened->spec), changed.key)) return;
         job.spec = std::move(opened->spec);
         job.sealed_at = opened->sealed_at;
+        if (job.sealed_at >= kPackedResultsLevel) results_.review(job.job);
         if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_.time)) {
             errands_.push_back(store::Input{std::move(*record)});
         }

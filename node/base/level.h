@@ -32,6 +32,8 @@ inline constexpr std::uint32_t kNoNetworkLevel = 6;
 inline constexpr std::uint32_t kUserOwnedLevel = 6;
 // It also knows priorities and the messages of waiting lines.
 inline constexpr std::uint32_t kWaitingLineLevel = 6;
+// It also reads the packed results of large batches.
+inline constexpr std::uint32_t kPackedResultsLevel = 6;
 // Level 6 is open: no release has it, so new fields and states belong to it. A rule for older
 // nodes names the level that it needs and never kLevel, or it would change with the next level.
 inline constexpr std::uint32_t kLevel = 6;

@@ -109,12 +109,14 @@ enum class Mutant : std::uint8_t {
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     KeepChosenPorts,     // a port that the node chose stays although a job names it
     // schedules and batches
-    RepeatTheHour,      // a local time that occurs twice is due twice
-    TickBeforeSync,     // a coordinator starts a run before it has synced with a returned member
-    AwardBeforeNote,    // replicas of a run are placed before the run is on disk
-    IgnoreParallelism,  // all replicas of a batch are placed at once
-    ForgetAttempts,     // an agent that restarts grants a replica all its retries again
-    IgnoreTimeout,      // an attempt runs for as long as it takes
+    RepeatTheHour,        // a local time that occurs twice is due twice
+    TickBeforeSync,       // a coordinator starts a run before it has synced with a returned member
+    AwardBeforeNote,      // replicas of a run are placed before the run is on disk
+    IgnoreParallelism,    // all replicas of a batch are placed at once
+    ForgetPackedResults,  // a result is gone once the tombstone of its claim is
+    TasksFillTheLog,      // a node takes tasks until its log is full
+    ForgetAttempts,       // an agent that restarts grants a replica all its retries again
+    IgnoreTimeout,        // an attempt runs for as long as it takes
     // maintenance
     DrainStopsFirst,  // a drained node stops its replicas before others replace them
     ForgetCordon,     // a node that starts ignores the mode that was stored for it

@@ -11,6 +11,7 @@
 #include "placement/rules/cordon.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
@@ -109,6 +110,11 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     if (!low_disk_.empty() && !ignored) out.push_back({Filter::Disk, 0, 0, low_disk_});
     if (!unheard_.empty()) {
         out.push_back({Filter::Disk, 0, 0, "has no room in the cluster state for more replicas"});
+    }
+    if (const job::Spec* known = view_.spec(request.job); low_log_ && known != nullptr &&
+                                                          work_class(*known) == WorkClass::Batch &&
+                                                          !SHOAL_MUTANT(TasksFillTheLog)) {
+        out.push_back({Filter::Disk, 0, 0, "keeps the rest of its cluster state for services"});
     }
     // A node that hears the others badly may be wrong about them, and they may not hear what it
     // runs.

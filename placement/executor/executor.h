@@ -123,6 +123,8 @@ public:
 
     void set_low_disk(std::string which) { low_disk_ = std::move(which); }
 
+    void set_low_log(bool low) { low_log_ = low; }
+
     void set_unwell(bool unwell) { unwell_ = unwell; }
 
     void set_gateway(const GatewayPorts& gateway) { ledger_.set_gateway(gateway); }
@@ -294,6 +296,7 @@ private:
     Instant journal_retry_at_ = kNever;
     Instant disk_trusted_at_{};
     std::string low_disk_;  // the disk that is short of space, in words
+    bool low_log_ = false;  // see LogSpace
     bool unwell_ = false;   // hears the others badly
     ImageShelf images_;
     Token last_token_ = 0;

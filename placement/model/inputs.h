@@ -288,6 +288,16 @@ auto fields(Is<LocalHealth> auto& v) {
     return std::tie(v.bad);
 }
 
+// Whether only a reserve is left of this node's log. Meanwhile the node declines the tasks of
+// batches.
+struct LogSpace {
+    bool low = false;
+};
+
+auto fields(Is<LogSpace> auto& v) {
+    return std::tie(v.low);
+}
+
 // No member remembers these deleted jobs, or these members that left, any more: forget what is kept
 // about them.
 struct Forget {
@@ -335,6 +345,6 @@ using Input =
                         OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
                         SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
                         VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen,
-                        SelfRegistrations, RestartReplica, OutdatedImages>>;
+                        SelfRegistrations, RestartReplica, OutdatedImages, LogSpace>>;
 
 }  // namespace shoal::placement

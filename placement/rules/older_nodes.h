@@ -21,11 +21,15 @@ inline constexpr std::string_view kNeedsUpgrade = "needs an upgrade of shoal to 
 // Whether the node may neither run nor coordinate the job.
 [[nodiscard]] bool is_too_old(const View& view, const NodeId& node, const std::string& job);
 
+// Whether nodes may pack the job's results (node/agent/result_keeper.h). That needs a large batch
+// that is sealed against the nodes that cannot read packs, and would run its tasks again.
+[[nodiscard]] bool packs_results(const View& view, const std::string& job);
+
 // Returns the form in which the job is stored: sealed if it has to be, else unchanged. Returns
 // nothing if it is too large to be sealed and no older node could run it.
 [[nodiscard]] std::optional<job::Spec> stored_form(const View& view, const job::Spec& spec);
 
-// Returns the sealed form of a job that is stored without a seal, if it needs one by now.
+// Returns the sealed form of a job that needs a seal by now, or a higher one than it has.
 [[nodiscard]] std::optional<job::Spec> late_seal(const View& view, const std::string& job);
 
 }  // namespace shoal::placement

@@ -70,7 +70,7 @@ public:
 
     // Up and alone, with nothing running.
     Effects starts() {
-        Effects out = synced(step(Start{{"10.0.0.100", 7373}, false, our_facts(), {1000}}));
+        Effects out = synced(step(Start{{"10.0.0.100", 7373}, false, facts_, {1000}}));
         append(out, synced(step(RuntimeListed{})));
         return out;
     }
@@ -88,7 +88,7 @@ public:
     void boots_again() {
         agent_ = std::make_unique<Agent>(Agent::Identity{self(), kOurBoot + 1}, Config{}, Random{2},
                                          *signer_, disk_.rows());
-        (void)synced(step(Start{{"10.0.0.100", 7373}, true, our_facts(), {ahead_ms_ + 1000}}));
+        (void)synced(step(Start{{"10.0.0.100", 7373}, true, facts_, {ahead_ms_ + 1000}}));
         (void)synced(step(RuntimeListed{}));
     }
 
@@ -128,6 +128,9 @@ public:
         return synced(step(Tick{{ahead_ms_ + 4000}}));
     }
 
+    // From its next start on.
+    void sets_level(std::uint32_t level) { facts_.level = level; }
+
     void sets_wall_ahead(milliseconds ahead) { ahead_ms_ = ahead.count(); }
 
     Agent& agent() { return *agent_; }
@@ -144,6 +147,7 @@ private:
     std::unique_ptr<Signer> signer_;  // the agent refers to it
     tests::Disk disk_;
     std::unique_ptr<Agent> agent_;
+    placement::NodeFacts facts_ = our_facts();
     Instant now_ = kMorning;
     std::uint64_t requests_ = 0;
     std::int64_t ahead_ms_ = 0;

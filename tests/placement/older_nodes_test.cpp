@@ -50,6 +50,28 @@ TEST_F(OlderNodes, AJobThatAReleaseKnowsIsSealedOnlyIfThatExcludesNobodyWhoCanRu
     EXPECT_TRUE(is_sealed());
 }
 
+TEST_F(OlderNodes, ALargeBatchIsSealedForPacksOnceNoMemberIsOlderAndThenStaysSo) {
+    const auto seal = [&] { return job::seal_level(stored_form(view, spec).value()); };
+    spec.restart = RestartPolicy::Never;
+    spec.batch.enabled = true;
+    spec.replicas = 100;
+    EXPECT_EQ(seal(), job::kSealLevel);
+    spec.replicas = 101;
+    joins(kAnn, kPackedResultsLevel - 1);
+    EXPECT_EQ(seal(), job::kSealLevel);
+    view.see(JobChanged{spec.name, 1, spec, job::kSealLevel});
+    EXPECT_FALSE(packs_results(view, spec.name));
+    EXPECT_FALSE(late_seal(view, spec.name).has_value());
+    joins(kAnn, kLevel);
+    EXPECT_EQ(job::seal_level(late_seal(view, spec.name).value()), kPackedResultsLevel);
+    view.see(JobChanged{spec.name, 2, spec, kPackedResultsLevel});
+    EXPECT_FALSE(late_seal(view, spec.name).has_value());
+    joins(kBob, kPackedResultsLevel - 1);
+    EXPECT_TRUE(packs_results(view, spec.name));
+    EXPECT_TRUE(is_too_old(view, kBob, spec.name));
+    EXPECT_EQ(seal(), kPackedResultsLevel);
+}
+
 TEST_F(OlderNodes, GetNoSlotAndKeepNoReplicaUntilTheyAreUpgraded) {
     joins(kAnn, kFirstLevel);
     joins(kBob, kOneNetworkLevel);
