@@ -59,6 +59,7 @@ Json planned_job_json(const Step& step, bool show_values) {
 
 Outcome<Exit> print_dry_run(Context& context, const ComposeFile& file,
                             const std::vector<Step>& steps, const std::string& tree,
+                            const std::vector<api::RoomRemark>& room,
                             const DryRunOptions& options) {
     auto unknown = unresolved_images(context, file.project, options);
     if (!unknown) return failed(unknown.error());
@@ -77,6 +78,7 @@ Outcome<Exit> print_dry_run(Context& context, const ComposeFile& file,
                      {"ttl_ms", options.ttl_ms},
                      {"jobs", std::move(jobs)},
                      {"unknown", *unknown}};
+    if (!room.empty()) view.document["room"] = Json(api::write_json(room));
     view.text = tree;
     if (options.ttl_ms != 0) {
         const std::chrono::milliseconds ttl{static_cast<std::int64_t>(options.ttl_ms)};

@@ -3,6 +3,7 @@
 
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/project_plan.h"
+#include "node/api/endpoints/release_writes.h"
 
 #include <cstdint>
 #include <string>
@@ -20,6 +21,6 @@ struct DryRunOptions {
 // Prints the plan on standard output. `tree` is its text. The node gets only read requests.
 Outcome<Exit> print_dry_run(Context& context, const ComposeFile& file,
                             const std::vector<Step>& steps, const std::string& tree,
-                            const DryRunOptions& options);
+                            const std::vector<api::RoomRemark>& room, const DryRunOptions& options);
 
 }  // namespace shoal::cli

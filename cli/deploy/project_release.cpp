@@ -4,7 +4,6 @@
 #include "cli/frame/write.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
-#include "node/api/endpoints/release_writes.h"
 #include "node/api/limits.h"
 #include "node/base/level.h"
 
@@ -76,17 +75,36 @@ Outcome<Received<api::WrittenRelease>> post_whole_release(Context& context,
                        context.client.call(write_request(context, std::move(request))));
 }
 
+void warn_of_room(Context& context, const std::vector<api::RoomRemark>& remarks) {
+    for (const auto& remark : remarks) {
+        warn(context, remark.job + ": " + remark.detail);
+    }
+}
+
+Outcome<std::vector<api::RoomRemark>> try_release(Context& context, const WholeRelease& release) {
+    const auto answer = post_whole_release(context, release, true);
+    if (!answer && !needs_single_writes(answer.error())) return failed(answer.error());
+    return answer ? answer->room : std::vector<api::RoomRemark>{};
+}
+
 }  // namespace
 
 Outcome<void> check_release(Context& context, const WholeRelease& release) {
-    const auto answer = post_whole_release(context, release, true);
-    if (!answer && !needs_single_writes(answer.error())) return failed(answer.error());
+    if (const auto tried = try_release(context, release); !tried) return failed(tried.error());
     return {};
+}
+
+Outcome<std::vector<api::RoomRemark>> preview_release(Context& context,
+                                                      const WholeRelease& release) {
+    auto room = try_release(context, release);
+    if (room) warn_of_room(context, *room);
+    return room;
 }
 
 Outcome<Done> send_release(Context& context, const WholeRelease& release) {
     const auto answer = post_whole_release(context, release, false);
     if (!answer) return failed(answer.error());
+    warn_of_room(context, answer->room);
     for (const auto& name : answer->secrets) {
         if (context.talkative()) context.world.err << "secret '" << printable(name) << "' saved\n";
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/deploy/project_writes.h"
+#include "node/api/endpoints/release_writes.h"
 #include "node/compose/project.h"
 
 namespace shoal::cli {
@@ -17,6 +18,10 @@ struct WholeRelease {
 
 // Fails if the agent would refuse the release. An agent that cannot check it counts as agreeing.
 Outcome<void> check_release(Context& context, const WholeRelease& release);
+
+// The same, and it prints and returns the agent's remarks about room.
+Outcome<std::vector<api::RoomRemark>> preview_release(Context& context,
+                                                      const WholeRelease& release);
 
 Outcome<Done> send_release(Context& context, const WholeRelease& release);
 

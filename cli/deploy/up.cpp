@@ -146,10 +146,10 @@ Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArgu
         warn(context, line);
     }
     warn_of_plan(context, planned->steps);
-    const auto accepted = check_release(context, {file.project, planned->steps});
-    if (!accepted) return failed(accepted.error());
+    const auto room = preview_release(context, {file.project, planned->steps});
+    if (!room) return failed(room.error());
     const auto tree = project_tree(file, planned->steps, planned->folders, arguments.show_values);
-    return print_dry_run(context, file, planned->steps, tree,
+    return print_dry_run(context, file, planned->steps, tree, *room,
                          {arguments.pull, arguments.build, arguments.show_values, planned->ttl.ms});
 }
 

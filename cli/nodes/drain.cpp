@@ -31,6 +31,8 @@ constexpr milliseconds kDrainExplainEvery{30'000};
 constexpr milliseconds kPendingPatience{10'000};
 constexpr milliseconds kAgentRestartPatience{30'000};
 constexpr milliseconds kNoPlacePatience{2'000};
+// How long it waits for the room of batch tasks on other nodes while nothing else moves.
+constexpr milliseconds kRoomPatience{600'000};
 // An agent that hangs must not hold up the shutdown for much longer than its drain could.
 constexpr milliseconds kShutdownSlack{5'000};
 constexpr milliseconds kDrainEventsTimeout{2'000};
@@ -49,9 +51,18 @@ std::string volume_target_of(Context& context, const std::string& label, const s
     return {};
 }
 
+bool awaits_room(const api::RemainingReplica& replica) {
+    return !replica.awaits.empty();
+}
+
+std::string drain_detail(const api::RemainingReplica& replica) {
+    return replica.detail + (awaits_room(replica) ? " (" + join(replica.awaits, ", ") + ")" : "");
+}
+
 struct DrainLog {
     Drain last{};
     std::set<std::string> departed{};  // A slot may have had several replicas on the node.
+    std::set<std::string> queued{};    // These have been reported as waiting for room.
     bool reports_moves = true;         // Moves of volumes get lines of their own.
 };
 
@@ -76,6 +87,8 @@ void print_drain_changes(Context& context, DrainLog& log, const Drain& status) {
         print_departure(context, log, replica);
     }
     for (const auto& replica : status.replicas) {
+        if (awaits_room(replica) && log.queued.insert(replica_label(replica)).second)
+            print_drain_line(context, replica_label(replica) + ": " + drain_detail(replica));
         const api::RemainingReplica* earlier = find_remaining(before, replica);
         const bool known = earlier != nullptr && earlier->state == "running";
         if (known || replica.state != "running") continue;
@@ -87,8 +100,8 @@ void print_drain_changes(Context& context, DrainLog& log, const Drain& status) {
 std::string moving_lines(const Drain& status) {
     std::string out;
     for (const auto& replica : status.replicas) {
-        if (replica.state != "moving") continue;
-        out += fmt::format("\n{}: {}", replica_label(replica), printable(replica.detail));
+        if (replica.state != "moving" && !awaits_room(replica)) continue;
+        out += fmt::format("\n{}: {}", replica_label(replica), printable(drain_detail(replica)));
     }
     return out;
 }
@@ -101,9 +114,9 @@ void explain_slow_drain(Context& context, const Drain& status, milliseconds& due
 }
 
 std::string staying_line(const api::RemainingReplica& replica) {
-    return fmt::format("{} {}: {}",
-                       replica.state == "global" ? replica.job : replica_label(replica),
-                       replica.state == "no-place" ? "has no place" : "stays", replica.detail);
+    return fmt::format(
+        "{} {}: {}", replica.state == "global" ? replica.job : replica_label(replica),
+        replica.state == "no-place" ? "has no place" : "stays", drain_detail(replica));
 }
 
 // Whether there is nothing more to wait for. `idle` is the time for which no replica has moved.
@@ -120,15 +133,19 @@ Outcome<Drain> await_drain(Context& context, const std::string& wanted, const ap
                            DrainLog& log) {
     auto last_progress = context.world.now();
     auto restart_ends = last_progress;
+    auto room_due = last_progress + kRoomPatience;
     return await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& status) {
         print_drain_changes(context, log, status);
         const auto now = context.world.now();
         if (!is_node_absent(status)) restart_ends = now + kAgentRestartPatience;
         if (!status.applied || api::any_in_state(status.replicas, {"moving", "stopping"})) {
             last_progress = now;
+            room_due = now + kRoomPatience;
             // The containers run on while their agent restarts.
             if (status.standing == "agent-down" && now < restart_ends) return false;
         }
+        if (now < room_due && std::ranges::any_of(status.replicas, awaits_room))
+            last_progress = now;
         return is_drain_over(status, now - last_progress);
     });
 }

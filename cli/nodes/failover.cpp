@@ -34,6 +34,13 @@ std::vector<Cell> address_forecast(const api::AddressFailover& one) {
         {one.survives ? "another node takes the address" : "no other node is ready to take it"}};
 }
 
+std::string forecast_detail(const api::JobFailover& job) {
+    auto out = job.detail;
+    if (!job.awaits.empty()) out += "; it waits for the tasks of " + shoal::join(job.awaits, ", ");
+    if (!job.preempts.empty()) out += "; it preempts " + shoal::join(job.preempts, ", ");
+    return out;
+}
+
 std::string forecast_table(const Context& context, const api::Failover& forecast) {
     Table table{{"IF THIS FAILS", "THEN", "OUTCOME", "DETAIL"}};
     table.wrap_last_column(context.width());
@@ -42,7 +49,7 @@ std::string forecast_table(const Context& context, const api::Failover& forecast
             if (address.node == node.node) table.row(address_forecast(address));
         }
         for (const auto& job : node.jobs) {
-            table.row({{node.node}, {job.job}, failover_cell(job.outcome), {job.detail}});
+            table.row({{node.node}, {job.job}, failover_cell(job.outcome), {forecast_detail(job)}});
         }
         if (node.jobs.empty()) table.row({{node.node}, {}, {}, {"no service is affected"}});
     }

@@ -104,7 +104,7 @@ Departure NodeMaintenance::next_phase(Instant now, const View& view) {
     if (hands_over) return Departure::Moving;
     bool pending = false;
     for (const RemainingReplica& replica : drain_status(view, view.self)) {
-        if (is_in_progress(replica.state)) {
+        if (is_in_progress(replica.state) || !replica.awaited.empty()) {
             stalled_at_ = now + kStalledAfter;
             return Departure::Moving;
         }

@@ -14,8 +14,6 @@
 namespace shoal::placement {
 namespace {
 
-constexpr std::uint64_t kWholeNode = 1'000'000;
-
 // The obstacles to running the members together on a node.
 struct Separation {
     std::size_t volumes = 0;    // that other nodes hold
@@ -95,7 +93,7 @@ bool needs_more_room(const View& view, const job::Spec& spec) {
 
 bool lacks_its_port(const Occupancy& used, const NodeId& node, const job::Spec& spec) {
     if (used.replicas(node, spec.name) != 0) return false;
-    const auto objection = used.objection(node, spec);
+    const auto objection = used.objection(node, spec, Headroom::Eventual);
     return objection && objection->filter == Filter::Port;
 }
 
@@ -204,7 +202,8 @@ Gathering::Fit Gathering::fit_of(const ConnectedJobs& group, const NodeId& node)
     for (const auto& [member, at] : awaited()) {
         if (at == node) count(member);
     }
-    out.overload = std::max(used.load(node, more), kWholeNode) - kWholeNode;
+    out.overload = std::max(used.lasting_load(node, more), kFullLoad) - kFullLoad;
+    out.overload_now = std::max(used.load(node, more), kFullLoad) - kFullLoad;
     return out;
 }
 

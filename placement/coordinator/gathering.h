@@ -21,9 +21,10 @@ class Gathering {
 public:
     // How well a node suits; lower is better, and the first field counts most.
     struct Fit {
-        std::uint32_t taken_ports = 0;  // the members whose host port is in use there
-        std::uint64_t overload = 0;     // in millionths of the node
-        std::uint64_t lot = 0;          // breaks ties if the members have several coordinators
+        std::uint32_t taken_ports = 0;   // the members whose host port is in use there
+        std::uint64_t overload = 0;      // in millionths of the node, without its batch tasks
+        std::uint64_t overload_now = 0;  // with them
+        std::uint64_t lot = 0;           // breaks ties if the members have several coordinators
         friend auto operator<=>(const Fit&, const Fit&) = default;
     };
 

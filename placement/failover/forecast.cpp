@@ -3,12 +3,15 @@
 #include "node/job/pod.h"
 #include "placement/coordinator/brake.h"
 #include "placement/model/ledger.h"
+#include "placement/rules/batch.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/pins.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/release_rules.h"
+#include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/takeover.h"
 #include "placement/rules/upkeep.h"
@@ -16,6 +19,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace shoal::placement {
 namespace {
@@ -67,9 +71,47 @@ const job::Spec& replacement_of(const View& view, const SlotId& slot) {
     return is_held ? held_template(view, spec, slot.index) : spec;
 }
 
+bool is_plain_batch(const job::Spec& spec) {
+    return job::is_batch(spec) && work_class(spec) == WorkClass::Batch;
+}
+
 void add_weakness(JobForecast& job, Weakness weakness) {
     if (std::ranges::count(job.weaknesses, weakness.fix, &Weakness::fix) == 0)
         job.weaknesses.push_back(std::move(weakness));
+}
+
+// The lower key gets room first. A replica that first waits for an anonymous volume is the last of
+// its priority.
+using TurnAfterLoss = std::tuple<std::int64_t, bool, decltype(Precedence{}.key())>;
+
+TurnAfterLoss turn_after_loss(const View& view, const job::Spec& spec, std::uint32_t index) {
+    const auto volumes = volumes_of(spec.container.mounts, index);
+    Precedence precedence = precedence_of(view, spec);
+    precedence.is_takeover = standby_options(view, volumes).copies != 0;
+    const bool is_late = !volumes.empty() && !precedence.is_takeover &&
+                         spec.on_volume_loss != OnVolumeLoss::Recreate;
+    return {-std::int64_t{precedence.priority}, is_late, precedence.key()};
+}
+
+// By the time of the failure, the batch's backlog or its next run may have taken the free room.
+void add_coming_tasks(const View& view, const NodeLoss& loss, const job::Spec& spec,
+                      Occupancy& occupancy) {
+    const CoordinatorConfig config;
+    const Pins pins{view, config};
+    auto slots = spec.schedule.empty() ? wanted_slots(view, spec) : slots_when_running(view, spec);
+    for (const WantedSlot& slot : admitted_slots(view, spec, std::move(slots))) {
+        if (!view.claims_at({spec.name, slot.index}).empty()) continue;
+        const auto only = slot.node ? slot.node : pins.of(loss.now, spec, slot.index).only;
+        auto nodes = nodes_with_facts(view, only);
+        std::ranges::sort(nodes, {}, [&](const NodeId& node) {
+            return std::tuple{occupancy.replicas(node, spec.name), node == loss.node, node};
+        });
+        if (const auto room = occupancy.find_room(nodes, spec, Preemption::None)) {
+            occupancy.take(*room, spec);
+        } else if (!only) {
+            return;
+        }
+    }
 }
 
 class Forecaster {
@@ -85,24 +127,33 @@ public:
             if (node != loss.node && view.is_present(node) && facts.runtime && stays)
                 survivors_.push_back(node);
         }
+        for (const auto& [name, known] : view.jobs) {
+            if (known.spec && is_plain_batch(*known.spec))
+                add_coming_tasks(view, loss, *known.spec, occupancy_);
+        }
     }
 
     [[nodiscard]] std::map<std::string, JobForecast> forecast() {
-        for (const auto& [has_volumes, slot] : count_replicas()) {
+        for (const auto& [turn, slot] : count_replicas()) {
             JobForecast& job = jobs_[slot.job];
             ++job.lost;
             if (!replace(replacement_of(before_, slot), slot.index, job)) job.fate = Fate::Waits;
         }
+        for (const Stopped& victim : std::exchange(stopped_, {})) {
+            replace_victim(victim);
+        }
+        std::erase_if(jobs_,
+                      [&](const auto& job) { return job::is_batch(*before_.spec(job.first)); });
         for (auto& [name, job] : jobs_) {
             if (job.is_down()) {
                 mark_dependents(name);
-            } else if (job.fate != Fate::StartsEmpty) {
+            } else if (job.fate != Fate::StartsEmpty && job.remaining + job.replaced > job.queued) {
                 job.weaknesses.clear();
             }
             if (job.stale_standby) add_weakness(job, *job.stale_standby);
         }
         std::erase_if(jobs_, [](const auto& job) {
-            return job.second.lost == 0 && job.second.waits_for.empty();
+            return job.second.lost + job.second.preempted == 0 && job.second.waits_for.empty();
         });
         return std::move(jobs_);
     }
@@ -116,16 +167,25 @@ private:
         std::optional<Weakness> staleness{};
     };
 
-    // Returns the lost slots. Those with volumes are last, because they get the room that is left.
-    std::set<std::pair<bool, SlotId>> count_replicas() {
-        std::set<std::pair<bool, SlotId>> lost;
+    // A replica of a service that is preempted.
+    struct Stopped {
+        const job::Spec* spec = nullptr;
+        NodeId node{};
+        Instant at{};
+    };
+
+    // Returns the lost slots, in the order in which they get room.
+    std::set<std::pair<TurnAfterLoss, SlotId>> count_replicas() {
+        std::set<std::pair<TurnAfterLoss, SlotId>> lost;
         for (const auto& [slot, claims] : before_.claims) {
             const job::Spec* spec = before_.spec(slot.job);
-            if (spec == nullptr || job::is_batch(*spec) || job::has_trigger(*spec)) continue;
+            if (spec == nullptr) continue;
+            if (job::is_batch(*spec) && (!is_plain_batch(*spec) || is_never_repeated(*spec)))
+                continue;
             for (const auto& [owner, claim] : claims) {
                 if (!is_live(claim.state) || claim.canary) continue;
                 if (owner.first == loss_.node) {
-                    lost.emplace(!volumes_of(spec->container.mounts, slot.index).empty(), slot);
+                    lost.emplace(turn_after_loss(after_, *spec, slot.index), slot);
                 } else if (claim.state == ClaimState::Healthy && before_.is_present(owner.first)) {
                     ++jobs_[slot.job].remaining;
                 }
@@ -141,7 +201,9 @@ private:
                          too_few_nodes("no-other-node", "no other node runs containers", before_));
             return false;
         }
-        Instant at = std::max(braked_until_, lost_at(after_, config_.delays, loss_.node, spec));
+        Instant at = lost_at(after_, config_.delays, loss_.node, spec);
+        if (at != kNever)
+            at = std::max(braked_until_, at + replacement_lag(after_, config_.delays, spec));
         if (at == kNever && !spec.global) {
             add_weakness(job, {"on-partition-keep",
                                "it must not run twice, and no other node could confirm the failure",
@@ -153,15 +215,49 @@ private:
         }
         std::optional<NodeId> only;
         at = spec.global ? kNever : std::max(at, await_volumes(spec, index, only, job));
-        const auto candidates = only ? std::vector{*only} : survivors_;
-        const auto node = choose_node(spec, candidates, job);
-        if (at == kNever || !node) return false;
-        occupancy_.add(*node, spec.name, reserved(spec));
-        const bool is_certain = candidates.size() == 1 && (job.replaced == 0 || job.to == node);
-        job.to = is_certain ? node : std::nullopt;
+        // Beside a replica that may still run, a job preempts only for its first replica.
+        const bool preempts = loss_.verdict == Standing::Dead || job.remaining + job.replaced == 0;
+        return place(spec, only ? std::vector{*only} : survivors_,
+                     preempts ? Preemption::Any : Preemption::None, at);
+    }
+
+    // A victim gets the room that all lost replicas have left.
+    void replace_victim(const Stopped& victim) {
+        const job::Spec& spec = *victim.spec;
+        const bool stays = !volumes_of(spec.container.mounts, 0).empty();
+        if (!place(spec, stays ? std::vector{victim.node} : survivors_, Preemption::None,
+                   victim.at))
+            jobs_[spec.name].fate = Fate::Waits;
+    }
+
+    bool place(const job::Spec& spec, const std::vector<NodeId>& nodes, Preemption scope,
+               Instant at) {
+        JobForecast& job = jobs_[spec.name];
+        const auto room = choose_room(spec, nodes, scope, job);
+        if (at == kNever || !room) return false;
+        occupancy_.take(*room, spec);
+        for (const Occupant& victim : room->victims) {
+            job.victims.insert(victim.id.slot.job);
+            count_victim({before_.spec(victim.id.slot.job), room->node, at});
+        }
+        if (!room->awaited.empty()) {
+            ++job.queued;
+            job.awaited.insert(room->awaited.begin(), room->awaited.end());
+            add_weakness(job, behind_batches(before_, room->node, spec, room->awaited));
+        }
+        const bool is_certain = nodes.size() == 1 && (job.replaced == 0 || job.to == room->node);
+        job.to = is_certain ? std::optional{room->node} : std::nullopt;
         job.after = std::max(job.after, at - loss_.now);
         ++job.replaced;
         return true;
+    }
+
+    void count_victim(const Stopped& victim) {
+        if (job::is_batch(*victim.spec)) return;
+        JobForecast& job = jobs_[victim.spec->name];
+        if (job.remaining != 0) --job.remaining;
+        ++job.preempted;
+        stopped_.push_back(victim);
     }
 
     // Returns when the slot's volumes let it start, and sets `only` if they decide on its node.
@@ -221,7 +317,7 @@ private:
         }
         Occupancy occupancy = occupancy_;
         for (const auto& [spec, index] : replicas_mounting(before_, volumes)) {
-            if (const auto reason = occupancy.objection(standby, *spec))
+            if (const auto reason = occupancy.objection(standby, *spec, Headroom::Eventual))
                 return add_weakness(job, declined_by(before_, standby, *spec, *reason));
             occupancy.add(standby, spec->name, reserved(*spec));
         }
@@ -259,8 +355,9 @@ private:
             add_weakness(job, without_witness(before_));
     }
 
-    [[nodiscard]] std::optional<Reason> objection(const NodeId& node, const job::Spec& spec) const {
-        if (auto reason = occupancy_.objection(node, spec)) return reason;
+    [[nodiscard]] std::optional<Reason> lasting_objection(const NodeId& node,
+                                                          const job::Spec& spec) const {
+        if (auto reason = occupancy_.objection(node, spec, Headroom::Eventual)) return reason;
         for (const auto& image : job::pod_images(spec.container)) {
             if (loss_.can_fetch(image, node)) continue;
             return Reason{
@@ -272,19 +369,21 @@ private:
 
     // As with bids, a job's replicas spread out, and otherwise the fullest node wins. If all
     // decline, the advice is about the node that needs the fewest changes.
-    std::optional<NodeId> choose_node(const job::Spec& spec, std::vector<NodeId> nodes,
-                                      JobForecast& job) const {
+    std::optional<RoomFound> choose_room(const job::Spec& spec, std::vector<NodeId> nodes,
+                                         Preemption scope, JobForecast& job) const {
         std::ranges::sort(nodes, {}, [&](const NodeId& node) {
             return std::tuple{occupancy_.replicas(node, spec.name), ~occupancy_.load(node), node};
         });
-        for (const NodeId& node : nodes) {
-            if (!objection(node, spec)) return node;
-        }
+        auto able = nodes;
+        std::erase_if(
+            able, [&](const NodeId& node) { return lasting_objection(node, spec).has_value(); });
+        if (auto room = occupancy_.find_room(able, spec, scope)) return room;
         const NodeId nearest = std::ranges::min(nodes, {}, [&](const NodeId& node) {
             return unfit_by_facts(before_, node, spec).size();
         });
-        add_weakness(
-            job, declined_by(before_, nearest, spec, objection(nearest, spec).value_or(Reason{})));
+        auto reason = lasting_objection(nearest, spec);
+        if (!reason) reason = occupancy_.objection(nearest, spec);
+        add_weakness(job, declined_by(before_, nearest, spec, reason.value_or(Reason{})));
         return std::nullopt;
     }
 
@@ -313,6 +412,7 @@ private:
     Instant braked_until_;
     std::vector<NodeId> survivors_;
     std::map<std::string, JobForecast> jobs_;
+    std::vector<Stopped> stopped_;
 };
 
 }  // namespace

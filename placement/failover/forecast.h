@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,18 +32,24 @@ enum class Fate : std::uint8_t {
 
 struct JobForecast {
     Fate fate = Fate::Moves;
-    std::uint32_t lost = 0;       // replicas on the node; 0 if only a dependency is affected
-    std::uint32_t remaining = 0;  // healthy replicas on other nodes
+    std::uint32_t lost = 0;       // replicas on the node; 0 if it is affected in another way
+    std::uint32_t preempted = 0;  // replicas on other nodes that stop for a higher priority
+    std::uint32_t remaining = 0;  // the other healthy replicas there
     std::uint32_t replaced = 0;
-    Duration after{};            // from the verdict until the last replacement is placed
-    Duration data_loss{};        // of a takeover, at most
-    std::optional<NodeId> to{};  // if all replacements can go only there
-    bool needs_gateway = false;  // see TakeoverVerdict
-    std::string waits_for{};     // a dependency that is down
+    std::uint32_t queued = 0;         // of these, the ones that also wait for batch tasks to end
+    std::set<std::string> awaited{};  // the batches of those tasks
+    std::set<std::string> victims{};  // the jobs whose replicas it preempts
+    Duration after{};                 // from the verdict until the last replacement is placed
+    Duration data_loss{};             // of a takeover, at most
+    std::optional<NodeId> to{};       // if all replacements can go only there
+    bool needs_gateway = false;       // see TakeoverVerdict
+    std::string waits_for{};          // a dependency that is down
     std::vector<Weakness> weaknesses{};
     std::optional<Weakness> stale_standby{};  // It is a weakness although the takeover happens.
 
-    [[nodiscard]] bool is_down() const { return lost != 0 && remaining + replaced == 0; }
+    [[nodiscard]] bool is_down() const {
+        return lost + preempted != 0 && remaining + replaced == 0;
+    }
 };
 
 // The affected jobs by name, except batches. The node must be present.

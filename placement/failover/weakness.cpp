@@ -8,6 +8,7 @@
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
+#include "placement/rules/precedence.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -17,6 +18,9 @@ namespace shoal::placement {
 namespace {
 
 using CodeAndFix = std::pair<const char*, std::string>;
+
+constexpr const char* kLowerReservations =
+    "lower deploy.resources.reservations; 'shoal offers' shows what is free";
 
 std::string agent_setting(const std::string& node, const std::string& line) {
     return "add '" + line + "' to /etc/shoal/agent.yaml on " + node + ", and restart its agent";
@@ -86,8 +90,9 @@ CodeAndFix fix_for(const View& view, const NodeId& node, const job::Spec& spec,
         case Filter::PerNodeMax:
             return {"no-room", "remove deploy.placement.max_replicas_per_node"};
         default:
-            return {"no-room",
-                    "lower deploy.resources.reservations; 'shoal offers' shows what is free"};
+            return {"no-room", std::string{"raise x-shoal.priority above that of less important "
+                                           "services, or "} +
+                                   kLowerReservations};
     }
 }
 
@@ -120,6 +125,19 @@ Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec
                      const Reason& reason) {
     auto [code, fix] = fix_for(view, node, spec, reason);
     return {code, view.name_of(node) + " " + reason.detail, std::move(fix)};
+}
+
+Weakness behind_batches(const View& view, const NodeId& node, const job::Spec& spec,
+                        const std::set<std::string>& batches) {
+    std::int64_t highest = INT32_MIN;
+    for (const auto& name : batches) {
+        highest = std::max<std::int64_t>(highest, effective_priority(view, *view.spec(name)));
+    }
+    // If its priority is higher already, then something else rules out preemption.
+    return {"behind-batch", view.name_of(node) + " has room only when batch tasks have ended",
+            effective_priority(view, spec) > highest
+                ? kLowerReservations
+                : "x-shoal: {priority: " + std::to_string(highest + 1) + "}"};
 }
 
 Weakness too_few_nodes(std::string code, std::string detail, const View& view) {

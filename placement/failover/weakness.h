@@ -5,6 +5,7 @@
 #include "placement/model/view.h"
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,10 @@ struct Weakness {
 // The node would decline a replica of the job for that reason.
 [[nodiscard]] Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec,
                                    const Reason& reason);
+
+// A replica of the job fits on the node only when tasks of these batches have ended.
+[[nodiscard]] Weakness behind_batches(const View& view, const NodeId& node, const job::Spec& spec,
+                                      const std::set<std::string>& batches);
 
 // Too few nodes would remain, and the first two arguments say for what.
 [[nodiscard]] Weakness too_few_nodes(std::string code, std::string detail, const View& view);

@@ -24,15 +24,18 @@ constexpr std::size_t kObstaclesShown = 8;
 class DrainSurvey {
 public:
     DrainSurvey(const View& view, const NodeId& node)
-        : view_(view), node_(node), occupancy_(view) {}
+        : view_(view), node_(node), others_(nodes_with_facts(view)), occupancy_(view) {
+        std::erase(others_, node);
+    }
 
     [[nodiscard]] RemainingReplica classify(const Claim& claim) {
         const job::Spec* spec = view_.spec(claim.slot.job);
         const auto stopping = is_lingering(claim) ? "it " + claim.detail : "it is stopping";
-        auto [state, detail] = spec == nullptr || claim.state == ClaimState::Draining
-                                   ? Finding{DrainState::Stopping, stopping}
-                                   : of_replica(*spec, claim);
-        return {claim.slot, claim.epoch, state, std::move(detail), claim.canary};
+        auto [state, detail, awaited] = spec == nullptr || claim.state == ClaimState::Draining
+                                            ? Finding{DrainState::Stopping, stopping}
+                                            : of_replica(*spec, claim);
+        return {claim.slot,        claim.epoch,  state,
+                std::move(detail), claim.canary, std::move(awaited)};
     }
 
     // A group that is on its way holds up the drain also while none of its replicas runs.
@@ -44,7 +47,7 @@ public:
             const SlotId slot = replicas.empty()
                                     ? SlotId{volume.name, volume.index}
                                     : SlotId{replicas.front().spec->name, replicas.front().index};
-            auto [state, detail] = of_group(&group);
+            auto [state, detail, awaited] = of_group(&group);
             const bool is_listed =
                 std::any_of(out.begin(), out.end(),
                             [&](const RemainingReplica& one) { return one.slot == slot; });
@@ -54,7 +57,11 @@ public:
     }
 
 private:
-    using Finding = std::pair<DrainState, std::string>;
+    struct Finding {
+        DrainState state = DrainState::Pending;
+        std::string detail{};
+        std::set<std::string> awaited{};
+    };
 
     [[nodiscard]] bool is_elsewhere(const NodeId& other) const {
         return other != node_ && view_.is_present(other);
@@ -105,13 +112,23 @@ private:
         return known->second;
     }
 
+    [[nodiscard]] std::string move_condition(const GroupRecord& group) const {
+        if (group.phase != GroupPhase::Open) return {};
+        const auto volumes = ids_of(group.volumes);
+        if (const auto run = awaited_run(jobs_mounting(view_, volumes)))
+            return " once " + *run + " has finished";
+        const auto fits = [&](Headroom room) {
+            return obstacle_for_group(view_, group.move.to, volumes, room).empty();
+        };
+        const bool waits = !fits(Headroom::Preemptible) && fits(Headroom::Eventual);
+        return waits ? " once batch tasks there have ended" : "";
+    }
+
     [[nodiscard]] Finding of_group(const GroupRecord* group) const {
         if (group != nullptr && group->move.active) {
-            const auto run = awaited_run(jobs_mounting(view_, ids_of(group->volumes)));
             return {view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
                     "its volume is moving to " + view_.name_of(group->move.to) +
-                        (run && group->phase == GroupPhase::Open ? " once " + *run + " has finished"
-                                                                 : "")};
+                        move_condition(*group)};
         }
         if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
             return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
@@ -125,12 +142,11 @@ private:
     }
 
     [[nodiscard]] Finding of_job(const job::Spec& spec) const {
-        if (auto obstacles = obstacles_to(spec)) {
-            return {DrainState::NoPlace, std::move(*obstacles)};
-        }
+        const auto room = occupancy_.find_room(others_, spec, Preemption::Any);
+        if (!room) return {DrainState::NoPlace, obstacles_to(spec)};
         if (const auto run = awaited_run({&spec}))
             return {DrainState::Moving, "it moves once " + *run + " has finished"};
-        Finding out{DrainState::Pending, "no other node has taken it"};
+        Finding out = awaiting(*room);
         for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
             for (const auto& [owner, claim] : claims) {
                 if (!is_elsewhere(owner.first) || !is_live(claim.state) || stands(claim)) continue;
@@ -139,21 +155,31 @@ private:
                     return {DrainState::Moving,
                             "other replicas of the job are starting first" + release_remark(claim)};
                 }
-                out.second = to_string(claim.slot);
-                out.second.append(" is not healthy on ").append(view_.name_of(owner.first));
-                out.second += release_remark(claim);
+                out = {DrainState::Pending, to_string(claim.slot)};
+                out.detail.append(" is not healthy on ").append(view_.name_of(owner.first));
+                out.detail += release_remark(claim);
             }
         }
         return out;
     }
 
-    // Why each other node would decline the job. Returns nothing if one of them would accept it.
-    [[nodiscard]] std::optional<std::string> obstacles_to(const job::Spec& spec) const {
+    [[nodiscard]] Finding awaiting(const RoomFound& room) const {
+        Finding out{DrainState::Pending, "no other node has taken it", room.awaited};
+        for (const Occupant& victim : room.victims) {
+            out.awaited.insert(victim.id.slot.job);
+        }
+        if (out.awaited.empty()) return out;
+        out.detail = room.victims.empty() ? "it waits for the room of batch tasks on "
+                                          : "it preempts replicas of a lower priority on ";
+        out.detail += view_.name_of(room.node);
+        return out;
+    }
+
+    // Why each other node would decline the job.
+    [[nodiscard]] std::string obstacles_to(const job::Spec& spec) const {
         std::vector<std::string> all;
-        for (const auto& [other, facts] : view_.facts) {
-            if (!is_elsewhere(other)) continue;
+        for (const NodeId& other : others_) {
             const auto obstacle = occupancy_.obstacle(other, spec);
-            if (obstacle.empty()) return std::nullopt;
             all.push_back(view_.name_of(other).append(" ").append(obstacle));
         }
         if (all.empty()) return "no other node is available";
@@ -167,6 +193,7 @@ private:
 
     const View& view_;
     NodeId node_;
+    std::vector<NodeId> others_;
     Occupancy occupancy_;
     std::map<std::string, Finding> jobs_;
 };

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +17,7 @@ enum class DrainState : std::uint8_t {
     Moving,    // its replacement is starting, or another replica of its job is
     Stopping,  // it is being stopped
     Running,   // it runs once, and is left to finish
-    Pending,   // another node seems to have room, but none has taken it yet
+    Pending,   // another node has room or will have, but none has taken it yet
     NoPlace,   // no other node can take it
     Volume,    // it stays with its volume
     Global,    // it stays, because its job runs on every node
@@ -35,6 +36,8 @@ struct RemainingReplica {
     DrainState state = DrainState::Pending;
     std::string detail{};
     bool canary = false;
+    // It is pending until replicas of these jobs have ended: batch tasks, or those it preempts.
+    std::set<std::string> awaited{};
 };
 
 [[nodiscard]] std::vector<RemainingReplica> drain_status(const View& view, const NodeId& node);

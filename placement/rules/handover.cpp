@@ -3,7 +3,6 @@
 #include "node/base/mutant.h"
 #include "node/job/port_range.h"
 #include "node/job/shares.h"
-#include "placement/model/ledger.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/slots.h"
@@ -46,27 +45,17 @@ bool takes_host_port(const job::Spec& next, const job::Spec& old, const GatewayP
     });
 }
 
-// Returns how many of the job's replicas fit, and adds them.
+// Returns how many of the job's replicas fit, at the latest when tasks have ended, and adds them.
 std::size_t occupy(const View& view, Occupancy& occupancy, const job::Spec& spec) {
     std::size_t placed = 0;
     for (const WantedSlot& slot : wanted_slots(view, spec)) {
-        const auto node = std::ranges::find_if(view.facts, [&](const auto& item) {
-            return slot.node.value_or(item.first) == item.first && view.is_present(item.first) &&
-                   occupancy.obstacle(item.first, spec).empty();
-        });
-        if (node == view.facts.end()) continue;
-        occupancy.add(node->first, spec.name, reserved(spec));
+        const auto room =
+            occupancy.find_room(nodes_with_facts(view, slot.node), spec, Preemption::Tasks);
+        if (!room) continue;
+        occupancy.take(*room, spec);
         ++placed;
     }
     return placed;
-}
-
-void vacate(const View& view, Occupancy& occupancy, const std::string& name) {
-    for (const auto& [slot, claims] : view.claims_of_job(name)) {
-        for (const auto& [owner, claim] : claims) {
-            if (is_live(claim.state)) occupancy.remove(owner.first, name, claim.need);
-        }
-    }
 }
 
 // How many replicas of the release fit, with or without the services whose removal is deferred.
@@ -74,7 +63,7 @@ std::size_t replicas_that_fit(const View& view, const std::vector<job::Spec>& me
                               bool beside_removed) {
     Occupancy occupancy{view};
     for (const job::Spec& spec : members) {
-        if (!beside_removed || !spec.marks->deferred) vacate(view, occupancy, spec.name);
+        if (!beside_removed || !spec.marks->deferred) occupancy.vacate(spec.name);
     }
     std::size_t out = 0;
     for (const job::Spec& spec : members) {

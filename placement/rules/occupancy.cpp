@@ -8,8 +8,21 @@
 #include "placement/rules/slots.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace shoal::placement {
+namespace {
+
+std::uint64_t millionths_of(Resources used, Resources capacity) {
+    const auto share = [](std::uint64_t part, std::uint64_t all) {
+        return part * kFullLoad / std::max<std::uint64_t>(all, 1);
+    };
+    // Memory counts in KiB, so that the product cannot overflow.
+    return std::max(share(used.cpu_milli, capacity.cpu_milli),
+                    share(used.memory_bytes >> 10U, capacity.memory_bytes >> 10U));
+}
+
+}  // namespace
 
 Occupancy::Occupancy(const View& view) : view_(view) {
     for (const auto& [slot, claims] : view.claims) {
@@ -38,6 +51,23 @@ void Occupancy::remove(const NodeId& node, const std::string& job, Resources nee
     replicas.erase(same == replicas.end() ? replicas.begin() : same);
 }
 
+void Occupancy::vacate(const std::string& job) {
+    for (auto& [node, usage] : nodes_) {
+        const auto removed = usage.jobs.extract(job);
+        if (removed.empty()) continue;
+        for (const Resources& need : removed.mapped()) {
+            usage.reserved = reduced_by(usage.reserved, need);
+        }
+    }
+}
+
+void Occupancy::take(const RoomFound& room, const job::Spec& spec) {
+    for (const Occupant& victim : room.victims) {
+        remove(room.node, victim.id.slot.job, victim.need);
+    }
+    add(room.node, spec.name, reserved(spec));
+}
+
 const Occupancy::Usage& Occupancy::usage_of(const NodeId& node) const {
     static const Usage kUnused{};
     const auto found = nodes_.find(node);
@@ -51,14 +81,25 @@ std::uint32_t Occupancy::replicas(const NodeId& node, const std::string& job) co
 }
 
 std::uint64_t Occupancy::load(const NodeId& node, Resources more) const {
-    const auto share = [](std::uint64_t used, std::uint64_t all) {
-        return used * 1'000'000 / std::max<std::uint64_t>(all, 1);
-    };
-    const Resources used = sum_of(usage_of(node).reserved, more);
-    const Resources& capacity = view_.facts.at(node).capacity;
-    // Memory counts in KiB, so that the product cannot overflow.
-    return std::max(share(used.cpu_milli, capacity.cpu_milli),
-                    share(used.memory_bytes >> 10U, capacity.memory_bytes >> 10U));
+    return millionths_of(sum_of(usage_of(node).reserved, more), view_.facts.at(node).capacity);
+}
+
+std::uint64_t Occupancy::lasting_load(const NodeId& node, Resources more) const {
+    return millionths_of(sum_of(lasting(node), more), view_.facts.at(node).capacity);
+}
+
+bool Occupancy::is_task(const std::string& job) const {
+    const job::Spec* spec = view_.spec(job);
+    return spec != nullptr && work_class(*spec) == WorkClass::Batch;
+}
+
+// What the node's replicas reserve, except batch tasks.
+Resources Occupancy::lasting(const NodeId& node) const {
+    Resources out;
+    for (const auto& [name, replicas] : usage_of(node).jobs) {
+        if (!is_task(name)) out = std::accumulate(replicas.begin(), replicas.end(), out, sum_of);
+    }
+    return out;
 }
 
 bool Occupancy::is_port_taken(const Usage& usage, const job::Spec& spec,
@@ -81,9 +122,7 @@ Resources Occupancy::lack(const NodeId& node, const job::Spec& spec, Headroom ro
         reduced_by(sum_of(usage.reserved, reserved(spec)), view_.facts.at(node).capacity);
     for (const auto& [name, replicas] : usage.jobs) {
         if (room == Headroom::Free || out == Resources{}) break;
-        const job::Spec* other = view_.spec(name);
-        const bool ends = room == Headroom::Eventual && other != nullptr &&
-                          work_class(*other) == WorkClass::Batch;
+        const bool ends = room == Headroom::Eventual && is_task(name);
         if (!ends && !may_preempt(view_, spec, Preemption::Any, name)) continue;
         for (const Resources& need : replicas) {
             out = reduced_by(out, need);
@@ -101,6 +140,34 @@ VictimChoice Occupancy::victims(const NodeId& node, const job::Spec& spec, Preem
     }
     return choose_victims(view_, spec, scope, std::move(occupants),
                           lack(node, spec, Headroom::Free));
+}
+
+std::optional<RoomFound> Occupancy::find_room(const std::vector<NodeId>& nodes,
+                                              const job::Spec& spec, Preemption scope) const {
+    for (const NodeId& node : nodes) {
+        if (!objection(node, spec)) return RoomFound{node};
+    }
+    std::optional<RoomFound> out;
+    Harm least;
+    for (const NodeId& node : nodes) {
+        if (objection(node, spec, Headroom::Preemptible)) continue;
+        VictimChoice choice = victims(node, spec, scope);
+        if (choice.victims.empty() || (out && least <= choice.harm)) continue;
+        least = choice.harm;
+        out = RoomFound{node, std::move(choice.victims)};
+    }
+    if (out || work_class(spec) == WorkClass::Batch) return out;
+    // A node keeps room only for a replica that will fit without any preemption.
+    const auto later = std::ranges::find_if(nodes, [&](const NodeId& node) {
+        return !objection(node, spec, Headroom::Eventual) &&
+               fits_into(sum_of(lasting(node), reserved(spec)), view_.facts.at(node).capacity);
+    });
+    if (later == nodes.end()) return std::nullopt;
+    RoomFound waiting{*later};
+    for (const auto& [name, replicas] : usage_of(*later).jobs) {
+        if (is_task(name)) waiting.awaited.insert(name);
+    }
+    return waiting;
 }
 
 std::string Occupancy::obstacle(const NodeId& node, const job::Spec& spec, Headroom room) const {
@@ -128,6 +195,14 @@ std::optional<Reason> Occupancy::objection(const NodeId& node, const job::Spec& 
         }
     }
     return std::nullopt;
+}
+
+std::vector<NodeId> nodes_with_facts(const View& view, const std::optional<NodeId>& only) {
+    std::vector<NodeId> out;
+    for (const auto& [node, facts] : view.facts) {
+        if (only.value_or(node) == node && view.is_present(node)) out.push_back(node);
+    }
+    return out;
 }
 
 }  // namespace shoal::placement

@@ -131,9 +131,13 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
 
 Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const GroupRecord& group,
                                   const std::vector<GroupRecord>& companions) {
-    return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
-        return obstacle_for_group(view, node, volumes_arriving(node, group, companions));
-    });
+    const auto first_with = [&](Headroom room) {
+        return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
+            return obstacle_for_group(view, node, volumes_arriving(node, group, companions), room);
+        });
+    };
+    const auto with_free_room = first_with(Headroom::Free);
+    return with_free_room ? with_free_room : first_with(Headroom::Eventual);
 }
 
 std::vector<VolumeId> volumes_arriving(const NodeId& node, const GroupRecord& group,

@@ -136,6 +136,26 @@ TEST(Forecast, ReplacementsCompeteForTheRoom) {
     EXPECT_EQ(codes_of(forecast), Codes{});
 }
 
+TEST(Forecast, ATakeoverGetsTheRoomBeforeOtherServicesOfItsPriority) {
+    World world{2};
+    deploy_with_copies(world, 2,
+                       with_data(OnVolumeLoss::Standby, {.copies = 1, .unwitnessed = true}));
+    world.runs(minutes{1});
+    const auto loss = loss_of(world.id(node_of_web(world)), Standing::Unreachable);
+    View view = world[0].view();
+    auto large = job(1, 1, "api");
+    large.container.need = view.facts.at(loss.node).capacity;
+    view.see(ClaimSeen{loss.node, {"api", 0}, 1, claim_of(large, 0, 1)});
+    const auto fates = [&] {
+        view.see(JobChanged{"api", 1, large});
+        const auto forecast = forecast_loss(view, loss);
+        return std::pair{forecast.at("web").fate, forecast.at("api").fate};
+    };
+    EXPECT_EQ(fates(), std::pair(Fate::TakesOver, Fate::Waits));
+    large.priority = 1;
+    EXPECT_EQ(fates(), std::pair(Fate::Waits, Fate::Moves));
+}
+
 TEST(Forecast, TheOtherNodeNeedsTheImageAndTheVersion) {
     World world{2};
     world.submits(job());

@@ -18,18 +18,24 @@ SHOAL_SCHEMA("Weakness", Weakness, ROW(code), ROW(job).names(Owner::Job).if_set(
 struct JobFailover {
     std::string job{};
     std::string outcome{};
-    std::string detail{};  // the other fields in words
+    std::string detail{};  // the other fields in words, except the names of other jobs
     std::uint64_t lost = 0;
     std::uint64_t remaining = 0;
     std::uint64_t replaced = 0;
     std::uint64_t after_ms = 0;
     std::uint64_t data_loss_ms = 0;
     std::string to{};
+    std::uint64_t preempted = 0;  // its replicas on other nodes that stop for a higher priority
+    std::uint64_t queued = 0;     // the replacements that also wait for batch tasks to end
+    std::vector<std::string> awaits{};    // the jobs of those tasks
+    std::vector<std::string> preempts{};  // the jobs whose replicas stop for it
 };
 
 SHOAL_SCHEMA("JobFailover", JobFailover, ROW(job).names(Owner::Job), ROW(outcome), ROW(detail),
              ROW(lost), ROW(remaining), ROW(replaced), ROW(after_ms).if_set(),
-             ROW(data_loss_ms).if_set(), ROW(to).if_set());
+             ROW(data_loss_ms).if_set(), ROW(to).if_set(), ROW(preempted).if_set(),
+             ROW(queued).if_set(), ROW(awaits).names(Owner::Job).if_set(),
+             ROW(preempts).names(Owner::Job).if_set());
 
 struct AddressFailover {
     std::string address{};

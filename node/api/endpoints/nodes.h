@@ -126,9 +126,11 @@ SHOAL_SCHEMA("NodeReplica", NodeReplica, ROW(job).names(Owner::Job), ROW(index),
 
 struct RemainingReplica : NodeReplica {
     std::string detail{};
+    std::vector<std::string> awaits{};  // the jobs whose room it is about to get
 };
 
-SHOAL_SCHEMA("RemainingReplica", RemainingReplica, BASE(NodeReplica), ROW(detail));
+SHOAL_SCHEMA("RemainingReplica", RemainingReplica, BASE(NodeReplica), ROW(detail),
+             ROW(awaits).names(Owner::Job).if_set());
 
 struct NodeSlot : NodeReplica {
     std::uint64_t restarts = 0;

@@ -47,14 +47,25 @@ struct NewReleaseQuery {
 
 SHOAL_FIELDS(NewReleaseQuery, FLAT(write), ROW(user), ROW(message));
 
+// What a lack of room is expected to do to a service of the release.
+struct RoomRemark {
+    std::string job{};
+    std::string code{};
+    std::string detail{};
+    std::vector<std::string> jobs{};  // those that it waits for, or preempts
+};
+
+SHOAL_SCHEMA("RoomRemark", RoomRemark, ROW(job), ROW(code), ROW(detail), ROW(jobs));
+
 struct WrittenRelease {
     Written written{};
     std::string name{};
     std::vector<JobWrite> jobs{};
     std::vector<std::string> secrets{};
+    std::vector<RoomRemark> room{};
 };
 
-SHOAL_FIELDS(WrittenRelease, FLAT(written), ROW(name), ROW(jobs), ROW(secrets));
+SHOAL_FIELDS(WrittenRelease, FLAT(written), ROW(name), ROW(jobs), ROW(secrets), ROW(room).if_set());
 
 inline constexpr Endpoint<WrittenRelease, NewRelease, NewReleaseQuery> kReleaseProject{
     "POST", "/v1/releases/{name}", Permission::Deploy,

@@ -44,6 +44,8 @@ export function Fixes({ weaknesses }: { weaknesses: Weakness[] }) {
 function Summary({ forecast: { jobs, weaknesses } }: { forecast: NodeFailover }) {
   const down = jobs.filter((job) => TONES[job.outcome] === "bad").length;
   if (down > 0) return <State tone="wait" is={`${counted(down, "service")} would be down`} />;
+  const queued = weaknesses.filter(({ code }) => code === "behind-batch").length;
+  if (queued > 0) return <State tone="wait" is={`${counted(queued, "service")} would wait for batch tasks`} />;
   if (weaknesses.length > 0) return <State tone="wait" is="data or an address is at risk" />;
   const gap = Math.max(0, ...jobs.filter((job) => job.outcome !== "continues").map((job) => job.after_ms ?? 0));
   return <>{gap > 0 ? `all services restart within about ${gap / 1000}s` : "no service stops"}</>;
@@ -63,11 +65,15 @@ export function NodeForecast({ node, all }: { node: string; all: Failover }) {
       </summary>
       {isOpen && forecast && (
         <>
-          {forecast.jobs.map(({ job, outcome, detail }) => (
+          {forecast.jobs.map(({ job, outcome, detail, awaits, preempts }) => (
             <p key={job} class="fate">
               <Name screen="services" name={job} />
               <State is={outcome} tone={TONES[outcome] ?? "good"} />
-              <span>{detail}</span>
+              <span>
+                {detail}
+                {!!awaits?.length && `; it waits for the tasks of ${awaits.join(", ")}`}
+                {!!preempts?.length && `; it preempts ${preempts.join(", ")}`}
+              </span>
             </p>
           ))}
           <Fixes weaknesses={forecast.weaknesses} />

@@ -222,7 +222,8 @@ private:
             int obstacles = 0;
             bool is_meant = true;
             for (const job::Spec* spec : jobs) {
-                const auto obstacle = occupancy.obstacle(node, *spec);
+                const auto obstacle =
+                    occupancy.obstacle(node, *spec, placement::Headroom::Eventual);
                 obstacles += static_cast<int>(!obstacle.empty());
                 if (placement::is_meant(*spec, facts)) continue;
                 is_meant = false;

@@ -309,7 +309,9 @@ Result<void> check_placement(const placement::View& view, const Request& request
     for (auto spec : found.jobs) {
         placement::share_ports(spec, nullptr, true);
         const auto fits = [&](const auto& node) {
-            const auto objection = occupancy.objection(node.first, spec);
+            // Docker's containers stop first, so the job must not have to wait for batch tasks.
+            const auto objection =
+                occupancy.objection(node.first, spec, placement::Headroom::Preemptible);
             // Writing the job through this node's socket grants the privileges.
             return view.is_present(node.first) &&
                    (!objection || objection->filter == placement::Filter::Privilege);

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/preparation.h"
+#include "node/host/features/jobs/room_remarks.h"
 #include "node/images/records.h"
 #include "placement/model/level.h"
 #include "placement/rules/released_secret.h"
@@ -93,6 +94,7 @@ OperationResult<ReleaseReceipt> complete_members(const Member& member, ReleaseRe
         if (const auto good = prepare_storage(member, one); !good)
             return reject(about_job(name, good.error()));
     }
+    out.room = room_remarks(member, request);
     return out;
 }
 
@@ -128,7 +130,7 @@ void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
         return run->done(check_only(member, request).and_then([&] { return receipt; }));
     }
     const auto finish = [&member, run,
-                         unkept = receipt->unkept](const OperationResult<WriteReceipt>& written) {
+                         prepared = *receipt](const OperationResult<WriteReceipt>& written) {
         // A write that too few other nodes have confirmed in time is still in effect.
         const bool stands = written || written.error().code == Errc::TimedOut;
         for (const agent::ClientJob& one : run->request.release.jobs) {
@@ -136,7 +138,7 @@ void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
             if (stands && !is_restart && run->request.caller.is_trusted()) permit(member, one.spec);
         }
         run->done(written.map([&](const WriteReceipt& all) {
-            return ReleaseReceipt{all, unkept};
+            return ReleaseReceipt{all, prepared.unkept, prepared.room};
         }));
     };
     request.release.wall = member.clock().wall();

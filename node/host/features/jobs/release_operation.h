@@ -1,6 +1,7 @@
 // Checks the release of a project as a whole, and writes it as one.
 #pragma once
 
+#include "node/api/endpoints/release_writes.h"
 #include "node/host/core/access.h"
 #include "node/host/core/member.h"
 
@@ -20,6 +21,7 @@ struct ReleaseRequest {
 struct ReleaseReceipt {
     WriteReceipt written{};
     std::map<std::string, std::vector<std::string>> unkept{};  // by job; see apply_images()
+    std::vector<api::RoomRemark> room{};
 
     [[nodiscard]] WriteReceipt of_job(const ClusterView& cluster, const std::string& name) const;
 };

@@ -222,7 +222,8 @@ OperationResult<jobs::ReleaseRequest> release_of_call(const CallOf<api::kRelease
 api::WrittenRelease describe_release(const ClusterView& cluster, const std::string& project,
                                      const jobs::ReleaseReceipt& receipt) {
     const SubmissionId& id = receipt.written.submission;
-    api::WrittenRelease out{.written = written_of(receipt.written), .name = project};
+    api::WrittenRelease out{
+        .written = written_of(receipt.written), .name = project, .room = receipt.room};
     const auto* record = cluster.view().project_release(placement::release_name(project, id));
     if (record == nullptr) return out;
     out.secrets = record->secrets;

@@ -61,13 +61,14 @@ std::string failover_detail(const job::Spec& spec, const placement::JobForecast&
                             const api::JobFailover& shown) {
     if (job.is_down()) return "it is down until the node returns";
     if (!job.waits_for.empty()) return "it depends on " + job.waits_for;
-    const auto all = job.remaining + job.lost;
+    const auto all = job.remaining + job.lost + job.preempted;
     auto text = job.remaining == 0 ? "" : fmt::format("with {} of {} replicas", job.remaining, all);
     if (job.replaced == 0) return text;
     if (job.replaced < all)
         text += fmt::format("{}{} replaced ", text.empty() ? "only " : "; ", job.replaced);
     text += fmt::format("on {} after about {}s", job.to ? shown.to : "another node",
                         shown.after_ms / 1000);
+    if (job.queued != 0) text += " plus an unknown time, until batch tasks have ended";
     if (job.needs_gateway) text += ", if its default gateway answers a ping";
     if (shown.data_loss_ms != 0)
         text += fmt::format("; up to {}s of writes are lost", shown.data_loss_ms / 1000);
@@ -103,7 +104,12 @@ api::NodeFailover forecast_node(const Call& call, const membership::Claim& lost)
             shown.data_loss_ms = forecast_ms(job.data_loss);
         }
         if (job.to) shown.to = display_name(cluster, *job.to);
+        shown.preempted = job.preempted;
+        shown.queued = job.queued;
+        shown.awaits.assign(job.awaited.begin(), job.awaited.end());
+        shown.preempts.assign(job.victims.begin(), job.victims.end());
         shown.detail = failover_detail(*cluster.view().spec(name), job, shown);
+        if (job.preempted != 0) shown.detail += "; it gives way to a higher priority";
         out.jobs.push_back(std::move(shown));
         for (const auto& [code, detail, fix] : job.weaknesses) {
             out.weaknesses.push_back({code, name, detail, fix});

@@ -80,7 +80,8 @@ api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
     for (const auto& replica : placement::drain_status(cluster.view(), node)) {
         out.replicas.push_back({{replica.slot.job, replica.slot.index, replica.epoch,
                                  std::string{placement::to_string(replica.state)}, replica.canary},
-                                replica.detail});
+                                replica.detail,
+                                {replica.awaited.begin(), replica.awaited.end()}});
     }
     out.name = display_name(cluster, node);
     out.standing = std::string{to_string(standing_of(cluster, node))};
