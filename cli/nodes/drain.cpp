@@ -51,12 +51,12 @@ std::string volume_target_of(Context& context, const std::string& label, const s
     return {};
 }
 
-bool awaits_room(const api::RemainingReplica& replica) {
+bool is_in_line(const api::RemainingReplica& replica) {
     return !replica.awaits.empty();
 }
 
 std::string drain_detail(const api::RemainingReplica& replica) {
-    return replica.detail + (awaits_room(replica) ? " (" + join(replica.awaits, ", ") + ")" : "");
+    return replica.detail + (is_in_line(replica) ? " (" + join(replica.awaits, ", ") + ")" : "");
 }
 
 struct DrainLog {
@@ -87,7 +87,7 @@ void print_drain_changes(Context& context, DrainLog& log, const Drain& status) {
         print_departure(context, log, replica);
     }
     for (const auto& replica : status.replicas) {
-        if (awaits_room(replica) && log.queued.insert(replica_label(replica)).second)
+        if (is_in_line(replica) && log.queued.insert(replica_label(replica)).second)
             print_drain_line(context, replica_label(replica) + ": " + drain_detail(replica));
         const api::RemainingReplica* earlier = find_remaining(before, replica);
         const bool known = earlier != nullptr && earlier->state == "running";
@@ -100,7 +100,7 @@ void print_drain_changes(Context& context, DrainLog& log, const Drain& status) {
 std::string moving_lines(const Drain& status) {
     std::string out;
     for (const auto& replica : status.replicas) {
-        if (replica.state != "moving" && !awaits_room(replica)) continue;
+        if (replica.state != "moving" && !is_in_line(replica)) continue;
         out += fmt::format("\n{}: {}", replica_label(replica), printable(drain_detail(replica)));
     }
     return out;
@@ -144,8 +144,7 @@ Outcome<Drain> await_drain(Context& context, const std::string& wanted, const ap
             // The containers run on while their agent restarts.
             if (status.standing == "agent-down" && now < restart_ends) return false;
         }
-        if (now < room_due && std::ranges::any_of(status.replicas, awaits_room))
-            last_progress = now;
+        if (now < room_due && std::ranges::any_of(status.replicas, is_in_line)) last_progress = now;
         return is_drain_over(status, now - last_progress);
     });
 }
