@@ -193,7 +193,6 @@ private:
         Rank rank{};
         std::optional<Rest> rest{};
         LinePlaces places{};
-        std::string preemption{};  // which replica was last preempted, and by which job
         Request status_request = 0;
         Instant status_deadline = kNever;
         Instant stood_down_at{};       // when a node of a higher rank said that it coordinates
@@ -208,7 +207,6 @@ private:
     void tell_of_room(Instant now);
     void allow_preemption(Instant now, const job::Spec& spec, const Job& job,
                           std::vector<Need>& missing) const;
-    void note_preemption(const ClaimSeen& seen);
     [[nodiscard]] Instant awaits_room_until(const Job& job) const;
     [[nodiscard]] Instant stands_down_until(const Job& job) const;
     void drop(const std::string& name);

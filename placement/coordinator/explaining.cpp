@@ -45,7 +45,9 @@ void Coordinator::explain_missing(const job::Spec& spec, Job& job, std::size_t m
     }
     if (told == 0)
         text += job.verdicts.empty() ? "no node is available" : "all eligible nodes are full";
-    if (!changes && !job.preemption.empty()) text += "; " + job.preemption;
+    const auto victim = view_.preempted.lower_bound({spec.name, 0});
+    if (!changes && victim != view_.preempted.end() && victim->first.job == spec.name)
+        text += "; " + to_string(victim->first) + " was " + victim->second.detail;
     (changes ? job.not_changed : job.not_placed) = std::move(text);
     say_missing(spec, job, all_that_lacks(spec, job), out);
 }

@@ -400,7 +400,6 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     (changes ? job.not_changed : job.not_placed).clear();
     job.failures = 0;
     job.places.leave_all(spec.name, out);
-    if (!missing.empty()) job.preemption.clear();
     // What was missing has come about meanwhile: the job is looked at as a whole.
     job.look_at = missing.empty() ? now : again;
 }

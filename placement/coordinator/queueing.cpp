@@ -83,14 +83,6 @@ void Coordinator::priorities_changed() {
     });
 }
 
-// The claim of a victim goes when it has stopped, and its job then waits without a visible reason.
-void Coordinator::note_preemption(const ClaimSeen& seen) {
-    if (!seen.claim || (*seen.claim)->detail_code.cause != Cause::Preempted) return;
-    const Job* job = jobs_.find(seen.slot.job);
-    if (job == nullptr || !job->rank.is_first()) return;
-    jobs_.change(seen.slot.job).preemption = to_string(seen.slot) + " was " + (*seen.claim)->detail;
-}
-
 Instant Coordinator::queued_since(const std::string& job) const {
     const Job* found = jobs_.find(job);
     return found == nullptr ? kNever : found->places.queued_since();

@@ -118,7 +118,6 @@ std::set<NodeId> Coordinator::places_for(const std::string& name, Job& job) {
 }
 
 void Coordinator::claim_changed(Instant now, const ClaimSeen& seen) {
-    note_preemption(seen);
     const auto& of_slot = view_.claims_at(seen.slot);
     const auto before = of_slot.find({seen.node, seen.epoch});
     if (before == of_slot.end() || !holds_room(before->second.state)) return;

@@ -29,10 +29,11 @@ Executor::Admission Executor::admit(Instant now, const BidRequest& request, Node
                            .need = need_beyond(request.need, instead_of(request)),
                            .slots = slots,
                            .asker = from,
-                           .keeps_room = !request.keeps_no_room};
+                           .keeps_room = !request.keeps_no_room,
+                           .preempts = request.preempts};
     const std::uint32_t admitted = line_.admit(now, room);
     if (admitted != 0 && reasons.empty()) return {.slots = std::min(admitted, slots)};
-    if (const auto choice = victims_for(now, room, request.preempts); !choice.victims.empty()) {
+    if (const auto choice = victims_for(now, room); !choice.victims.empty()) {
         reasons.clear();
         return {.slots = 1, .harm = choice.harm};
     }
@@ -42,7 +43,7 @@ Executor::Admission Executor::admit(Instant now, const BidRequest& request, Node
         const std::string others = ahead.empty() ? "other jobs" : ahead.front().job;
         reasons.push_back({filter, 0, 0, "keeps its free room for " + others, Cause::RoomKept});
     }
-    if (line_.contains(request.job) && line_.will_have_room(now, room.need)) {
+    if (line_.will_have_room(now, request.job)) {
         reasons.push_back(
             {filter, 0, 0, "will have room when other replicas have ended", Cause::Queued});
     }
@@ -58,10 +59,11 @@ std::optional<std::vector<Victim>> Executor::admit(Instant now, const Award& awa
     const RoomRequest room{.job = award.spec.name,
                            .need = need_beyond(need, instead),
                            .asker = from,
-                           .is_award = true};
+                           .is_award = true,
+                           .preempts = award.preempts};
     std::vector<Victim> out;
     if (line_.admit(now, room) != 0 && ledger_.lacking(need, {}, 1, instead).empty()) return out;
-    for (const Occupant& victim : victims_for(now, room, award.preempts).victims) {
+    for (const Occupant& victim : victims_for(now, room).victims) {
         out.push_back({victim.id, ledger_.find(victim.id)->token});
     }
     return out.empty() ? std::nullopt : std::optional{std::move(out)};

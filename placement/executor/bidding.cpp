@@ -358,7 +358,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
                                               .after = predecessor(award, wanted),
                                               .stop_first = waits_elsewhere,
                                               .victims = std::move(*victims)});
-        line_.served(id.slot.job);
+        line_.served(now, id.slot.job);
         runs_.change(id).since = wall_;
         Handover{*this, now, id, out}.awarded();
         pending.accepted.push_back({wanted.index, wanted.epoch, promise.token});

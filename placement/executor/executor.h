@@ -212,8 +212,7 @@ private:
                     std::vector<Reason>& reasons);
     std::optional<std::vector<Victim>> admit(Instant now, const Award& award, NodeId from,
                                              const AwardedSlot& slot);
-    [[nodiscard]] VictimChoice victims_for(Instant now, const RoomRequest& request,
-                                           Preemption scope);
+    [[nodiscard]] VictimChoice victims_for(Instant now, const RoomRequest& request);
     bool waits_for_victims(Instant now, const ContainerId& id, Effects& out);
     [[nodiscard]] StatusText preemption_text(const ContainerId& victim) const;
 

@@ -15,9 +15,9 @@ constexpr Duration kVictimPoll = std::chrono::milliseconds{100};
 
 }  // namespace
 
-VictimChoice Executor::victims_for(Instant now, const RoomRequest& request, Preemption scope) {
+VictimChoice Executor::victims_for(Instant now, const RoomRequest& request) {
     const job::Spec* spec = view_.spec(request.job);
-    if (scope == Preemption::None || spec == nullptr) return {};
+    if (request.preempts == Preemption::None || spec == nullptr) return {};
     std::vector<Occupant> occupants;
     for (const auto& [id, promise] : ledger_.all()) {
         // The room of a replica that is replaced in place stays with its successor.
@@ -32,7 +32,7 @@ VictimChoice Executor::victims_for(Instant now, const RoomRequest& request, Pree
     }
     const Resources taken = sum_of(ledger_.used(), smaller_of(kept, ledger_.free()));
     const Resources lack = reduced_by(sum_of(taken, request.need), ledger_.capacity());
-    return choose_victims(view_, *spec, scope, std::move(occupants), lack);
+    return choose_victims(view_, *spec, request.preempts, std::move(occupants), lack);
 }
 
 // Stops the victims of the promise, and returns true until all of them have ended.

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/model/room.h"
 #include "placement/rules/room_holds.h"
+#include "placement/rules/victims.h"
 
 #include <algorithm>
 #include <tuple>
@@ -15,6 +16,7 @@ namespace {
 constexpr Duration kAnswerTime = std::chrono::seconds{10};
 // After a takeover, the coordinator needs a moment to ask. So does a framework for its next task.
 constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
+constexpr Duration kNextOfferTime = std::chrono::seconds{1};
 constexpr Duration kHoldReview = std::chrono::seconds{1};
 constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
 constexpr std::size_t kTenantsRemembered = 1024;
@@ -43,6 +45,7 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
     waiter.need = request.need;
     if (!request.is_award || !is_known) {
         waiter.slots = request.slots;
+        if (!entry.is_held) waiter.preemptible = preemptible_for(*spec, request.preempts);
         // The place of a takeover outlasts its hold.
         const bool keeps = request.keeps_room || waiter.precedence.is_takeover;
         is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
@@ -87,13 +90,13 @@ WaitingLine::Entry& WaitingLine::enter(Instant now, const job::Spec& spec) {
 
 void WaitingLine::update(Entry& entry, const Waiter& waiter) {
     const auto parts = [](const Waiter& one) {
-        return std::tie(one.precedence, one.need, one.slots);
+        return std::tie(one.precedence, one.need, one.slots, one.preemptible);
     };
     is_outdated_ |= parts(entry.waiter) != parts(waiter);
     entry.waiter = waiter;
 }
 
-void WaitingLine::served(const std::string& job) {
+void WaitingLine::served(Instant now, const std::string& job) {
     is_outdated_ = true;
     const auto found = entries_.find(job);
     if (found == entries_.end()) return;
@@ -101,10 +104,13 @@ void WaitingLine::served(const std::string& job) {
     if (served_.size() >= kTenantsRemembered) served_.clear();
     served_[tenant_of(waiter.precedence.work, job)] = waiter.turn = ++last_turn_;
     found->second.answer_by = kNever;
-    if (waiter.slots <= 1) {
-        entries_.erase(found);
-    } else {
+    if (waiter.slots > 1) {
         --waiter.slots;
+    } else if (found->second.is_from_offer) {  // A framework asks for one task at a time.
+        found->second.asker.reset();
+        found->second.expires = now + kNextOfferTime;
+    } else {
+        entries_.erase(found);
     }
 }
 
@@ -162,6 +168,7 @@ void WaitingLine::review_holds(Instant now) {
         Waiter waiter = entry.waiter;
         waiter.precedence.is_takeover = true;
         waiter.need = reserved(spec);
+        waiter.preemptible = preemptible_for(spec, Preemption::Any);
         waiter.slots = entry.asker ? std::max(waiter.slots, slots) : slots;
         update(entry, waiter);
     }
@@ -186,6 +193,19 @@ NodeRoom WaitingLine::survey_room() const {
     return room;
 }
 
+// The eventual room has that of tasks and of stopping replicas already.
+Resources WaitingLine::preemptible_for(const job::Spec& spec, Preemption scope) const {
+    Resources out;
+    if (scope != Preemption::Any || view_.prioritized.empty()) return out;
+    for (const auto& [id, promise] : ledger_.all()) {
+        if (!promise.draining && work_class(promise.spec) != WorkClass::Batch &&
+            may_preempt(view_, spec, scope, id.slot.job)) {
+            out = sum_of(out, reserved(promise.spec));
+        }
+    }
+    return out;
+}
+
 void WaitingLine::plan(Instant now) {
     if (!std::exchange(is_outdated_, false) && planned_free_ == ledger_.free()) return;
     std::vector<const Waiter*> waiters;
@@ -205,9 +225,11 @@ std::uint32_t WaitingLine::free_slots_of(const std::string& job) const {
         kept_, [&](const KeptRoom& kept) { return kept.is_free && kept.job == job; }));
 }
 
-bool WaitingLine::will_have_room(Instant now, Resources need) {
+bool WaitingLine::will_have_room(Instant now, const std::string& job) {
+    if (!contains(job)) return false;
     plan(now);
-    return fits_into(need, eventual_);
+    const Waiter& waiter = entries_.at(job).waiter;
+    return fits_into(waiter.need, sum_of(eventual_, waiter.preemptible));
 }
 
 std::vector<KeptRoom> WaitingLine::kept_before(Instant now, const std::string& job) {

@@ -23,6 +23,7 @@ struct RoomRequest {
     NodeId asker{};
     bool keeps_room = false;
     bool is_award = false;
+    Preemption preempts = Preemption::None;
 };
 
 class WaitingLine {
@@ -33,7 +34,7 @@ public:
     // room that nobody waits for.
     [[nodiscard]] std::uint32_t admit(Instant now, const RoomRequest& request);
     // The job has got a promise.
-    void served(const std::string& job);
+    void served(Instant now, const std::string& job);
     void withdraw(const std::string& job, const NodeId& asker);
 
     void job_changed(Instant now, const std::string& job);
@@ -52,8 +53,8 @@ public:
 
     [[nodiscard]] bool contains(const std::string& job) const { return entries_.contains(job); }
 
-    // Whether the replica fits once the batch tasks and the stopping replicas have ended.
-    [[nodiscard]] bool will_have_room(Instant now, Resources need);
+    // Whether the job waits here, and fits once the batch tasks and stopping replicas have ended.
+    [[nodiscard]] bool will_have_room(Instant now, const std::string& job);
     // The room that is kept for jobs with a better rank than this one.
     [[nodiscard]] std::vector<KeptRoom> kept_before(Instant now, const std::string& job);
 
@@ -79,6 +80,7 @@ private:
     void plan(Instant now);
     void drop_overdue(Instant now);
     [[nodiscard]] NodeRoom survey_room() const;
+    [[nodiscard]] Resources preemptible_for(const job::Spec& spec, Preemption scope) const;
     [[nodiscard]] std::uint32_t free_slots_of(const std::string& job) const;
 
     const View& view_;

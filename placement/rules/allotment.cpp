@@ -28,9 +28,12 @@ Tenant tenant_of(WorkClass work, const std::string& job) {
 }
 
 std::vector<KeptRoom> allot(const std::vector<const Waiter*>& waiters, NodeRoom room) {
+    const auto will_fit = [&](const Waiter& waiter) {
+        return fits_into(waiter.need, sum_of(room.eventual, waiter.preemptible));
+    };
     std::vector<Contender> rest;
     for (const Waiter* waiter : waiters) {
-        if (!fits_into(waiter->need, room.eventual)) continue;
+        if (!will_fit(*waiter)) continue;
         TenantUse& tenant = room.tenants[tenant_of(waiter->precedence.work, waiter->job)];
         rest.push_back({waiter, &tenant, waiter->slots, waiter->turn});
     }
@@ -38,8 +41,7 @@ std::vector<KeptRoom> allot(const std::vector<const Waiter*>& waiters, NodeRoom 
     const auto is_out = [&](const Contender& one) {
         const Waiter& waiter = *one.waiter;
         const bool is_task = waiter.precedence.work == WorkClass::Batch;
-        return one.slots == 0 || (is_task && is_blocked) ||
-               !fits_into(waiter.need, room.eventual) ||
+        return one.slots == 0 || (is_task && is_blocked) || !will_fit(waiter) ||
                !(waiter.keeps_room || fits_into(waiter.need, room.free));
     };
     const auto rank = [&](const Contender& one) {

@@ -18,6 +18,7 @@ struct Waiter {
     std::uint32_t slots = 1;
     bool keeps_room = false;  // While it does not fit, lower ranks may not delay it.
     std::uint64_t turn = 0;   // The lower number has waited longer.
+    Resources preemptible{};  // It can get this room too, once that is enough.
 };
 
 // The jobs of a project within one class share the room equally with those of other projects.

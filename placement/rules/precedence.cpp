@@ -44,7 +44,7 @@ WorkClass work_class(const job::Spec& spec) {
 }
 
 std::int32_t effective_priority(const View& view, const job::Spec& spec) {
-    if (view.prioritized.empty()) return spec.priority;
+    if (view.prioritized.empty() && spec.priority == 0) return 0;
     std::optional<std::int32_t> highest;
     std::set<std::string_view> seen{spec.name};
     std::vector<const job::Spec*> pending{&spec};
