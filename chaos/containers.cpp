@@ -210,6 +210,9 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             good = promise != nullptr && is_volume_taken(view, *promise);
             break;
         }
+        case StopReason::Preempted:
+            good = disk_of(m).preemptions.is_victim(m, replica_id(e.id));
+            break;
         case StopReason::Restarted:
         case StopReason::NoLedgerEntry:
         case StopReason::Unhealthy:

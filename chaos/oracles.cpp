@@ -1,6 +1,7 @@
 #include "chaos/oracles.h"
 
 #include "chaos/catalog.h"
+#include "placement/model/room.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/slots.h"
 
@@ -74,13 +75,14 @@ void Oracles::stepped(Instant /*now*/, const Machine& m, const agent::Input& inp
         check_ledger(m);
         check_own_head(m);
         note_placed(m);
+        disk_of(m).preemptions.note(m, !process(m).changed.empty());
     }
 }
 
-// S1: what a node promised never exceeds what it has.
+// S1: what a node promised never exceeds what it has, once the victims have ended.
 void Oracles::check_ledger(const Machine& m) {
     const auto& ledger = m.agent->placement().ledger();
-    const auto used = ledger.used();
+    const auto used = placement::reduced_by(ledger.used(), ledger.preempted());
     const auto capacity = ledger.capacity();
     if (used.cpu_milli > capacity.cpu_milli || used.memory_bytes > capacity.memory_bytes) {
         fail("S1", m.facts.name + " promised " + std::to_string(used.cpu_milli) + " of " +

@@ -7,6 +7,7 @@
 
 #include "chaos/awards.h"
 #include "chaos/cluster.h"
+#include "chaos/preemptions.h"
 
 #include <cstdint>
 #include <map>
@@ -147,6 +148,7 @@ private:
         std::set<std::string> volumes{};  // keys of those it has held
         std::uint64_t instance = 0;       // the process the next was told by
         std::uint64_t incarnation = 0;
+        Preemptions preemptions{};
     };
 
     struct Slowed {  // a replacement, decided while its coordinator's brake held

@@ -20,6 +20,11 @@ bool is_doubted(const placement::Placement& placement, Instant now, const NodeId
     return peer->second.standing == Standing::Suspect || placement.flaps().damped(now, node);
 }
 
+// Such a bid is not for every slot of its round, because not all of them may preempt.
+bool has_to_preempt(const placement::Verdict& bid) {
+    return std::ranges::count(bid.reasons, Cause::Preempted, &placement::Reason::cause) != 0;
+}
+
 // Such a node bids for the successors of its own replicas only.
 bool is_cordoned(const placement::View& view, const NodeId& node) {
     const auto facts = view.facts.find(node);
@@ -106,7 +111,7 @@ void Oracles::check_takers(const Machine& m, const agent::Effects& effects) {
         for (const auto& verdict : placement.verdicts(e->slot.job)) {
             const NodeId& other = verdict.node;
             if (!verdict.bids || !asked[e->slot.job].second.contains(other)) continue;
-            if (takers[e->slot.job].contains(other)) continue;
+            if (takers[e->slot.job].contains(other) || has_to_preempt(verdict)) continue;
             if (!placement.view().is_present(other)) continue;
             if (is_cordoned(placement.view(), other)) continue;
             if (is_doubted(placement, cluster_.now(), other)) continue;

@@ -1,6 +1,7 @@
 // One node of the market among coordinators and bidders that say anything, over a ledger that is
 // not always written and a runtime that does not always do as it is told.
 #include "placement/model/codec.h"
+#include "placement/model/room.h"
 #include "placement/placement.h"
 #include "placement/rules/copy_rules.h"
 #include "tests/fuzz/feed.h"
@@ -217,6 +218,7 @@ private:
         }
         Award award{.request = feed_.number(1), .ticket = feed_.pick(tickets_), .spec = spec()};
         award.slots = feed_.any<std::vector<AwardedSlot>>(words());
+        if (award.spec.priority > 0) award.preempts = Preemption::Any;
         does(Receive{feed_.pick(words().nodes), award});
     }
 
@@ -246,7 +248,7 @@ private:
         for (const auto& [id, promise] : machine_->ledger().all()) {
             SHOAL_CHECK(promise.host_ports.size() == promise.spec.container.ports.size());
         }
-        const auto used = machine_->ledger().used();
+        const auto used = reduced_by(machine_->ledger().used(), machine_->ledger().preempted());
         if (sound_) {
             SHOAL_CHECK(used.cpu_milli <= kCapacity.cpu_milli);
             SHOAL_CHECK(used.memory_bytes <= kCapacity.memory_bytes);
