@@ -99,6 +99,13 @@ public:
         return out;
     }
 
+    Effects invited(const NodeId& from, const std::string& name) {
+        Effects out;
+        machine_->hear(now_, from, Invitation{name}, out);
+        append(out, run());
+        return out;
+    }
+
     Effects waits(Duration duration) {
         Effects out;
         const Instant end = now_ + duration;

@@ -96,6 +96,10 @@ public:
         return told([&](Effects& out) { machine_->awarded(now_, award, kAnn, out); });
     }
 
+    Effects withdrawn(const std::string& name, const NodeId& by = kAnn) {
+        return told([&](Effects& /*out*/) { machine_->line().withdraw(name, by); });
+    }
+
     Effects persisted(Token token) {
         return told([&](Effects& out) { machine_->persisted(now_, token, out); });
     }
@@ -211,9 +215,10 @@ public:
 
 private:
     template <class Call>
-    static Effects told(const Call& call) {
+    Effects told(const Call& call) {
         Effects out;
         call(out);
+        machine_->line().run(now_, out);
         return out;
     }
 
