@@ -208,7 +208,7 @@ class Lists(unittest.TestCase):
         self.assertEqual(len(KNOWN_FAULTS), 0, "lower this number with each fix, and never raise it")
 
     def test_the_manual_states_each_guarantee_that_a_failure_names(self):
-        code = "".join(path.read_text() for folder in ("data", "failover", "project_releases")
+        code = "".join(path.read_text() for folder in ("data", "failover", "project_releases", "scarcity")
                        for path in HERE.glob(f"{folder}/*.py"))
         named = set(re.findall(r'(?:Violation\(|expect\(| f)"([A-Z][a-z ]+)[":]', code))
         stated = set(re.findall(r"\*\*([\w ]+)\.\*\*", (HERE / "../../docs/guarantees.md").read_text()))
