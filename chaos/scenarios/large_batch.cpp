@@ -49,7 +49,10 @@ public:
             cluster().boot(host);
             cluster().run_for(std::chrono::seconds{2});
         }
-        workload().submit(packing_host(), batch_of_tasks(kLargeBatchName, kLargeBatchTasks, 32));
+        const Host accepting = packing_host();
+        expect("L70", "the levels of the members are not known",
+               [&] { return view_of(accepting).facts.size() == kPackingHosts; });
+        workload().submit(accepting, batch_of_tasks(kLargeBatchName, kLargeBatchTasks, 32));
         cluster().run_for(std::chrono::seconds{12});
         expect_service("beside", {});
         inject_fault();

@@ -1,6 +1,7 @@
 #include "node/access/priority_limit.h"
 
 #include "node/base/ascii.h"
+#include "node/job/served_job.h"
 #include "placement/model/ledger.h"
 #include "placement/model/project_release.h"
 #include "placement/model/room.h"
@@ -22,33 +23,68 @@ std::uint64_t replicas_when_started(const job::Spec& spec) {
     return std::max<std::uint64_t>(spec.replicas, parse_number(stopped->second).value_or(0));
 }
 
+// A limit of 0 means that there is none.
+std::uint64_t limited_to(std::uint64_t count, std::uint32_t limit) {
+    return limit == 0 ? count : std::min<std::uint64_t>(count, limit);
+}
+
+bool runs_more_at_once(const job::Spec& spec, const job::Spec& granted) {
+    const auto wanted = limited_to(replicas_when_started(spec), spec.batch.parallelism);
+    const auto allowed = limited_to(replicas_when_started(granted), granted.batch.parallelism);
+    return wanted > allowed ||
+           limited_to(wanted, spec.per_node_max) > limited_to(allowed, granted.per_node_max);
+}
+
 bool takes_more_room(const job::Spec& spec, const job::Spec& granted) {
     const bool gains_nodes =
         spec.global && (!granted.global || spec.constraints != granted.constraints);
-    return gains_nodes || (spec.preempts && !granted.preempts) ||
+    const bool gains_time = (job::is_batch(granted) && !job::is_batch(spec)) ||
+                            (job::has_trigger(granted) && !job::has_trigger(spec));
+    return gains_nodes || gains_time || (spec.preempts && !granted.preempts) ||
            replicas_when_started(spec) > replicas_when_started(granted) ||
+           runs_more_at_once(spec, granted) ||
            !placement::fits_into(placement::reserved(spec), placement::reserved(granted));
 }
 
-// The stored jobs whose priority and room this job may have. A rollback removes hook jobs, so the
-// token must be able to add them again, up to the number that a Compose file can have.
-std::vector<const job::Spec*> granted_versions(const placement::View& view, const job::Spec& spec) {
-    auto out = view.versions(spec.name);
-    if (view.is_retired(spec.name)) out.push_back(view.marked(spec.name));
-    const job::Spec* service = view.spec(job::service_of_hook(spec));
-    if (service == nullptr || replicas_when_started(spec) > 1) return out;
-    const auto is_its_hook = [&](const std::string& name) {
-        return view.spec(name) != nullptr &&
-               job::service_of_hook(*view.spec(name)) == service->name;
-    };
-    const auto names = view.jobs_of(job::project_of(spec.name));
-    if (std::ranges::count_if(names, is_its_hook) <= job::kHooksMax) out.push_back(service);
+// The stored hooks and one-off commands of the service, which need not be stored itself.
+std::vector<const job::Spec*> serving_jobs(const placement::View& view,
+                                           const std::string& service) {
+    std::vector<const job::Spec*> out;
+    for (const auto& name : view.jobs_of(job::project_of(service))) {
+        const job::Spec* other = view.spec(name);
+        if (other != nullptr && job::served_job(*other) == service) out.push_back(other);
+    }
     return out;
 }
 
-// The other jobs that inherit the job's priority directly.
+// A rollback removes hook jobs, so the token must be able to add them again, up to the number that
+// a Compose file can have.
+bool is_granted_hook(const placement::View& view, const job::Spec& spec, const job::Spec& service) {
+    if (!job::is_hook(spec) || replicas_when_started(spec) > 1) return false;
+    const auto is_hook = [](const job::Spec* one) { return job::is_hook(*one); };
+    return job::served_job(service).empty() &&
+           std::ranges::count_if(serving_jobs(view, service.name), is_hook) <= job::kHooksMax;
+}
+
+// The stored jobs whose priority and room this job may have.
+std::vector<const job::Spec*> granted_versions(const placement::View& view, const job::Spec& spec) {
+    auto out = view.versions(spec.name);
+    if (view.is_retired(spec.name)) out.push_back(view.marked(spec.name));
+    // Otherwise a job could be made as a hook, and then no longer count as one.
+    std::erase_if(out,
+                  [&](const job::Spec* one) { return job::is_hook(*one) != job::is_hook(spec); });
+    const job::Spec* service = view.spec(job::service_of_hook(spec));
+    if (service != nullptr && is_granted_hook(view, spec, *service)) out.push_back(service);
+    return out;
+}
+
+// The other jobs that inherit the job's priority directly, except hooks that the token may add.
 std::set<std::string> priority_heirs(const placement::View& view, const job::Spec& spec) {
     std::set<std::string> out;
+    for (const job::Spec* other : serving_jobs(view, spec.name)) {
+        if (!is_granted_hook(view, *other, spec) || takes_more_room(*other, spec))
+            out.insert(other->name);
+    }
     for (const job::After& after : spec.after) {
         out.insert(after.job);
     }
@@ -88,8 +124,7 @@ Result<void> check_priority(const Grant& grant, const placement::View& view,
     if (granted.empty()) return deny_priority(grant, "let " + subject + " inherit", priority);
     const auto is_smaller = [&](const job::Spec* one) { return takes_more_room(spec, *one); };
     if (std::ranges::all_of(granted, is_smaller)) {
-        return deny_priority(
-            grant, "raise the replicas or reservations of " + subject + ", which has", priority);
+        return deny_priority(grant, "give more room to " + subject + ", which has", priority);
     }
     for (const auto& heir : priority_heirs(view, spec)) {
         if (!is_lower(view.spec(heir))) continue;

@@ -24,9 +24,13 @@ const Blob* find_live_fact(const store::OriginLog* log, const std::string& key) 
 
 }  // namespace
 
-TaskResults ResultKeeper::read_pack(const NodeId& origin, const std::string& key) const {
+const TaskResults& ResultKeeper::read_pack(const NodeId& origin, const std::string& key) const {
+    static const TaskResults kNoResults;
     const Blob* pack = find_live_fact(store_.log(origin), key);
-    return pack == nullptr ? TaskResults{} : decode_pack(key, pack->view());
+    if (pack == nullptr) return kNoResults;
+    if (last_read_.key != key || last_read_.bytes != *pack)
+        last_read_ = {key, *pack, decode_pack(key, pack->view())};
+    return last_read_.results;
 }
 
 std::optional<std::vector<store::FactChanged>> ResultKeeper::see(
@@ -40,7 +44,7 @@ std::optional<std::vector<store::FactChanged>> ResultKeeper::see(
             review(key->slot.job);
         return std::nullopt;
     }
-    const TaskResults pack = read_pack(changed.origin, pack_key(key->slot));
+    const TaskResults& pack = read_pack(changed.origin, pack_key(key->slot));
     const auto packed = pack.find({key->slot, key->epoch});
     if (packed == pack.end() || SHOAL_MUTANT(ForgetPackedResults)) return std::nullopt;
     const Blob value{placement::encode_claim(packed->second)};

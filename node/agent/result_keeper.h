@@ -44,8 +44,15 @@ public:
 private:
     using Ids = std::set<placement::ContainerId>;
 
+    struct DecodedPack {
+        std::string key{};
+        Blob bytes{};
+        TaskResults results{};
+    };
+
     [[nodiscard]] std::vector<store::FactChanged> see_pack(const store::FactChanged& changed);
-    [[nodiscard]] TaskResults read_pack(const NodeId& origin, const std::string& key) const;
+    // The reference is valid until the next call.
+    [[nodiscard]] const TaskResults& read_pack(const NodeId& origin, const std::string& key) const;
     // Returns this node's claim under that key if it can be packed now.
     [[nodiscard]] std::optional<placement::Claim> unpacked_result(const std::string& key) const;
     [[nodiscard]] Ids unpacked_results(const std::string& job) const;
@@ -54,6 +61,7 @@ private:
     const store::Store& store_;
     const placement::View& view_;
     std::map<std::pair<NodeId, std::string>, Blob> packs_;  // as they were seen last
+    mutable DecodedPack last_read_;  // The claims of one pack are deleted together.
     std::set<std::string> reviews_;
     std::map<std::string, Ids> due_;  // by pack: the claims that enter or leave it
 };

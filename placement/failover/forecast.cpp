@@ -94,13 +94,18 @@ TurnAfterLoss turn_after_loss(const View& view, const job::Spec& spec, std::uint
 }
 
 // By the time of the failure, the batch's backlog or its next run may have taken the free room.
-void add_coming_tasks(const View& view, const NodeLoss& loss, const job::Spec& spec,
+void add_coming_tasks(const View& view, const NodeLoss& loss, job::Spec spec,
                       Occupancy& occupancy) {
+    // The next run has another ID, so the results of the last one do not count for it.
+    if (!spec.schedule.empty() && !spec.run.in_progress) ++spec.run.time_ms;
+    const auto fills_slot = [&](const auto& item) {
+        return is_live(item.second.state) || !is_of_other_run(item.second, spec);
+    };
     const CoordinatorConfig config;
     const Pins pins{view, config};
     auto slots = spec.schedule.empty() ? wanted_slots(view, spec) : slots_when_running(view, spec);
     for (const WantedSlot& slot : admitted_slots(view, spec, std::move(slots))) {
-        if (!view.claims_at({spec.name, slot.index}).empty()) continue;
+        if (std::ranges::any_of(view.claims_at({spec.name, slot.index}), fills_slot)) continue;
         const auto only = slot.node ? slot.node : pins.of(loss.now, spec, slot.index).only;
         auto nodes = nodes_with_facts(view, only);
         std::ranges::sort(nodes, {}, [&](const NodeId& node) {

@@ -91,10 +91,6 @@ std::optional<job::Spec> stored_form(const View& view, const job::Spec& spec) {
 std::optional<job::Spec> late_seal(const View& view, const std::string& job) {
     if (view.spec(job) == nullptr || SHOAL_MUTANT(NeverSealLate)) return std::nullopt;
     const JobView& known = view.jobs.at(job);
-    const bool has_lower_seal = known.sealed_at != 0 && known.sealed_at < kPackedResultsLevel;
-    if (has_lower_seal && needs_seal_for_packs(view, *known.spec)) {
-        return job::seal(*view.stored(job), kPackedResultsLevel);
-    }
     const auto level = level_needed(view, job);
     if (level <= kFirstLevel) return std::nullopt;
     if (known.sealed_at != 0 || job::seal_level(*known.spec) != 0) return std::nullopt;

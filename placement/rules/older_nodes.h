@@ -29,7 +29,7 @@ inline constexpr std::string_view kNeedsUpgrade = "needs an upgrade of shoal to 
 // nothing if it is too large to be sealed and no older node could run it.
 [[nodiscard]] std::optional<job::Spec> stored_form(const View& view, const job::Spec& spec);
 
-// Returns the sealed form of a job that needs a seal by now, or a higher one than it has.
+// Returns the sealed form of a job that needs a seal by now.
 [[nodiscard]] std::optional<job::Spec> late_seal(const View& view, const std::string& job);
 
 }  // namespace shoal::placement

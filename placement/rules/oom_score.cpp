@@ -1,6 +1,6 @@
 #include "placement/rules/oom_score.h"
 
-#include "node/job/one_off.h"
+#include "node/job/served_job.h"
 #include "placement/rules/precedence.h"
 
 #include <algorithm>
@@ -36,8 +36,7 @@ std::int32_t default_oom_score(const job::Spec& spec) {
 
 std::int32_t oom_score(const View& view, const job::Spec& spec) {
     if (const auto stated = stated_oom_score(view, spec)) return *stated;
-    const job::Spec* service = view.spec(job::is_hook(spec) ? job::service_of_hook(spec)
-                                                            : job::service_of_one_off(spec.name));
+    const job::Spec* service = view.spec(job::served_job(spec));
     if (service == nullptr) return default_oom_score(spec);
     return std::max(0, stated_oom_score(view, *service).value_or(default_oom_score(*service)));
 }

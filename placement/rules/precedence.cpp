@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
+#include "node/job/served_job.h"
 
 #include <algorithm>
 #include <optional>
@@ -11,14 +12,10 @@
 namespace shoal::placement {
 namespace {
 
-// The service for which a hook or a one-off command runs; null for other jobs.
-const job::Spec* served_job(const View& view, const job::Spec& spec) {
-    return view.spec(job::is_hook(spec) ? job::service_of_hook(spec)
-                                        : job::service_of_one_off(spec.name));
-}
-
-// Calls `visit` for the other jobs whose priority this job inherits directly.
-void each_priority_source(const View& view, const job::Spec& spec, const auto& visit) {
+// Calls `visit` for the other jobs whose priority this job inherits directly. The users of
+// `seen_volumes` are left out, and the job's volumes are added there.
+void each_priority_source(const View& view, const job::Spec& spec,
+                          std::set<std::string_view>& seen_volumes, const auto& visit) {
     if (const auto found = view.dependents.find(spec.name); found != view.dependents.end()) {
         for (const auto& name : found->second) {
             const job::Spec* other = view.spec(name);
@@ -29,6 +26,7 @@ void each_priority_source(const View& view, const job::Spec& spec, const auto& v
     for (const Mount& mount : spec.container.mounts) {
         const auto users = view.users.find(mount.source);
         if (mount.kind != MountKind::Volume || users == view.users.end()) continue;
+        if (!seen_volumes.insert(mount.source).second) continue;
         for (const auto& name : users->second) {
             visit(view.spec(name));
         }
@@ -47,6 +45,7 @@ std::int32_t effective_priority(const View& view, const job::Spec& spec) {
     if (view.prioritized.empty() && spec.priority == 0) return 0;
     std::optional<std::int32_t> highest;
     std::set<std::string_view> seen{spec.name};
+    std::set<std::string_view> seen_volumes;
     std::vector<const job::Spec*> pending{&spec};
     const auto visit = [&](const job::Spec* other) {
         if (other != nullptr && seen.insert(other->name).second) pending.push_back(other);
@@ -54,10 +53,10 @@ std::int32_t effective_priority(const View& view, const job::Spec& spec) {
     while (!pending.empty()) {
         const job::Spec& next = *pending.back();
         pending.pop_back();
-        const job::Spec* service = served_job(view, next);
+        const job::Spec* service = view.spec(job::served_job(next));
         if (service == nullptr) highest = std::max(highest.value_or(next.priority), next.priority);
         visit(service);
-        if (!SHOAL_MUTANT(InheritNoPriority)) each_priority_source(view, next, visit);
+        if (!SHOAL_MUTANT(InheritNoPriority)) each_priority_source(view, next, seen_volumes, visit);
     }
     return highest.value_or(spec.priority);
 }

@@ -10,19 +10,6 @@
 namespace shoal::placement {
 namespace {
 
-std::vector<WantedSlot> keep_unplaced(const View& view, const job::Spec& spec, Instant now,
-                                      std::vector<WantedSlot> slots) {
-    const auto fills_slot = [&](const auto& item) {
-        if (is_of_other_run(item.second, spec)) return false;
-        return is_over(item.second, spec) || now < lost_at(view, Delays{}, item.first.first, spec);
-    };
-    std::erase_if(slots, [&](const WantedSlot& slot) {
-        return std::ranges::any_of(view.claims_at({spec.name, slot.index}), fills_slot);
-    });
-    if (!slots.empty() && waits_for(view, spec)) slots.clear();
-    return slots;
-}
-
 bool is_bound_elsewhere(const View& view, const job::Spec& spec, const WantedSlot& slot,
                         const NodeId& node) {
     const auto is_elsewhere = [&](const VolumeId& id) {
@@ -35,7 +22,16 @@ bool is_bound_elsewhere(const View& view, const job::Spec& spec, const WantedSlo
 }  // namespace
 
 std::vector<WantedSlot> unplaced_slots(const View& view, const job::Spec& spec, Instant now) {
-    return keep_unplaced(view, spec, now, wanted_slots(view, spec));
+    auto slots = admitted_slots(view, spec, wanted_slots(view, spec));
+    const auto fills_slot = [&](const auto& item) {
+        if (is_of_other_run(item.second, spec)) return false;
+        return is_over(item.second, spec) || now < lost_at(view, Delays{}, item.first.first, spec);
+    };
+    std::erase_if(slots, [&](const WantedSlot& slot) {
+        return std::ranges::any_of(view.claims_at({spec.name, slot.index}), fills_slot);
+    });
+    if (!slots.empty() && waits_for(view, spec)) slots.clear();
+    return slots;
 }
 
 void QueuedWork::count_replicas() {
@@ -54,8 +50,7 @@ void QueuedWork::count_replicas() {
 }
 
 QueuedReplicas QueuedWork::of(const job::Spec& spec) {
-    const auto slots =
-        keep_unplaced(view_, spec, now_, admitted_slots(view_, spec, wanted_slots(view_, spec)));
+    const auto slots = unplaced_slots(view_, spec, now_);
     if (slots.empty()) return {};
     if (!without_tasks_) count_replicas();
     QueuedReplicas out;

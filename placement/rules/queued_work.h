@@ -12,7 +12,8 @@
 
 namespace shoal::placement {
 
-// The slots that have no replica, or only a lost one. A job that waits for another one has none.
+// The slots that have no replica, or only a lost one, and that the parallelism of a batch admits.
+// A job that waits for another one has none.
 [[nodiscard]] std::vector<WantedSlot> unplaced_slots(const View& view, const job::Spec& spec,
                                                      Instant now);
 

@@ -43,19 +43,22 @@ public:
     // Services are updated at the same time, so each keeps the room of one old replica.
     void release(const job::Spec& spec) {
         std::optional<Held> outgoing;
+        bool is_full = false;  // No node has room for another replica of the job.
         for (const WantedSlot& slot : wanted_slots(view_, spec)) {
             const auto only = slot.node ? slot.node : pins_.of(now_, spec, slot.index).only;
-            const auto nodes = nodes_with_facts(view_, only);
             const auto held = view_.claims_of({spec.name, slot.index});
             const auto old = std::ranges::find_if(held, [&](const Held& one) {
                 return is_over(one.claim, spec) ||
                        (is_live(one.claim.state) && view_.is_present(one.node));
             });
             if (old == held.end()) {
-                add_replica(spec, nodes);
+                if (is_full && !only) continue;
+                if (!add_replica(spec, nodes_with_facts(view_, only)) && !only) is_full = true;
             } else if (is_replaced(spec, *old)) {
                 if (outgoing) occupancy_.remove(outgoing->node, spec.name, outgoing->claim.need);
-                outgoing = update(spec, nodes, *old) ? std::optional{*old} : std::nullopt;
+                const bool starts_first = update(spec, nodes_with_facts(view_, only), *old);
+                outgoing = starts_first ? std::optional{*old} : std::nullopt;
+                is_full = false;  // The new replica may be smaller.
             }
         }
     }
@@ -70,12 +73,12 @@ private:
     }
 
     // A removed service hands its room over before another service is preempted.
-    void add_replica(const job::Spec& spec, const std::vector<NodeId>& nodes) {
-        if (take_room(spec, nodes, Preemption::Tasks, RoomTrouble::Waits)) return;
+    bool add_replica(const job::Spec& spec, const std::vector<NodeId>& nodes) {
+        if (take_room(spec, nodes, Preemption::Tasks, RoomTrouble::Waits)) return true;
         for (const auto& name : removals_) {
             occupancy_.vacate(name);
         }
-        take_room(spec, nodes, Preemption::Any, RoomTrouble::Waits);
+        return take_room(spec, nodes, Preemption::Any, RoomTrouble::Waits);
     }
 
     // Returns true if the new replica starts beside the old one.

@@ -125,6 +125,62 @@ TEST_F(PriorityLimit, AllowsALimitedNumberOfSmallHooks) {
     EXPECT_TRUE(may_write(hook_of_web("pre-1")));
 }
 
+TEST_F(PriorityLimit, KeepsAHookFromBecomingAnOrdinaryJob) {
+    stored(named("shop/web", 100));
+    auto hook = hook_of_web("h1");
+    hook.priority = 100;
+    EXPECT_TRUE(may_write(hook));
+    stored(hook);
+    EXPECT_TRUE(may_write(hook));
+    EXPECT_FALSE(may_change(hook, [](job::Spec& one) { one.hooks = {}; }));
+}
+
+TEST_F(PriorityLimit, GrantsNoHooksToAHookOrAOneOffCommand) {
+    stored(named("shop/web", 100));
+    stored(hook_of_web("h1"));
+    stored(named("shop/web/run-00000000"));
+    EXPECT_FALSE(may_write(hook_of_web("h1/h2")));
+    EXPECT_FALSE(may_write(hook_of_web("run-00000000/h2")));
+}
+
+TEST_F(PriorityLimit, IsNotPassedOnToJobsThatWereStoredBeforeTheirService) {
+    stored(named("shop/web", 100));
+    for (auto early : {named("shop/web/h1/run-00000000"), hook_of_web("h2/nested")}) {
+        early.replicas = 1000;
+        EXPECT_TRUE(may_write(early));
+        stored(early);
+    }
+    EXPECT_FALSE(may_write(hook_of_web("h1")));
+    EXPECT_FALSE(may_write(hook_of_web("h2")));
+    EXPECT_TRUE(may_write(hook_of_web("h3")));
+}
+
+TEST_F(PriorityLimit, BoundsWhatRunsAtOnce) {
+    auto night = named("shop/night", 100);
+    night.replicas = 100;
+    night.per_node_max = 2;
+    night.batch.enabled = true;
+    night.batch.parallelism = 4;
+    stored(night);
+    EXPECT_TRUE(may_change(night, [](job::Spec& one) { one.batch.parallelism = 3; }));
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.batch.parallelism = 5; }));
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.batch.parallelism = 0; }));
+    EXPECT_TRUE(may_change(night, [](job::Spec& one) { one.per_node_max = 1; }));
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.per_node_max = 3; }));
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.per_node_max = 0; }));
+}
+
+TEST_F(PriorityLimit, KeepsABatchAndASchedule) {
+    auto night = named("shop/night", 100);
+    night.batch.enabled = true;
+    stored(night);
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.batch = {}; }));
+    night.schedule.emplace_back();
+    EXPECT_TRUE(may_write(night));
+    stored(night);
+    EXPECT_FALSE(may_change(night, [](job::Spec& one) { one.schedule.clear(); }));
+}
+
 TEST_F(PriorityLimit, IsEncodedOnlyWhereItIsSet) {
     const auto released = encode_grant(token_);
     EXPECT_EQ(released.front(), 0x94) << "It is an array of four fields.";

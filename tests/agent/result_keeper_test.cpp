@@ -115,7 +115,7 @@ TEST_F(OwnResults, OfASmallBatchStayUnpackedAndLeaveRoomForServices) {
     EXPECT_EQ(started, 50U) << "the log has room again";
 }
 
-TEST_F(OwnResults, ArePackedAfterAnUpgrade) {
+TEST_F(OwnResults, ArePackedAfterAnUpgradeOnlyOnceTheBatchIsWrittenAgain) {
     starts(kPackedResultsLevel - 1);
     runs_tasks(lone.submits(batch(150)));
     EXPECT_FALSE(has_pack());
@@ -123,6 +123,11 @@ TEST_F(OwnResults, ArePackedAfterAnUpgrade) {
     lone.sets_level(kLevel);
     lone.boots_again();
     runs_tasks({});
+    EXPECT_LT(lone.view().jobs.at("work").sealed_at, kPackedResultsLevel);
+    EXPECT_FALSE(has_pack());
+    auto faster = batch(150);
+    faster.batch.parallelism = 5;
+    runs_tasks(lone.submits(faster));
     EXPECT_EQ(lone.view().jobs.at("work").sealed_at, kPackedResultsLevel);
     EXPECT_TRUE(has_pack());
     EXPECT_EQ(started, 150U);
@@ -158,6 +163,17 @@ TEST_F(ForeignResults, CountUnlessTheLogHasTheClaimItself) {
     EXPECT_EQ(state(), placement::ClaimState::Complete);
     (void)says(lone, author, pack_key(done.slot), to_bytes("garbage"));
     EXPECT_EQ(state(), std::nullopt);
+}
+
+TEST_F(ForeignResults, ComeFromTheirOwnPackEvenIfAnotherHasTheSameBytes) {
+    placement::Claim other = done;
+    other.slot.job = "other";
+    (void)says(lone, author, pack_key(other.slot), encode_pack({{{other.slot, 1}, other}}));
+    EXPECT_EQ(lone.view().claims_of(other.slot).size(), 1U);
+    const auto key = placement::claim_key(done.slot, 1);
+    (void)says(lone, author, key, placement::encode_claim(done));
+    (void)says(lone, author, key, std::nullopt);
+    EXPECT_EQ(state(), placement::ClaimState::Complete);
 }
 
 TEST_F(ForeignResults, NeverSeemGoneWhenAnEpitaphReplacesTheLog) {

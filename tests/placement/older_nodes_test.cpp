@@ -61,11 +61,10 @@ TEST_F(OlderNodes, ALargeBatchIsSealedForPacksOnceNoMemberIsOlderAndThenStaysSo)
     EXPECT_EQ(seal(), job::kSealLevel);
     view.see(JobChanged{spec.name, 1, spec, job::kSealLevel});
     EXPECT_FALSE(packs_results(view, spec.name));
-    EXPECT_FALSE(late_seal(view, spec.name).has_value());
     joins(kAnn, kLevel);
-    EXPECT_EQ(job::seal_level(late_seal(view, spec.name).value()), kPackedResultsLevel);
+    EXPECT_FALSE(late_seal(view, spec.name).has_value()) << "an upgrade changes no stored job";
+    EXPECT_EQ(seal(), kPackedResultsLevel);
     view.see(JobChanged{spec.name, 2, spec, kPackedResultsLevel});
-    EXPECT_FALSE(late_seal(view, spec.name).has_value());
     joins(kBob, kPackedResultsLevel - 1);
     EXPECT_TRUE(packs_results(view, spec.name));
     EXPECT_TRUE(is_too_old(view, kBob, spec.name));

@@ -59,7 +59,7 @@ TEST_F(QueuedWorkTest, WhatWaitsForSomethingElseIsNotQueued) {
     limited.batch.parallelism = 5;
     runs(kSelf, limited, 4);
     EXPECT_EQ(queued(limited).count, 1U);
-    EXPECT_EQ(unplaced_slots(view, limited, kMorning).size(), 6U);
+    EXPECT_EQ(unplaced_slots(view, limited, kMorning).size(), 1U);
 
     auto dependent = job();
     dependent.after = {{.job = "absent"}};

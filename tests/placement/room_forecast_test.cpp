@@ -151,6 +151,25 @@ TEST_F(ForecastOfRoom, ABacklogAndAScheduleFillTheFreeRoomUpToTheirParallelism) 
     EXPECT_EQ(queued_beside(night), 0U);
 }
 
+TEST_F(ForecastOfRoom, TheResultsOfTheLastRunDoNotCountForTheNext) {
+    runs_on(kAnn, service("web"));
+    auto night = tasks(8);
+    night.schedule.emplace_back();
+    night.run = {.time_ms = 1000, .count = 8, .last_ended_ms = 1000};
+    for (std::uint32_t index = 0; index < night.replicas; ++index) {
+        Claim result = claim_of(night, index, 1, ClaimState::Complete);
+        result.run = night.run.time_ms;
+        view_.see(ClaimSeen{kSelf, result.slot, 1, result});
+    }
+    const auto queued_beside = [&](const job::Spec& spec) {
+        view_.jobs[spec.name].spec = std::make_shared<const job::Spec>(spec);
+        return without_ann().at("web").queued;
+    };
+    EXPECT_EQ(queued_beside(night), 1U);
+    night.batch.parallelism = 2;
+    EXPECT_EQ(queued_beside(night), 0U);
+}
+
 TEST_F(ForecastOfRoom, LostTasksComeFirstOnlyWithAPriority) {
     runs_on(kAnn, service("web"));
     runs_on(kSelf, service("rest", 3));
@@ -194,6 +213,17 @@ TEST_F(ForecastOfRoom, ANewOrGrownServicePreemptsUnlessARemovedOneMakesRoom) {
     EXPECT_EQ(release({service("rest", 5)}), only("rest", RoomTrouble::Preempts, {"reports"}));
     EXPECT_TRUE(release({service("web")}, {"rest"}).empty());
     EXPECT_TRUE(release({service("web"), service("rest", 3)}).empty());
+}
+
+TEST_F(ForecastOfRoom, AReplicaWithoutRoomDoesNotHideTheUpdateOfALaterOne) {
+    runs_on(kSelf, service("rest", 4));
+    runs_on(kAnn, service("api", 3));
+    const auto web = service("web", 3);
+    runs(web, {});
+    Claim last = claim_of(web, 2, 1);
+    last.need = reserved(web);
+    view_.see(ClaimSeen{kAnn, last.slot, 1, last});
+    EXPECT_EQ(release({changed(web)}), only("web", RoomTrouble::StopsFirst));
 }
 
 TEST_F(ForecastOfRoom, ARemovedServiceDoesNotStopFirstBecauseOfTasks) {

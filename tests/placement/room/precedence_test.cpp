@@ -55,6 +55,19 @@ TEST_F(Precedences, AreEqualAmongTheUsersOfAVolumeButNotOfAHostDirectory) {
     }
 }
 
+TEST_F(Precedences, PassAlongAChainOfVolumes) {
+    const auto mounts = [&](job::Spec spec, const std::vector<std::string>& volumes) {
+        for (const auto& volume : volumes) {
+            spec.container.mounts.push_back({.source = volume, .target = "/" + volume});
+        }
+        knows(spec);
+    };
+    mounts(sized_service("first", 100), {"a"});
+    mounts(sized_service("second", 100), {"a", "b"});
+    mounts(sized_service("third", 100, 4), {"b"});
+    EXPECT_EQ(priority_of("first"), 4);
+}
+
 TEST_F(Precedences, OfHooksAndOneOffCommandsAreThoseOfTheirService) {
     auto hook = sized_batch("shop/web/pre-1", 100, 1);
     hook.hooks = {.kind = job::HookKind::PreStart, .revision = 1};

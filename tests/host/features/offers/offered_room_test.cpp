@@ -52,6 +52,13 @@ TEST_F(OfferedRoom, IsTheFreeRoomWithoutABacklog) {
     EXPECT_EQ(offered_cpus({600, 0}), 400U);
 }
 
+TEST_F(OfferedRoom, IsTheFreeRoomBesideABatchAtItsParallelism) {
+    runs({.name = "night/index", .replicas = 100, .batch = {.parallelism = 6}}, 6);
+    EXPECT_EQ(offered_cpus(), 2000U);
+    runs({.name = "night/index", .replicas = 100, .batch = {.parallelism = 7}}, 6);
+    EXPECT_EQ(offered_cpus(), 4000U);
+}
+
 TEST_F(OfferedRoom, IsAnEqualShareOfWhatServicesLeaveBesideBacklogs) {
     runs({.name = "web", .replicas = 2}, 2);
     runs_batch("night/index", 3, 100);
