@@ -373,6 +373,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     if (was_left_out && !changed.left_out) view_.peers.at(changed.peer).since = now;
     executor_.line().review_holds(now);
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
+    executor_.line().asker_lost(changed.peer);
     view_.unsynced.erase(changed.peer);
     if (present(changed.standing)) view_.unsynced.add(changed.peer, now);
     executor_.roster_changed(now, out);

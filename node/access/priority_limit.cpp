@@ -5,7 +5,7 @@
 #include "placement/model/ledger.h"
 #include "placement/model/project_release.h"
 #include "placement/model/room.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include <algorithm>
 #include <set>

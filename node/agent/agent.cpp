@@ -110,7 +110,11 @@ Effects Agent::step(Instant now, const Input& input) {
         if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
         run_errands(now, out);
     }
-    tend_own_log();
+    if (auto edits = results_.take_edits(); !edits.empty()) {
+        errands_.push_back(store::Input{store::Publish{std::move(edits)}});
+    }
+    if (const auto space = results_.take_space_change())
+        errands_.push_back(placement::Input{*space});
     run_errands(now, out);
     drop_untrusted(trust_, out);
     return out;

@@ -115,8 +115,6 @@ private:
     void bury(const Grave& grave, const Blob& epitaph);
     void bury_the_long_dead(Instant now);
     void forget_the_gone();
-    void announce(const store::FactChanged& changed, Effects& out);
-    void tend_own_log();
     void tell_of_volume(const store::FactChanged& changed);
     void weigh_image(ByteView record);
     void tell_of_withheld(bool with_substitutes);
@@ -144,8 +142,7 @@ private:
     WallReading wall_{};
     placement::NodeFacts facts_{};  // without what maintenance_ applies to them
     placement::NodeMaintenance maintenance_{};
-    bool unwell_ = false;      // as placement was told last
-    bool log_is_low_ = false;  // likewise
+    bool unwell_ = false;  // as placement was told last
 
     // The steps of leaving: move replicas away, stop what still runs here, hand over what was
     // written here, then go.
@@ -159,22 +156,22 @@ private:
 
     LeaveProgress leaving_{};
 
+    struct Asking {
+        Instant next{};
+        Duration pause{};
+    };
+
     struct Upkeep {
         std::unique_ptr<Absences> absences;
         store::DeletionsKept deletions_kept{};
         Instant done_at{};  // the hourly part
         // The nodes that the horizon names, and when each is next told that it is refused.
         std::map<NodeId, Instant> outdated{};
+        Asking strangers{};
     };
 
     Upkeep upkeep_;
 
-    struct Asking {
-        Instant next{};
-        Duration pause{};
-    };
-
-    Asking strangers_{};
     membership::Membership membership_;
     store::Store store_;
     placement::Placement placement_;

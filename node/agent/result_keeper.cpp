@@ -146,11 +146,13 @@ std::vector<store::Fact> ResultKeeper::take_edits() {
     return out;
 }
 
-bool ResultKeeper::is_log_low() const {
+std::optional<placement::LogSpace> ResultKeeper::take_space_change() {
     const store::OriginLog& log = store_.own_log();
     const auto& limits = store_.config().own;
-    return 8 * log.live_keys() >= kEighthsForTasks * limits.live_keys ||
-           8 * log.live_weight() >= kEighthsForTasks * limits.live_bytes;
+    const bool is_low = 8 * log.live_keys() >= kEighthsForTasks * limits.live_keys ||
+                        8 * log.live_weight() >= kEighthsForTasks * limits.live_bytes;
+    if (std::exchange(was_log_low_, is_low) == is_low) return std::nullopt;
+    return placement::LogSpace{is_low};
 }
 
 }  // namespace shoal::agent

@@ -38,8 +38,9 @@ public:
     // claims that placement has published.
     [[nodiscard]] std::vector<store::Fact> take_edits();
 
-    // True if what is left of this node's log is the reserve that tasks may not use.
-    [[nodiscard]] bool is_log_low() const;
+    // Reports when what is left of this node's log becomes, or stops being, the reserve that tasks
+    // may not use.
+    [[nodiscard]] std::optional<placement::LogSpace> take_space_change();
 
 private:
     using Ids = std::set<placement::ContainerId>;
@@ -62,6 +63,7 @@ private:
     const placement::View& view_;
     std::map<std::pair<NodeId, std::string>, Blob> packs_;  // as they were seen last
     mutable DecodedPack last_read_;  // The claims of one pack are deleted together.
+    bool was_log_low_ = false;
     std::set<std::string> reviews_;
     std::map<std::string, Ids> due_;  // by pack: the claims that enter or leave it
 };

@@ -179,8 +179,8 @@ void Agent::carry(Instant now, const membership::Effect& effect, Effects& out) {
                 if (e.node != self_) {
                     // The new member may know nodes that nobody here knows.
                     if (e.after == Standing::Alive) {
-                        strangers_.next = std::min(strangers_.next, now);
-                        strangers_.pause = Duration{};
+                        upkeep_.strangers.next = std::min(upkeep_.strangers.next, now);
+                        upkeep_.strangers.pause = Duration{};
                     }
                     errands_.push_back(store::Input{store::PeerChanged{e.node, e.after}});
                     errands_.push_back(trust::Input{trust::PeerChanged{e.node, e.after}});
@@ -196,15 +196,16 @@ void Agent::carry(Instant now, const membership::Effect& effect, Effects& out) {
 // Asks other members about nodes whose logs this node holds but which it has never met. They may
 // have left before it joined; without knowing that, it would wait for them for ever.
 void Agent::ask_for_strangers(Instant now) {
-    if (now < strangers_.next) return;
+    if (now < upkeep_.strangers.next) return;
     const auto& logs = store_.logs();
     const bool any = std::any_of(logs.begin(), logs.end(), [&](const auto& log) {
         return membership_.endpoint_of(log.first) == nullptr;
     });
-    strangers_.pause =
-        any ? std::clamp(strangers_.pause * 2, kStrangersFirst, kStrangersEvery) : Duration{};
+    upkeep_.strangers.pause =
+        any ? std::clamp(upkeep_.strangers.pause * 2, kStrangersFirst, kStrangersEvery)
+            : Duration{};
     if (!any) return;
-    strangers_.next = now + strangers_.pause;
+    upkeep_.strangers.next = now + upkeep_.strangers.pause;
     errands_.push_back(membership::Input{membership::Stranger{}});
 }
 
@@ -224,27 +225,16 @@ void Agent::tell_own_health() {
     }
 }
 
-void Agent::tend_own_log() {
-    if (auto edits = results_.take_edits(); !edits.empty()) {
-        errands_.push_back(store::Input{store::Publish{std::move(edits)}});
-    }
-    const bool is_low = results_.is_log_low();
-    if (std::exchange(log_is_low_, is_low) != is_low) {
-        errands_.push_back(placement::Input{placement::LogSpace{is_low}});
-    }
-}
-
-void Agent::announce(const store::FactChanged& changed, Effects& out) {
-    // After a boot, placement would drop the results of jobs that it does not know.
-    tell_of_withheld(is_own_claim(changed, self_));
-    if (auto note = note_in(changed)) queue_note(errands_, std::move(*note));
-    queue_copy_fact(errands_, changed);
-    queue_address(errands_, changed.key, changed.origin, changed.value);
-    tell_placement(changed);
-    out.push_back(changed);
-}
-
 void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
+    const auto announce = [&](const store::FactChanged& changed) {
+        // After a boot, placement would drop the results of jobs that it does not know.
+        tell_of_withheld(is_own_claim(changed, self_));
+        if (auto note = note_in(changed)) queue_note(errands_, std::move(*note));
+        queue_copy_fact(errands_, changed);
+        queue_address(errands_, changed.key, changed.origin, changed.value);
+        tell_placement(changed);
+        out.push_back(changed);
+    };
     std::visit(Overloaded{
                    [&](const store::Send& e) { send_stream(e.to, e.message, out); },
                    [&](const store::Persist& e) {
@@ -252,10 +242,8 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::FactChanged& e) {
                        const auto claims = results_.see(e);
-                       if (!claims) return announce(e, out);
-                       for (const store::FactChanged& claim : *claims) {
-                           announce(claim, out);
-                       }
+                       if (!claims) return announce(e);
+                       std::ranges::for_each(*claims, announce);
                    },
                    [&](const store::EntryChanged& e) {
                        if (const auto grave = parse_grave(e.key)) bury(*grave, e.winner.body);

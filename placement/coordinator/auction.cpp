@@ -66,6 +66,17 @@ void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std
     }
 }
 
+void Auction::limit_preemption(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {
+    constexpr std::uint32_t kRoundsMax = 6;  // about three seconds
+    const auto is_slow = [&](const auto& item) {
+        const auto& [node, verdict] = item;
+        return !verdict.bids && view.is_present(node) &&
+               std::ranges::all_of(verdict.reasons, is_transient);
+    };
+    if (rounds >= kRoundsMax || std::ranges::none_of(verdicts, is_slow)) return;
+    std::erase_if(bids, [](const auto& item) { return item.second.harm.has_value(); });
+}
+
 bool Auction::is_late_node_better(const Need& need, const NodeId& bidder) const {
     const auto company = [&](const NodeId& node) {
         return std::tuple{gathering.rating(need.index, node).fit, spread.keeps(node),

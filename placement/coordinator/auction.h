@@ -40,6 +40,8 @@ struct Auction {
     // another member, or without room for its connected jobs, while a better node is only slow, for
     // about ten seconds.
     void wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds);
+    // Nothing is stopped in the first seconds while a node that may have free room is only slow.
+    void limit_preemption(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds);
     [[nodiscard]] bool is_late_node_better(const Need& need, const NodeId& bidder) const;
     void raise_prices(const std::map<NodeId, std::uint32_t>& amounts);
     [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,

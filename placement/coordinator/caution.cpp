@@ -37,12 +37,13 @@ void Coordinator::peer_changed(Instant now, const PeerChanged& changed) {
     }
     if (after == Standing::Left) room_.forget(peer);
     if (after == Standing::Alive && !SHOAL_MUTANT(MissNewcomers)) room_.has_room(now, peer);
-    if (present(after) || after == Standing::Unreachable) return;
+    if (present(after)) return;
+    jobs_.change_all([&](Job& job) { job.places.forget(peer); });
+    if (after == Standing::Unreachable) return;
     // The node will not answer any more: the slots awarded to it are open again at once.
     jobs_.change_all([&](Job& job) {
         std::erase_if(job.awards, [&](const auto& item) { return item.second.to == peer; });
         if (job.round) job.round->asked.erase(peer);
-        job.places.forget(peer);
     });
 }
 

@@ -205,9 +205,6 @@ private:
     [[nodiscard]] std::set<NodeId> places_for(const std::string& name, Job& job);
     [[nodiscard]] bool has_declined(const Job& job, const NodeId& node) const;
     void tell_of_room(Instant now);
-    void allow_preemption(Instant now, const job::Spec& spec, const Job& job,
-                          std::vector<Need>& missing) const;
-    [[nodiscard]] Instant awaits_room_until(const Job& job) const;
     [[nodiscard]] Instant stands_down_until(const Job& job) const;
     void drop(const std::string& name);
     // Returns false if this node looks for no room for the job now.

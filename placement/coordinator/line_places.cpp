@@ -64,4 +64,9 @@ Instant LinePlaces::queued_since() const {
     return std::ranges::any_of(places_, has_promised) ? since_ : kNever;
 }
 
+Instant LinePlaces::awaits_room_until(Duration patience) const {
+    const Instant since = queued_since();
+    return since == kNever || SHOAL_MUTANT(UpdateSkipsLine) ? Instant{} : since + patience;
+}
+
 }  // namespace shoal::placement

@@ -32,6 +32,8 @@ public:
 
     // When a node first promised that room will become free; kNever if none does now.
     [[nodiscard]] Instant queued_since() const;
+    // Until then, an update waits for that room, and does not stop first.
+    [[nodiscard]] Instant awaits_room_until(Duration patience) const;
 
 private:
     struct Place {

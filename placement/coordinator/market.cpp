@@ -353,6 +353,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     Auction auction{view_,    spec, round.bids, round.instead, spread_of(now, spec, job, missing),
                     gathering};
     auction.preempts = round.preempts;
+    auction.limit_preemption(job.verdicts, job.failures);
     auction.raise_prices(round.won_since);
     for (const auto& [node, bid] : round.bids) {
         if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator/coordinator.h"
+#include "placement/coordinator/preemption.h"
 #include "placement/coordinator/running_dependents.h"
 #include "placement/coordinator/turns.h"
 #include "placement/rules/batch.h"
@@ -10,8 +11,8 @@
 #include "placement/rules/cordon.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
-#include "placement/rules/precedence.h"
 #include "placement/rules/reload_rules.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/upkeep.h"
@@ -368,9 +369,10 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
         auto changes = changes_of(survey, wanted.size());
         if (!changes.empty()) survey.missing = std::move(changes);
         add_canaries(view_, spec, survey.canaries, survey.missing);
-        allow_preemption(now, spec, job, survey.missing);
+        allow_preemption(view_, spec, job.failures, !open.empty() || !job.accepted.empty(),
+                         survey.missing);
         again = std::min(again, survey.again);
-        if (const Instant until = awaits_room_until(job); until > now)
+        if (const Instant until = job.places.awaits_room_until(config_.room_wait); until > now)
             again = std::min(again, until);
         return of_one_template(std::move(survey.missing), job.failures);
     };

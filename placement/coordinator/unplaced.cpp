@@ -144,6 +144,29 @@ void Coordinator::secret_changed(const std::string& name) {
     wake(name);
 }
 
+void Coordinator::hear(Instant /*now*/, NodeId from, const Invitation& invitation, Effects& out) {
+    if (view_.spec(invitation.job) == nullptr || !view_.is_present(from)) {
+        out.push_back(Send{from, Withdrawal{invitation.job}});
+        return;
+    }
+    Job& job = jobs_.change(invitation.job);
+    job.places.invited(from);
+    if (job.rest) job.rest->places.insert(from);
+    job.look_at = Instant{};
+}
+
+void Coordinator::priorities_changed() {
+    jobs_.change_all([](Job& job) {
+        if (!job.rest) return;
+        job.rest->until = job.look_at = Instant{};
+    });
+}
+
+Instant Coordinator::queued_since(const std::string& job) const {
+    const Job* found = jobs_.find(job);
+    return found == nullptr ? kNever : found->places.queued_since();
+}
+
 void Coordinator::tell_of_room(Instant now) {
     room_.tell(now, [this](const std::string& name, const std::set<NodeId>& nodes) {
         const job::Spec* spec = view_.spec(name);

@@ -98,10 +98,10 @@ Need Coordinator::update_of(const Survey& survey, const Due& due) const {
     const auto patience = config_.patience + (survey.missing.empty() ? 0U : 2U);
     // If the new template failed to start, lack of room is not the reason. Then the old replica
     // runs on, for the new one may never run.
-    const bool no_room =
-        ports_collide(old.claim, spec) ||
-        (job.failures >= patience && !job.holder_was_late && !has_failed(spec, index) &&
-         !awaits_late_room(view_, spec.name) && awaits_room_until(job) <= now);
+    const bool no_room = ports_collide(old.claim, spec) ||
+                         (job.failures >= patience && !job.holder_was_late &&
+                          !has_failed(spec, index) && !awaits_late_room(view_, spec.name) &&
+                          job.places.awaits_room_until(config_.room_wait) <= now);
     // If the node may no longer run the job, the new replica starts elsewhere.
     const bool may_stay =
         due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec) &&

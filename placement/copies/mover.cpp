@@ -24,7 +24,7 @@ std::string target_obstacle(const View& view, const GroupRecord& group,
                               room);
 }
 
-// The target keeps the room of its batch tasks as they end (rules/room_holds.h).
+// The target keeps the room of its batch tasks as they end (rules/room/room_holds.h).
 bool waits_for_room(const View& view, const GroupRecord& group, const Companions& companions) {
     return !target_obstacle(view, group, companions, Headroom::Preemptible).empty() &&
            target_obstacle(view, group, companions, Headroom::Eventual).empty();

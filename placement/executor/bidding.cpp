@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "node/job/text.h"
+#include "placement/executor/admission.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
 #include "placement/model/prices.h"
@@ -11,9 +12,9 @@
 #include "placement/rules/cordon.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
-#include "placement/rules/precedence.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/release_rules.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/upkeep.h"
@@ -107,11 +108,11 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     if (now < disk_trusted_at_) {
         out.push_back({Filter::Disk, 0, 0, "its disk refused a write a moment ago"});
     }
-    if (!low_disk_.empty() && !ignored) out.push_back({Filter::Disk, 0, 0, low_disk_});
+    if (!low_.disk.empty() && !ignored) out.push_back({Filter::Disk, 0, 0, low_.disk});
     if (!unheard_.empty()) {
         out.push_back({Filter::Disk, 0, 0, "has no room in the cluster state for more replicas"});
     }
-    if (const job::Spec* known = view_.spec(request.job); low_log_ && known != nullptr &&
+    if (const job::Spec* known = view_.spec(request.job); low_.log && known != nullptr &&
                                                           work_class(*known) == WorkClass::Batch &&
                                                           !SHOAL_MUTANT(TasksFillTheLog)) {
         out.push_back({Filter::Disk, 0, 0, "keeps the rest of its cluster state for services"});
@@ -180,7 +181,7 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
         const auto more = here < request.per_node_max ? request.per_node_max - here : 0;
         most = std::min(most, more + counted(instead));
     }
-    const Admission admission = admit(now, request, from, std::max(most, 1U), reasons);
+    const auto offer = Admission{*this, now}.of_request(request, from, std::max(most, 1U), reasons);
     const bool in_line = line_.contains(request.job);
     if (!reasons.empty()) {
         // There may be room as soon as this is on disk, and nobody would be told.
@@ -196,30 +197,17 @@ void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effect
             .ticket = random_.next(),
             .lacks_image = images_.lacks(request.image),
             .in_line = in_line,
-            .harm = admission.harm};
+            .harm = offer.harm};
     const std::uint32_t base =
         base_price(request, ledger_, images_) + (is_running_short(facts_) ? kShortagePrice : 0);
-    while (bid.prices.size() < std::min(most, admission.slots)) {
+    while (bid.prices.size() < std::min(most, offer.slots)) {
         const auto count = static_cast<std::uint32_t>(bid.prices.size()) + 1;
         if (!bid.harm && !ledger_.lacking(request.need, request.ports, count, instead).empty())
             break;
         bid.prices.push_back(base + kStep * (count - 1));
     }
-    if (tickets_.size() >= config_.tickets_max) drop_oldest_ticket();
-    tickets_[bid.ticket] = now + config_.ticket_life;
-    tickets_by_age_.push_back(bid.ticket);
+    tickets_.add(bid.ticket, now + config_.ticket_life, config_.tickets_max);
     out.push_back(Send{from, std::move(bid)});
-}
-
-void Executor::drop_oldest_ticket() {
-    tickets_.erase(tickets_by_age_.front());
-    tickets_by_age_.pop_front();
-}
-
-void Executor::drop_tickets(Instant now) {
-    while (!tickets_by_age_.empty() && tickets_.at(tickets_by_age_.front()) <= now) {
-        drop_oldest_ticket();
-    }
 }
 
 std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSlot& wanted) const {
@@ -318,8 +306,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
     // An older coordinator may have dropped fields from its copy of the job.
     if (absurd || is_too_old(view_, from, award.spec.name)) return;
     PendingAward pending{.from = from, .request = award.request, .job = award.spec.name};
-    const auto ticket = tickets_.find(award.ticket);
-    const bool good_ticket = ticket != tickets_.end() && ticket->second > now;
+    const bool good_ticket = tickets_.is_valid(now, award.ticket);
     // Some of these slots are still being written to disk for an earlier copy of the award. It is
     // resent until it is answered, and the next copy gets the whole answer.
     const bool under_way =
@@ -337,7 +324,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
         }
         auto no = refusal(award, wanted);
         if (no) line_.withdraw(id.slot.job, from);
-        auto victims = no ? std::nullopt : admit(now, award, from, wanted);
+        auto victims = no ? std::nullopt : Admission{*this, now}.of_award(award, from, wanted);
         if (!no && (!victims || !good_ticket || misses_predecessor(view_, id.slot, wanted))) {
             no = RefusedSlot{.index = wanted.index,
                              .epoch = wanted.epoch,

@@ -16,16 +16,15 @@
 #include "placement/executor/image_shelf.h"
 #include "placement/executor/probe_watch.h"
 #include "placement/executor/replica_monitor.h"
+#include "placement/executor/tickets.h"
 #include "placement/executor/waiting_line.h"
 #include "placement/model/agenda.h"
 #include "placement/model/ledger.h"
 #include "placement/model/types.h"
 #include "placement/model/view.h"
 #include "placement/model/volume_book.h"
-#include "placement/rules/victims.h"
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -121,9 +120,9 @@ public:
 
     void set_wall(WallTime wall) { wall_ = wall; }
 
-    void set_low_disk(std::string which) { low_disk_ = std::move(which); }
+    void set_low_disk(std::string which) { low_.disk = std::move(which); }
 
-    void set_low_log(bool low) { low_log_ = low; }
+    void set_low_log(bool low) { low_.log = low; }
 
     void set_unwell(bool unwell) { unwell_ = unwell; }
 
@@ -152,6 +151,7 @@ private:
     class Supervisor;  // pods/supervisor.h
     class Handover;    // handover.h
     class Callers;     // callers.h
+    class Admission;   // admission.h
 
     // How a promise is doing.
     struct Run {
@@ -202,19 +202,10 @@ private:
         std::vector<RefusedSlot> refused{};
     };
 
-    struct Admission {
-        std::uint32_t slots = 0;
-        std::optional<Harm> harm{};
+    struct Shortages {
+        std::string disk{};  // the disk that is short of space, in words
+        bool log = false;    // see LogSpace
     };
-
-    // If it admits no slot, `reasons` says why. Otherwise it leaves them empty.
-    Admission admit(Instant now, const BidRequest& request, NodeId from, std::uint32_t slots,
-                    std::vector<Reason>& reasons);
-    std::optional<std::vector<Victim>> admit(Instant now, const Award& award, NodeId from,
-                                             const AwardedSlot& slot);
-    [[nodiscard]] VictimChoice victims_for(Instant now, const RoomRequest& request);
-    bool waits_for_victims(Instant now, const ContainerId& id, Effects& out);
-    [[nodiscard]] StatusText preemption_text(const ContainerId& victim) const;
 
     void say(const ContainerId& id, Effects& out) const;
     void say_unheard(Effects& out);
@@ -265,8 +256,6 @@ private:
     // Promises whose container was not started since this process began.
     [[nodiscard]] std::vector<ContainerId> idle() const;
     void report_drained(Effects& out);
-    void drop_tickets(Instant now);
-    void drop_oldest_ticket();
     [[nodiscard]] std::optional<RefusedSlot> refusal(const Award& award,
                                                      const AwardedSlot& slot) const;
     [[nodiscard]] std::vector<Reason> reasons_against(Instant now, const BidRequest& request) const;
@@ -287,16 +276,14 @@ private:
     std::set<ContainerId> unheard_;          // the log had no room for their claims
     Instant say_again_at_ = kNever;
     std::map<ContainerId, ContainerReport> orphans_;  // they run, but no promise names them
-    std::map<Ticket, Instant> tickets_;
-    std::deque<Ticket> tickets_by_age_;
+    Tickets tickets_;
     std::map<Token, PendingAward> pending_;
     std::map<Token, ContainerId> endings_;   // on their way to disk
     std::vector<ContainerId> unsaved_ends_;  // the journal refused these; asked again
     Instant journal_retry_at_ = kNever;
     Instant disk_trusted_at_{};
-    std::string low_disk_;  // the disk that is short of space, in words
-    bool low_log_ = false;  // see LogSpace
-    bool unwell_ = false;   // hears the others badly
+    Shortages low_{};
+    bool unwell_ = false;  // hears the others badly
     ImageShelf images_;
     Token last_token_ = 0;
     std::uint64_t last_check_ = 0;

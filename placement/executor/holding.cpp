@@ -3,6 +3,7 @@
 // beside one another.
 #include "node/base/mutant.h"
 #include "node/job/volume_users.h"
+#include "placement/executor/admission.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
 #include "placement/rules/copy_queries.h"
@@ -304,7 +305,7 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
         set_state(now, id, ClaimState::Awarded, {}, out);
         return true;
     }
-    if (waits_for_victims(now, id, out)) return true;
+    if (Admission{*this, now}.waits_for_victims(id, out)) return true;
     Handover handover{*this, now, id, out};
     if (handover.waits_for_dependencies() || handover.waits_for_hook() ||
         handover.waits_for_images() || handover.waits_for_former_writer())

@@ -1,5 +1,6 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
 #include "node/base/mutant.h"
+#include "placement/executor/admission.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
 #include "placement/executor/supervisor.h"
@@ -50,7 +51,7 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
                                (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                                can_hand_over_traffic(view_, *promise);
     const StatusText why = reason == StopReason::Preempted
-                               ? preemption_text(id)
+                               ? Admission{*this, now}.preemption_text(id)
                                : Callers{*this, now, id, out}.begin_linger(reason);
     const bool lingers = why.code.cause == Cause::Lingering;
     const bool hands_over =
@@ -322,7 +323,7 @@ void Executor::tick(Instant now, Effects& out) {
         }
     }
     if (say_again_at_ <= now) say_unheard(out);
-    drop_tickets(now);
+    tickets_.drop_expired(now);
     for (const ContainerId& id : runs_.due(now)) {
         ++looks_;
         Run& run = runs_.change(id);

@@ -2,8 +2,8 @@
 
 #include "node/base/mutant.h"
 #include "placement/model/room.h"
-#include "placement/rules/room_holds.h"
-#include "placement/rules/victims.h"
+#include "placement/rules/room/room_holds.h"
+#include "placement/rules/room/victims.h"
 
 #include <algorithm>
 #include <tuple>
@@ -17,6 +17,8 @@ constexpr Duration kAnswerTime = std::chrono::seconds{10};
 // After a takeover, the coordinator needs a moment to ask. So does a framework for its next task.
 constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
 constexpr Duration kNextOfferTime = std::chrono::seconds{1};
+// A coordinator asks again every few minutes, unless it has lost track of the job.
+constexpr Duration kAbandonedAfter = std::chrono::minutes{15};
 constexpr Duration kHoldReview = std::chrono::seconds{1};
 constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
 constexpr std::size_t kTenantsRemembered = 1024;
@@ -39,20 +41,25 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
         if (kept_.empty()) return request.slots;
     }
     if (spec == nullptr) return 0;
+    // An older coordinator withdraws nothing, so each of its tasks would leave room idle.
+    if (work_class(*spec) == WorkClass::Batch && view_.is_below(request.asker, kWaitingLineLevel))
+        return 0;
     const bool is_known = contains(request.job);
     Entry& entry = enter(now, *spec);
     Waiter waiter = entry.waiter;
     waiter.need = request.need;
     if (!request.is_award || !is_known) {
-        waiter.slots = request.slots;
+        waiter.slots = entry.is_held ? std::max(waiter.slots, request.slots) : request.slots;
         if (!entry.is_held) waiter.preemptible = preemptible_for(*spec, request.preempts);
-        // The place of a takeover outlasts its hold.
-        const bool keeps = request.keeps_room || waiter.precedence.is_takeover;
+        // A takeover and a task from an offer have only this node.
+        const bool keeps =
+            request.keeps_room || waiter.precedence.is_takeover || entry.is_from_offer;
         is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
     }
     update(entry, waiter);
     entry.asker = request.asker;
-    entry.expires = entry.answer_by = kNever;
+    entry.answer_by = kNever;
+    entry.expires = now + kAbandonedAfter;
     if (!fits) return 0;
     plan(now);
     const std::uint32_t slots = free_slots_of(request.job);
@@ -72,14 +79,13 @@ WaitingLine::Entry& WaitingLine::enter(Instant now, const job::Spec& spec) {
     }
     // A task from an offer takes the place that a declined task of its project has left.
     const auto is_vacated = [&](const auto& item) {
-        return item.second.is_from_offer && item.second.expires != kNever &&
+        return item.second.is_from_offer && !item.second.asker && item.first != spec.name &&
                job::project_of(item.first) == job::project_of(spec.name);
     };
     const auto place =
         is_new && spec.from_offer ? std::ranges::find_if(entries_, is_vacated) : entries_.end();
     if (place != entries_.end()) {
         entry.waiter.turn = place->second.waiter.turn;
-        entry.wants_room_kept = place->second.wants_room_kept;
         entries_.erase(place);
     }
     Precedence precedence = precedence_of(view_, spec);
@@ -124,6 +130,12 @@ void WaitingLine::withdraw(const std::string& job, const NodeId& asker) {
     is_outdated_ = true;
 }
 
+void WaitingLine::asker_lost(const NodeId& node) {
+    for (auto at = entries_.begin(); at != entries_.end();) {
+        withdraw((at++)->first, node);
+    }
+}
+
 void WaitingLine::job_changed(Instant now, const std::string& job) {
     const auto found = entries_.find(job);
     if (found == entries_.end() || view_.spec(job) != nullptr) return;
@@ -156,8 +168,8 @@ void WaitingLine::review_holds(Instant now) {
     if (held.empty() && holds_due_ == kNever) return;
     holds_due_ = held.empty() ? kNever : now + kHoldReview;
     for (auto& [job, entry] : entries_) {
-        if (held.contains(job) || !std::exchange(entry.is_held, false) || entry.asker) continue;
-        entry.expires = now + kPlaceOutlasts;
+        if (held.contains(job) || !std::exchange(entry.is_held, false)) continue;
+        entry.expires = now + (entry.asker ? kAbandonedAfter : kPlaceOutlasts);
         due_ = std::min(due_, entry.expires);
     }
     for (const auto& [job, slots] : held) {
@@ -169,7 +181,7 @@ void WaitingLine::review_holds(Instant now) {
         waiter.precedence.is_takeover = true;
         waiter.need = reserved(spec);
         waiter.preemptible = preemptible_for(spec, Preemption::Any);
-        waiter.slots = entry.asker ? std::max(waiter.slots, slots) : slots;
+        waiter.slots = std::max(waiter.slots, slots);
         update(entry, waiter);
     }
 }
@@ -225,11 +237,11 @@ std::uint32_t WaitingLine::free_slots_of(const std::string& job) const {
         kept_, [&](const KeptRoom& kept) { return kept.is_free && kept.job == job; }));
 }
 
-bool WaitingLine::will_have_room(Instant now, const std::string& job) {
+bool WaitingLine::will_have_room(Instant now, const std::string& job, Resources beside) {
     if (!contains(job)) return false;
     plan(now);
     const Waiter& waiter = entries_.at(job).waiter;
-    return fits_into(waiter.need, sum_of(eventual_, waiter.preemptible));
+    return fits_into(sum_of(waiter.need, beside), sum_of(eventual_, waiter.preemptible));
 }
 
 std::vector<KeptRoom> WaitingLine::kept_before(Instant now, const std::string& job) {

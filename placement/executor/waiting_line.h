@@ -4,7 +4,7 @@
 
 #include "placement/model/ledger.h"
 #include "placement/model/view.h"
-#include "placement/rules/allotment.h"
+#include "placement/rules/room/allotment.h"
 
 #include <chrono>
 #include <cstdint>
@@ -43,7 +43,9 @@ public:
     // A replica has begun to stop.
     void room_expected() { is_outdated_ = true; }
 
-    // Keeps room for the replicas of rules/room_holds.h.
+    // The jobs that the node has asked for lose their places, because it cannot withdraw them.
+    void asker_lost(const NodeId& node);
+    // Keeps room for the replicas of rules/room/room_holds.h.
     void review_holds(Instant now);
 
     // Does what is due. Call at the end of every step.
@@ -54,7 +56,7 @@ public:
     [[nodiscard]] bool contains(const std::string& job) const { return entries_.contains(job); }
 
     // Whether the job waits here, and fits once the batch tasks and stopping replicas have ended.
-    [[nodiscard]] bool will_have_room(Instant now, const std::string& job);
+    [[nodiscard]] bool will_have_room(Instant now, const std::string& job, Resources beside = {});
     // The room that is kept for jobs with a better rank than this one.
     [[nodiscard]] std::vector<KeptRoom> kept_before(Instant now, const std::string& job);
 
@@ -68,7 +70,7 @@ private:
         bool is_held = false;  // It stays without a request.
         bool is_from_offer = false;
         Instant answer_by = kNever;  // of an invitation or a bid
-        Instant expires = kNever;    // if it has neither an asker nor a hold
+        Instant expires = kNever;    // unless it is held, or asked for again
         // Running tasks may be waiting for their peers. So if no room was freed for that long, the
         // job lets others pass until some is. The time doubles, to outlast long tasks in the end.
         Duration patience = kFirstPatience;

@@ -8,7 +8,7 @@
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/platforms.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "placement/rules/batch.h"
 
 #include "node/base/mutant.h"
-#include "placement/rules/oom_score.h"
 #include "placement/rules/pace.h"
+#include "placement/rules/room/oom_score.h"
 #include "placement/rules/run_rules.h"
 
 #include <algorithm>

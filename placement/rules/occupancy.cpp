@@ -4,13 +4,22 @@
 #include "placement/model/ledger.h"
 #include "placement/model/room.h"
 #include "placement/rules/cordon.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <numeric>
 
 namespace shoal::placement {
+namespace {
+
+// An older node may coordinate the job, or run it, and would preempt nothing.
+Preemption reliable_scope(const View& view, Preemption scope) {
+    return view.has_member_below(kWaitingLineLevel) ? Preemption::None : scope;
+}
+
+}  // namespace
+
 namespace {
 
 std::uint64_t millionths_of(Resources used, Resources capacity) {
@@ -123,7 +132,8 @@ Resources Occupancy::lack(const NodeId& node, const job::Spec& spec, Headroom ro
     for (const auto& [name, replicas] : usage.jobs) {
         if (room == Headroom::Free || out == Resources{}) break;
         const bool ends = room == Headroom::Eventual && is_task(name);
-        if (!ends && !may_preempt(view_, spec, Preemption::Any, name)) continue;
+        if (!ends && !may_preempt(view_, spec, reliable_scope(view_, Preemption::Any), name))
+            continue;
         for (const Resources& need : replicas) {
             out = reduced_by(out, need);
         }
@@ -138,7 +148,7 @@ VictimChoice Occupancy::victims(const NodeId& node, const job::Spec& spec, Preem
             occupants.push_back({.id = {.slot = {.job = name}}, .need = need});
         }
     }
-    return choose_victims(view_, spec, scope, std::move(occupants),
+    return choose_victims(view_, spec, reliable_scope(view_, scope), std::move(occupants),
                           lack(node, spec, Headroom::Free));
 }
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "placement/model/view.h"
-#include "placement/rules/victims.h"
+#include "placement/rules/room/victims.h"
 
 #include <cstdint>
 #include <map>

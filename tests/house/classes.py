@@ -11,7 +11,7 @@ FUNCTIONS_MAX, MEMBERS_MAX = 25, 15
 LARGER = {
     "membership/membership.h:Membership": (93, 55),
     "store/store.h:Store": (51, 32),
-    "placement/executor/executor.h:Executor": (48, 33),
+    "placement/executor/executor.h:Executor": (46, 33),
     "placement/coordinator/coordinator.h:Coordinator": (47, 15),
     "node/agent/agent.h:Agent": (41, 17),
     "chaos/oracles.h:Oracles": (38, 14),

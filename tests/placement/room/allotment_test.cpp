@@ -1,5 +1,5 @@
 // How a node divides its free room among the jobs that wait for it.
-#include "placement/rules/allotment.h"
+#include "placement/rules/room/allotment.h"
 
 #include <gmock/gmock.h>
 

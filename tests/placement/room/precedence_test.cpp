@@ -1,5 +1,5 @@
 // The priority and the class of a job.
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include "tests/placement/room/sized_jobs.h"
 

@@ -1,5 +1,5 @@
 // Which replicas of a node are stopped for a job with a higher priority.
-#include "placement/rules/victims.h"
+#include "placement/rules/room/victims.h"
 
 #include "tests/placement/room/sized_jobs.h"
 

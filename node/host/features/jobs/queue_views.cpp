@@ -1,6 +1,6 @@
 #include "node/host/features/jobs/queue_views.h"
 
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include <algorithm>
 #include <chrono>

@@ -2,7 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "placement/rules/coordinator_config.h"
-#include "placement/rules/release_room.h"
+#include "placement/rules/room/release_room.h"
 
 #include <fmt/format.h>
 

@@ -22,7 +22,7 @@
 #include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/older_nodes.h"
-#include "placement/rules/queued_work.h"
+#include "placement/rules/room/queued_work.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "node/host/features/offers/offered_room.h"
 
 #include "placement/model/room.h"
-#include "placement/rules/precedence.h"
-#include "placement/rules/queued_work.h"
+#include "placement/rules/room/precedence.h"
+#include "placement/rules/room/queued_work.h"
 
 #include <algorithm>
 #include <set>

@@ -8,9 +8,9 @@
 #include "node/host/router/answers.h"
 #include "placement/model/room.h"
 #include "placement/rules/cordon.h"
-#include "placement/rules/precedence.h"
-#include "placement/rules/queued_work.h"
-#include "placement/rules/room_holds.h"
+#include "placement/rules/room/precedence.h"
+#include "placement/rules/room/queued_work.h"
+#include "placement/rules/room/room_holds.h"
 
 #include <algorithm>
 #include <chrono>

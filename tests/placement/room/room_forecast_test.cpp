@@ -5,7 +5,7 @@
 #include "placement/rules/drain_status.h"
 #include "placement/rules/handover.h"
 #include "placement/rules/occupancy.h"
-#include "placement/rules/release_room.h"
+#include "placement/rules/room/release_room.h"
 #include "tests/placement/words.h"
 
 #include <gmock/gmock.h>

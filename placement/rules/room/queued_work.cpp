@@ -1,8 +1,8 @@
-#include "placement/rules/queued_work.h"
+#include "placement/rules/room/queued_work.h"
 
 #include "placement/rules/batch.h"
 #include "placement/rules/pins.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/waiting.h"
 
 #include <algorithm>

@@ -25,8 +25,9 @@ struct VictimChoice {
     Harm harm{};
 };
 
-// Frees `lack` with the replicas of the lowest priority, and among these the youngest. Those with
-// volumes and a job's last healthy replica come last. No victim is superfluous.
+// Frees `lack` with replicas that are stopping anyway, then with those of the lowest priority, and
+// among these the youngest. Those with volumes and a job's last healthy replica come last. No
+// victim is superfluous.
 [[nodiscard]] VictimChoice choose_victims(const View& view, const job::Spec& spec, Preemption scope,
                                           std::vector<Occupant> occupants, Resources lack);
 

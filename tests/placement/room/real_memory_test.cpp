@@ -1,7 +1,7 @@
 // The OOM scores with which containers start, and placement beside a node that is short of memory.
 #include "placement/coordinator/auction.h"
 #include "placement/model/prices.h"
-#include "placement/rules/oom_score.h"
+#include "placement/rules/room/oom_score.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

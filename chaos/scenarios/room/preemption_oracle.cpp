@@ -1,4 +1,4 @@
-#include "chaos/scenarios/preemption_oracle.h"
+#include "chaos/scenarios/room/preemption_oracle.h"
 
 #include "chaos/preemptions.h"
 #include "placement/rules/slots.h"

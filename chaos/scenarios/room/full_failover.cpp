@@ -1,5 +1,5 @@
 // A node loses power, or a volume moves, while the other nodes are full (S122, L64 to L66).
-#include "chaos/scenarios/full_nodes.h"
+#include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/volume_run.h"
 #include "node/base/rendezvous.h"
 

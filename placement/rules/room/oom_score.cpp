@@ -1,7 +1,7 @@
-#include "placement/rules/oom_score.h"
+#include "placement/rules/room/oom_score.h"
 
 #include "node/job/served_job.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include <algorithm>
 #include <optional>

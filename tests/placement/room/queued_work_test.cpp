@@ -1,5 +1,5 @@
 // Which replicas wait for batch tasks to end, and which were preempted, according to a view.
-#include "placement/rules/queued_work.h"
+#include "placement/rules/room/queued_work.h"
 
 #include "tests/placement/words.h"
 

@@ -1,9 +1,9 @@
-#include "placement/rules/victims.h"
+#include "placement/rules/room/victims.h"
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
 #include "placement/model/room.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -21,11 +21,25 @@ struct Candidate {
     bool is_precious = false;
 };
 
-// A migration that is interrupted may leave its data half changed.
+// A service waits for its completion. If it is interrupted, its data may stay half changed.
+bool is_migration(const View& view, const job::Spec& spec) {
+    const auto awaits_it = [&](const After& after) {
+        return after.job == spec.name && after.condition == After::Condition::Complete;
+    };
+    const auto dependents = view.dependents.find(spec.name);
+    return dependents != view.dependents.end() &&
+           std::ranges::any_of(dependents->second, [&](const std::string& name) {
+               const job::Spec* other = view.spec(name);
+               return other != nullptr && !job::is_batch(*other) &&
+                      std::ranges::any_of(other->after, awaits_it);
+           });
+}
+
 bool can_be_victim(const View& view, const job::Spec& spec) {
     if (spec.global || spec.on_partition == OnPartition::Keep) return false;
     if (job::is_hook(spec) || job::is_one_off(spec.name)) return false;
-    return work_class(spec) == WorkClass::Batch || is_movable(view, spec);
+    return !is_migration(view, spec) &&
+           (work_class(spec) == WorkClass::Batch || is_movable(view, spec));
 }
 
 // The replicas that may be stopped, the most expendable one first.
@@ -49,12 +63,16 @@ std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, 
                              [](const Occupant& one) { return one.started.ms; });
     std::vector<Candidate> out;
     for (Occupant& occupant : occupants) {
+        if (occupant.is_stopping) {
+            out.push_back({.occupant = std::move(occupant)});
+            continue;
+        }
         const auto [known, is_new] = targets.try_emplace(occupant.id.slot.job);
         auto& target = known->second;
         if (is_new) target = target_of(known->first);
         if (!target) continue;
-        const bool is_precious = !occupant.is_stopping && target->spare == 0;
-        if (!occupant.is_stopping && !is_precious) --target->spare;
+        const bool is_precious = target->spare == 0;
+        if (!is_precious) --target->spare;
         out.push_back({std::move(occupant), target->priority, is_precious});
     }
     std::ranges::stable_sort(out, {}, [](const Candidate& one) {

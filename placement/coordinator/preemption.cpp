@@ -1,11 +1,11 @@
-// What the coordinator does for a job that finds no free room: it follows the invitations of the
-// nodes in whose lines the job waits, and lets it preempt lower priorities.
+#include "placement/coordinator/preemption.h"
+
 #include "node/base/mutant.h"
-#include "placement/coordinator/coordinator.h"
 #include "placement/rules/cordon.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace shoal::placement {
 namespace {
@@ -42,50 +42,20 @@ Preemption preemption_for_change(const View& view, const job::Spec& spec, const 
 
 }  // namespace
 
-void Coordinator::allow_preemption(Instant now, const job::Spec& spec, const Job& job,
-                                   std::vector<Need>& missing) const {
-    const bool has_priorities = !view_.prioritized.empty() && !SHOAL_MUTANT(NeverPreempt);
-    if (!has_priorities || !spec.preempts || job.failures < kRoundsBeforePreemption) return;
+void allow_preemption(const View& view, const job::Spec& spec, std::uint32_t rounds,
+                      bool has_open_awards, std::vector<Need>& missing) {
+    const bool has_priorities = !view.prioritized.empty() && !SHOAL_MUTANT(NeverPreempt);
+    if (!has_priorities || !spec.preempts || rounds < kRoundsBeforePreemption) return;
     // Beside a replica that may still run, the job preempts only for its first replica.
-    bool is_absent =
-        !has_present_replica(view_, spec.name) && job.unclaimed(now, view_, spec.name).empty();
+    bool is_absent = !has_present_replica(view, spec.name) && !has_open_awards;
     for (Need& need : missing) {
         if (need.replaces && need.replaces->kind == ReplaceKind::Moved) {
-            need.preempts = preemption_for_change(view_, spec, need);
-        } else if (!may_be_duplicate(view_, need) || std::exchange(is_absent, false) ||
+            need.preempts = preemption_for_change(view, spec, need);
+        } else if (!may_be_duplicate(view, need) || std::exchange(is_absent, false) ||
                    SHOAL_MUTANT(PreemptForDuplicate)) {
             need.preempts = Preemption::Any;
         }
     }
-}
-
-// Until then, an update waits for the room that a node has promised, and does not stop first.
-Instant Coordinator::awaits_room_until(const Job& job) const {
-    const Instant since = job.places.queued_since();
-    return since == kNever || SHOAL_MUTANT(UpdateSkipsLine) ? Instant{} : since + config_.room_wait;
-}
-
-void Coordinator::hear(Instant /*now*/, NodeId from, const Invitation& invitation, Effects& out) {
-    if (view_.spec(invitation.job) == nullptr || !view_.is_present(from)) {
-        out.push_back(Send{from, Withdrawal{invitation.job}});
-        return;
-    }
-    Job& job = jobs_.change(invitation.job);
-    job.places.invited(from);
-    if (job.rest) job.rest->places.insert(from);
-    job.look_at = Instant{};
-}
-
-void Coordinator::priorities_changed() {
-    jobs_.change_all([](Job& job) {
-        if (!job.rest) return;
-        job.rest->until = job.look_at = Instant{};
-    });
-}
-
-Instant Coordinator::queued_since(const std::string& job) const {
-    const Job* found = jobs_.find(job);
-    return found == nullptr ? kNever : found->places.queued_since();
 }
 
 }  // namespace shoal::placement

@@ -1,4 +1,4 @@
-#include "placement/rules/release_room.h"
+#include "placement/rules/room/release_room.h"
 
 #include "node/job/port_range.h"
 #include "placement/model/ledger.h"
@@ -7,8 +7,8 @@
 #include "placement/rules/occupancy.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/pins.h"
-#include "placement/rules/precedence.h"
 #include "placement/rules/reload_rules.h"
+#include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/upkeep.h"
 

@@ -1,4 +1,4 @@
-#include "chaos/scenarios/full_nodes.h"
+#include "chaos/scenarios/room/full_nodes.h"
 
 #include "chaos/narrator.h"
 

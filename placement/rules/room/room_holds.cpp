@@ -1,9 +1,9 @@
-#include "placement/rules/room_holds.h"
+#include "placement/rules/room/room_holds.h"
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 // Services, releases, drains and other projects beside an endless backlog of tasks, on nodes that
 // it keeps full. No job has a priority (S120, S121, L60 to L63).
-#include "chaos/scenarios/full_nodes.h"
+#include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/scenario_run.h"
 #include "node/agent/node_settings.h"
 

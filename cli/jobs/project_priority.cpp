@@ -1,4 +1,4 @@
-#include "cli/deploy/project_priority.h"
+#include "cli/jobs/project_priority.h"
 
 #include "node/api/access_token.h"
 #include "node/api/endpoints/ui.h"

@@ -1,7 +1,7 @@
 // Jobs with priorities on nodes that are too small for all of them: three scripts, and generated
 // jobs under faults. The invariants are S1, S9 and those of preemption_oracle.h.
-#include "chaos/scenarios/full_nodes.h"
-#include "chaos/scenarios/preemption_oracle.h"
+#include "chaos/scenarios/room/full_nodes.h"
+#include "chaos/scenarios/room/preemption_oracle.h"
 #include "chaos/scenarios/scenario_run.h"
 
 #include <algorithm>

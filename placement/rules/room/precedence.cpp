@@ -1,4 +1,4 @@
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"

@@ -1,7 +1,7 @@
 // Divides the free room of one node among the jobs that wait for it.
 #pragma once
 
-#include "placement/rules/precedence.h"
+#include "placement/rules/room/precedence.h"
 
 #include <cstdint>
 #include <map>

@@ -1,4 +1,4 @@
-#include "placement/rules/allotment.h"
+#include "placement/rules/room/allotment.h"
 
 #include "node/base/mutant.h"
 #include "placement/model/prices.h"
@@ -28,8 +28,9 @@ Tenant tenant_of(WorkClass work, const std::string& job) {
 }
 
 std::vector<KeptRoom> allot(const std::vector<const Waiter*>& waiters, NodeRoom room) {
+    Resources given;  // of the eventual room, and of the room that waiters can preempt
     const auto will_fit = [&](const Waiter& waiter) {
-        return fits_into(waiter.need, sum_of(room.eventual, waiter.preemptible));
+        return fits_into(sum_of(given, waiter.need), sum_of(room.eventual, waiter.preemptible));
     };
     std::vector<Contender> rest;
     for (const Waiter* waiter : waiters) {
@@ -59,7 +60,7 @@ std::vector<KeptRoom> allot(const std::vector<const Waiter*>& waiters, NodeRoom 
         out.push_back({waiter.job, waiter.precedence, waiter.need, is_free});
         // A task that starts now gives its room back, so it leaves the eventual room as it is.
         if (!is_free || waiter.precedence.work != WorkClass::Batch)
-            room.eventual = reduced_by(room.eventual, waiter.need);
+            given = sum_of(given, waiter.need);
         if (!is_free) {
             is_blocked = !SHOAL_MUTANT(TasksPassTheLine);
             next.slots = 0;
