@@ -29,7 +29,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"full-failover", run_full_failover, 8},
         {"priorities", run_priorities, 8},
         {"batches", run_batches, 16},
-        {"large-batch", run_large_batch, 4},
+        {"large-batch", run_large_batch, 2},
         {"connected-volumes", run_connected_volumes, 60},
         {"expiry", run_expiry, 6},
         {"image-groups", run_image_groups, 6},

@@ -60,10 +60,19 @@ bool only_adds_service_ports(const Step& step) {
 }
 
 // What runs is replaced or ended; what is created takes nothing from anybody.
+// Earlier releases did not store a stated OOM score of 0, so an unchanged file adds it once.
+bool only_states_zero_oom_score(const Step& step) {
+    const auto states_it = [](const api::FieldChange& change) {
+        return change.field.ends_with("process.oom_score_adj") && !change.replaces_containers &&
+               change.after == 0;
+    };
+    return !step.differences.empty() && std::ranges::all_of(step.differences, states_it);
+}
+
 bool ends_something(const std::vector<Step>& steps) {
     return std::ranges::any_of(steps, [](const Step& step) {
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
-        return changes && !only_adds_service_ports(step) &&
+        return changes && !only_adds_service_ports(step) && !only_states_zero_oom_score(step) &&
                (is_global(step.there) || step.there.replicas > 0);
     });
 }

@@ -92,7 +92,7 @@ class QueuedWork(ProcessTest):
         self.apply(a, name="low", image="fake/stubborn", cpus=2, stop_grace_ms=600_000)
         until(lambda: self.healthy_on(a, "low"), "low runs", a)
         self.apply(a, name="high", image="example/web", cpus=1, priority=10)
-        self.shows(a, ["ps"], "draining", "preempted by high", "waits for low.0")
+        self.shows(a, ["ps"], "draining", "preempted by high", "waits for the room of low.0")
         self.shows(a, ["explain", "high"], "priority: has to stop replicas of a lower priority")
         self.shows(a, ["explain", "low"], "preempted by high")
         self.assertEqual(causes(explained(a, "high")).count("preempted"), 1)

@@ -49,6 +49,13 @@ TEST_F(Allotment, GoesByPriorityClassTakeoverOutageAndWait) {
                                          "task", "negative"));
 }
 
+TEST_F(Allotment, CountsRoomThatCanBePreemptedOnce) {
+    waits("first", 3000).preemptible = {2000, 0};
+    waits("second", 1000).preemptible = {2000, 0};
+    EXPECT_THAT(order(1000, 1000), ElementsAre("[first]"));
+    EXPECT_THAT(order(1000, 2000), ElementsAre("[first]", "second"));
+}
+
 TEST_F(Allotment, StartsNoTaskBehindAJobThatKeepsRoom) {
     waits("tasks", 500, kTask, 9);
     Waiter& site = waits("site", 2000);

@@ -127,6 +127,23 @@ TEST_F(Preempting, DoesNotStartTheVictimAgainAfterAPowerCut) {
     expect_start_after_victim(next);
 }
 
+TEST_F(Preempting, WaitsForAReplicaThatIsStoppingAnyway) {
+    tasks.priority = urgent.priority;
+    learn_jobs(lone);
+    EXPECT_THAT(bids(), IsEmpty());
+    Effects ignored;
+    lone.machine().restart({}, victim, ignored);
+    EXPECT_EQ(bids().at(0).harm, Harm{});
+    EXPECT_THAT(preempted(lone.synced(awarded())), IsEmpty());
+}
+
+TEST_F(Preempting, LeavesTheVictimsToAJobThatComesFirst) {
+    const auto large = sized_service("large", 4000, urgent.priority);
+    (void)lone.learns(large);
+    (void)lone.asked(request_for(large));
+    EXPECT_THAT(bids(), IsEmpty());
+}
+
 TEST_F(Preempting, CostsATaskNoAttempt) {
     (void)lone.synced(awarded());
     const Effects effects = lone.reports(victim, ContainerState::Exited, 143);

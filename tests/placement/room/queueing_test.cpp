@@ -145,6 +145,14 @@ TEST_F(Queueing, PreemptsFromTheThirdRoundOnWhereItDoesTheLeastHarm) {
     EXPECT_EQ(given.award.preempts, Preemption::Any);
 }
 
+TEST_F(Queueing, StopsNothingAtFirstWhileANodeIsOnlySlow) {
+    spec.priority = 9;
+    const Effects asked = all_queue(all_queue(lone.learns(spec)));
+    const Request request = LoneCoordinator::request(asked);
+    (void)lone.hears(kBob, Bid{.request = request, .prices = {1}, .harm = Harm{.replicas = 1}});
+    EXPECT_THAT(awards(lone.waits(milliseconds{300})), IsEmpty());
+}
+
 TEST_F(Queueing, PlacesAPreemptedTaskAgainOnlyWhenItHasStopped) {
     spec = sized_batch(name, 1000, 1);
     runs(spec);

@@ -67,6 +67,15 @@ TEST_F(Victims, WithVolumesOrAsLastHealthyReplicasComeLast) {
     EXPECT_EQ(choice(3000).harm.precious, 1U);
 }
 
+TEST_F(Victims, AreNeverMigrationsThatAServiceWaitsFor) {
+    runs(sized_batch("migrate", 1000));
+    EXPECT_THAT(names(1000), ElementsAre("migrate.0"));
+    auto web = sized_service("web", 1000);
+    web.after = {{.job = "migrate", .condition = After::Condition::Complete}};
+    view.see(JobChanged{web.name, 1, web});
+    EXPECT_THAT(names(1000), IsEmpty());
+}
+
 TEST_F(Victims, AreNeverSuperfluous) {
     runs(sized_service("large", 2000));
     runs(sized_service("small", 500));

@@ -142,12 +142,31 @@ TEST_F(WaitingLines, LetOthersPassAfterTenMinutesAndThenAfterTwenty) {
     EXPECT_EQ(accepted(lone.takes(tasks, {{4, 1, {}}})).size(), 1U);
     (void)is_declined(tasks);
     EXPECT_THAT(task_ends(), IsEmpty());
-    expect_tasks_invited_after(minutes{20});
+    EXPECT_THAT(invited(lone.waits(minutes{2})), IsEmpty());
+    both_wait();
+    EXPECT_THAT(invited(lone.waits(minutes{10})), IsEmpty());
+    both_wait();
+    expect_tasks_invited_after(minutes{8});
+}
+
+TEST_F(WaitingLines, ForgetAJobThatNobodyAsksForAnyMore) {
+    both_wait();
+    (void)lone.waits(minutes{15} - milliseconds{1});
+    EXPECT_TRUE(lone.machine().line().contains(site.name));
+    (void)lone.waits(milliseconds{1});
+    EXPECT_FALSE(lone.machine().line().contains(site.name));
+}
+
+TEST_F(WaitingLines, ForgetTheJobsOfALostCoordinator) {
+    both_wait();
+    lone.machine().line().asker_lost(kAnn);
+    EXPECT_FALSE(lone.machine().line().contains(site.name));
 }
 
 TEST_F(WaitingLines, KeepRoomForAnOlderCoordinatorWithoutInvitingIt) {
     set_coordinator_level(kWaitingLineLevel - 1);
-    both_wait();
+    EXPECT_THAT(is_declined(tasks), Not(Contains(Cause::Queued)));
+    EXPECT_THAT(is_declined(site), Contains(Cause::Queued));
     EXPECT_THAT(task_ends(), IsEmpty());
     EXPECT_THAT(task_ends(), IsEmpty());
     EXPECT_THAT(is_declined(tasks), Contains(Cause::RoomKept));

@@ -111,6 +111,7 @@ export type Responses = {
     };
     "/v1/sessions/current": {
       expires?: string;
+      max_priority?: number;
       name: string;
       projects: string[];
       role: string;
@@ -288,6 +289,7 @@ export type Responses = {
     "/v1/releases/{name}": Written & {
       jobs: ReleaseWrite[];
       name: string;
+      room?: RoomRemark[];
       secrets: string[];
     };
     "/v1/releases/{name}/abort": Written & {
@@ -492,6 +494,7 @@ export type AccessToken = {
   expired: boolean;
   expires?: string;
   kv: string[];
+  max_priority?: number;
   name: string;
   projects: string[];
   role: string;
@@ -838,11 +841,15 @@ export type JobChange = {
 
 export type JobFailover = {
   after_ms?: number;
+  awaits?: string[];
   data_loss_ms?: number;
   detail: string;
   job: string;
   lost: number;
   outcome: string;
+  preempted?: number;
+  preempts?: string[];
+  queued?: number;
   remaining: number;
   replaced: number;
   to?: string;
@@ -1219,6 +1226,8 @@ export type NewJob = {
     user?: string;
     working_dir?: string;
   }[];
+  preempts?: boolean;
+  priority?: number;
   probes?: {
     container?: string;
     delay_ms?: number | string;
@@ -1426,6 +1435,7 @@ export type Node = Link & Maintenance & {
   runtime: boolean;
   self: boolean;
   share_servers: string[];
+  short_of_memory?: boolean;
   verdict: Verdict | null;
   version: string;
   zone: string;
@@ -1561,6 +1571,7 @@ export type ReleasedJob = {
 };
 
 export type RemainingReplica = NodeReplica & {
+  awaits?: string[];
   detail: string;
 };
 
@@ -1628,6 +1639,13 @@ export type RolloutJob = {
   ready: number;
   state: string;
   wanted: number;
+};
+
+export type RoomRemark = {
+  code: string;
+  detail: string;
+  job: string;
+  jobs: string[];
 };
 
 export type Route = {
