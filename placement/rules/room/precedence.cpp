@@ -86,7 +86,9 @@ void sort_by_precedence(const View& view, std::vector<std::string>& jobs) {
         ranked.emplace_back(spec == nullptr ? Precedence{} : precedence_of(view, *spec),
                             std::move(name));
     }
-    std::ranges::stable_sort(ranked, {}, [](const auto& item) { return item.first.key(); });
+    std::ranges::sort(ranked, {}, [](const auto& item) {
+        return std::pair{item.first.key(), std::string_view{item.second}};
+    });
     std::ranges::transform(ranked, jobs.begin(), [](auto& item) { return std::move(item.second); });
 }
 

@@ -7,7 +7,6 @@
 #include "placement/rules/slots.h"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -17,6 +16,7 @@ namespace {
 
 struct Candidate {
     Occupant occupant{};
+    std::size_t age = 0;  // how many candidates are younger
     std::int32_t priority = 0;
     bool is_precious = false;
 };
@@ -59,12 +59,14 @@ std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, 
         const auto healthy = work_class(other) == WorkClass::Batch ? 0 : count_healthy(view, name);
         return Target{priority, healthy == 0 ? UINT32_MAX : healthy - 1};
     };
-    std::ranges::stable_sort(occupants, std::greater{},
-                             [](const Occupant& one) { return one.started.ms; });
+    std::ranges::sort(occupants, [](const Occupant& a, const Occupant& b) {
+        return std::tie(b.started.ms, a.id, a.need.cpu_milli, a.need.memory_bytes) <
+               std::tie(a.started.ms, b.id, b.need.cpu_milli, b.need.memory_bytes);
+    });
     std::vector<Candidate> out;
     for (Occupant& occupant : occupants) {
         if (occupant.is_stopping) {
-            out.push_back({.occupant = std::move(occupant)});
+            out.push_back({.occupant = std::move(occupant), .age = out.size()});
             continue;
         }
         const auto [known, is_new] = targets.try_emplace(occupant.id.slot.job);
@@ -73,10 +75,10 @@ std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, 
         if (!target) continue;
         const bool is_precious = target->spare == 0;
         if (!is_precious) --target->spare;
-        out.push_back({std::move(occupant), target->priority, is_precious});
+        out.push_back({std::move(occupant), out.size(), target->priority, is_precious});
     }
-    std::ranges::stable_sort(out, {}, [](const Candidate& one) {
-        return std::tuple{!one.occupant.is_stopping, one.priority, one.is_precious};
+    std::ranges::sort(out, {}, [](const Candidate& one) {
+        return std::tuple{!one.occupant.is_stopping, one.priority, one.is_precious, one.age};
     });
     return out;
 }

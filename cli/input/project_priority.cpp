@@ -1,4 +1,4 @@
-#include "cli/jobs/project_priority.h"
+#include "cli/input/project_priority.h"
 
 #include "node/api/access_token.h"
 #include "node/api/endpoints/ui.h"
