@@ -59,7 +59,6 @@ bool only_adds_service_ports(const Step& step) {
                        [](const auto& one) { return one.at("op") == "add"; });
 }
 
-// What runs is replaced or ended; what is created takes nothing from anybody.
 // Earlier releases did not store a stated OOM score of 0, so an unchanged file adds it once.
 bool only_states_zero_oom_score(const Step& step) {
     const auto states_it = [](const api::FieldChange& change) {
@@ -69,6 +68,7 @@ bool only_states_zero_oom_score(const Step& step) {
     return !step.differences.empty() && std::ranges::all_of(step.differences, states_it);
 }
 
+// What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
     return std::ranges::any_of(steps, [](const Step& step) {
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
