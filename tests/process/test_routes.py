@@ -163,6 +163,7 @@ class Routes(DataRouteExamples, RouteTest):
         unseen.remove(("Volume", "target"))  # It needs an image with a VOLUME: see test_volume_recovery.py.
         unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
         unseen.remove(("JobSummary", "hook_data"))  # See test_takeovers.py.
+        unseen.remove(("RemainingReplica", "awaits"))  # See test_room_forecast.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
         # See test_failover.py.
@@ -234,7 +235,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "PUT /v1/jobs/{name}", "large", body=large)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why["pending"] and why["nodes"], name="large",
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "large")["coordinator"])
-        self.apply(a, name="growing", image="x", linger_ms=0)
+        self.apply(a, name="growing", image="x", linger_ms=0, priority=-1, preempts=False)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="growing")
         self.apply(a, name="growing", image="x", memory="900GiB", linger_ms=0)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why.get("remark"), name="growing",
@@ -342,7 +343,9 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "DELETE /v1/notify/{name}", "ops")
 
     def access_tokens(self, a):
-        self.ask(a, "POST /v1/access/{name}", "ci", body={"role": "deploy", "projects": ["shop"], "lifetime_ms": "90d"})
+        body = {"role": "deploy", "projects": ["shop"], "lifetime_ms": "90d", "max_priority": 5}
+        token = self.ask(a, "POST /v1/access/{name}", "ci", body=body)["token"]
+        self.ask(a, "GET /v1/sessions/current", headers={"Authorization": "Bearer " + token})
         self.ask(a, "GET /v1/access")
         self.ask(a, "DELETE /v1/access/{name}", "ci")
 
