@@ -109,7 +109,7 @@ const std::vector<Case>& cases() {
         {Mutant::MissLeavers, "MissLeavers", {"L2"}},
         {Mutant::UpdateTheWholeOnly, "UpdateTheWholeOnly", {"L6"}},
         {Mutant::StayAnywhere, "StayAnywhere", {"L7"}},
-        {Mutant::MissRoom, "MissRoom", {"L9", "L3"}, 3, true},
+        in_scenario("backlog", Mutant::MissRoom, "MissRoom", {"L9"}),
         {Mutant::MissNewcomers, "MissNewcomers", {"L9"}, 3, true},
         {Mutant::MissNewFacts, "MissNewFacts", {"L9"}, 3, true},
         {Mutant::MissDependents, "MissDependents", {"L9", "L3"}, 3, true},

@@ -25,7 +25,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"addresses", run_addresses, 7},
         {"address-providers", run_provider_addresses, 4},
         {"alerts", run_alerts, 6},
-        {"backlog", run_backlog, 14},
+        {"backlog", run_backlog, 15},
         {"full-failover", run_full_failover, 8},
         {"priorities", run_priorities, 8},
         {"batches", run_batches, 16},

@@ -77,6 +77,21 @@ public:
                        [&] { return drained.containers.empty(); });
     }
 
+    // No waiting line invites a job that lacks a host port. Its coordinator has to notice the end.
+    void port_becomes_free() {
+        for (const char* name : {"first", "second"}) {
+            job::Spec spec = FullNodes::service(name, 1000);
+            spec.container.ports = {{.host_port = 8080, .container_port = 80}};
+            full_.submit(spec);
+            expect_start("first");
+        }
+        cluster().run_for(seconds{25});
+        workload().remove(0, "first");
+        expect(
+            "L9", "the free port stays unused", [&] { return !replicas("second").empty(); },
+            seconds{15});
+    }
+
     void batches_compete() { compete(6); }
 
     void single_jobs_compete() { compete(1); }
@@ -200,6 +215,7 @@ std::optional<Violation> run_backlog(const ScenarioOptions& options) {
         {&BacklogRun::node_is_drained, 3},
         {&BacklogRun::messages_are_lost, 2},
         {&BacklogRun::batches_compete, 1},
+        {&BacklogRun::port_becomes_free, 1},
     });
     const auto& story = kStories.at(options.seed % kStories.size());
     return BacklogRun{story.nodes, options}.run(story);
