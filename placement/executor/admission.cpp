@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/model/room.h"
+#include "placement/rules/room/queued_work.h"
 
 #include <algorithm>
 #include <chrono>
@@ -11,6 +12,8 @@ namespace shoal::placement {
 namespace {
 
 constexpr Duration kVictimPoll = std::chrono::milliseconds{100};
+// A node that has just started has only now learned of the nodes that were lost long ago.
+constexpr Duration kLossHorizon = std::chrono::minutes{1};
 
 bool is_about_room(const Reason& reason) {
     return reason.filter == Filter::Cpu || reason.filter == Filter::Memory;
@@ -102,6 +105,35 @@ VictimChoice Executor::Admission::victims_for(const RoomRequest& request, const 
     const Resources taken = sum_of(ledger_.used(), smaller_of(kept, ledger_.free()));
     const Resources lack = reduced_by(sum_of(taken, request.need), ledger_.capacity());
     return choose_victims(view, *spec, request.preempts, std::move(occupants), lack);
+}
+
+void Executor::Admission::expect_waiting_services() {
+    const View& view = executor_.view_;
+    if (!view.facts.contains(view.self)) return;
+    for (const auto& [name, known] : view.jobs) {
+        const job::Spec* spec = known.spec.get();
+        if (spec == nullptr || work_class(*spec) == WorkClass::Batch || line_.contains(name))
+            continue;
+        auto slots = unplaced_slots(view, *spec, now_ + kLossHorizon);
+        std::erase_if(slots, [&](const WantedSlot& slot) {
+            return is_bound_elsewhere(view, *spec, slot, view.self);
+        });
+        if (slots.empty() || ledger_.replicas_of(name) != 0 ||
+            !unfit_by_facts(view, view.self, *spec).empty())
+            continue;
+        (void)line_.admit(now_, {.job = name, .need = reserved(*spec), .keeps_room = true});
+    }
+}
+
+// A task that has failed keeps its promise, which counts its attempts.
+bool Executor::Admission::yields_room(const Promise& idle) {
+    if (work_class(idle.spec) != WorkClass::Batch || idle.spec.global || idle.attempts.failed != 0)
+        return false;
+    const std::int32_t priority = effective_priority(executor_.view_, idle.spec);
+    return std::ranges::any_of(line_.kept_before(now_, idle.slot.job), [&](const KeptRoom& kept) {
+        return !kept.is_free && kept.precedence.work != WorkClass::Batch &&
+               kept.precedence.priority >= priority;
+    });
 }
 
 bool Executor::Admission::waits_for_victims(const ContainerId& id, Effects& out) {

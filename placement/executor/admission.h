@@ -30,6 +30,13 @@ public:
     std::optional<std::vector<Victim>> of_award(const Award& award, NodeId from,
                                                 const AwardedSlot& slot);
 
+    // Call when the node begins to take replicas. The services that lack one enter its line, so
+    // that tasks whose coordinators ask sooner do not fill it.
+    void expect_waiting_services();
+    // Whether the replica is a task that has yet to start, and holds room for which a service
+    // waits.
+    [[nodiscard]] bool yields_room(const Promise& idle);
+
     // Stops the victims of the promise, and returns true until all of them have ended.
     bool waits_for_victims(const ContainerId& id, Effects& out);
     // Why the replica stops. It must be a victim.

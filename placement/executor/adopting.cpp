@@ -1,6 +1,7 @@
 // What the executor does after a start of the agent: it takes over containers that run, and starts
 // the other promised ones again once it has heard from another node.
 #include "node/base/mutant.h"
+#include "placement/executor/admission.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"
 #include "placement/executor/pod_orphans.h"
@@ -200,6 +201,8 @@ void Executor::may_restart(Instant now, Effects& out) {
             return one.first.slot == id.slot && one.second.running;
         });
     };
+    Admission admission{*this, now};
+    if (settled_ && facts_.availability.is_open()) admission.expect_waiting_services();
     // The replica that has preempted one of these may be running in its room.
     for (const ContainerId& id : idle()) {
         if (ledger_.preemptor_of(id) != nullptr) stop(now, id, StopReason::Preempted, out);
@@ -218,6 +221,9 @@ void Executor::may_restart(Instant now, Effects& out) {
             is_run_taken_over(view_, *ledger_.find(id))) {
             set_state(now, id, ClaimState::Lost,
                       own_words(done ? "has already completed" : "runs elsewhere"), out);
+            release(now, id, out);
+        } else if (admission.yields_room(*ledger_.find(id))) {
+            tell(id, "does not start again", own_words("a service waits for its room"), out);
             release(now, id, out);
         } else {
             Handover{*this, now, id, out}.begin_boot_wait();

@@ -264,6 +264,8 @@ void Executor::claims_changed(Instant now, const SlotId& slot, Effects& out) {
 void Executor::set_facts(Instant now, const NodeFacts& facts, Effects& out) {
     const NodeFacts before = std::exchange(facts_, facts);
     if (before.labels == facts.labels && before.availability == facts.availability) return;
+    if (settled_ && facts.availability.is_open() && !before.availability.is_open())
+        Admission{*this, now}.expect_waiting_services();
     std::vector<ContainerId> all;
     for (const auto& [id, run] : runs_.all()) {
         all.push_back(id);

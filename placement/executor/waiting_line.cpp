@@ -33,10 +33,11 @@ bool knows_invitations(const View& view, const NodeId& node) {
 std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
     if (request.need == Resources{} || SHOAL_MUTANT(OverCommit)) return request.slots;
     const bool fits = fits_into(request.need, ledger_.free());
-    if (fits && entries_.empty()) return request.slots;
+    const bool is_asked = !request.asker.is_zero();
+    if (fits && is_asked && entries_.empty()) return request.slots;
     if (!fits_into(request.need, ledger_.capacity())) return 0;
     const job::Spec* spec = view_.spec(request.job);
-    if (fits && !contains(request.job)) {
+    if (fits && is_asked && !contains(request.job)) {
         plan(now);
         if (kept_.empty()) return request.slots;
     }
@@ -57,6 +58,8 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
         is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
     }
     update(entry, waiter);
+    entry.expires = now + kAnswerTime;
+    if (!is_asked) return 0;
     entry.asker = request.asker;
     entry.answer_by = kNever;
     entry.expires = now + kAbandonedAfter;

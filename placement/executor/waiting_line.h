@@ -20,7 +20,7 @@ struct RoomRequest {
     const std::string& job;
     Resources need{};  // of one replica, beyond that of a replica whose place it takes
     std::uint32_t slots = 1;
-    NodeId asker{};
+    NodeId asker{};  // If it is zero, the job keeps a place until its coordinator asks.
     bool keeps_room = false;
     bool is_award = false;
     Preemption preempts = Preemption::None;

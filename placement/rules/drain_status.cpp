@@ -124,11 +124,28 @@ private:
         return waits ? " once batch tasks there have ended" : "";
     }
 
+    [[nodiscard]] std::set<std::string> victims_of_move(const GroupRecord& group) const {
+        std::set<std::string> out;
+        if (view_.prioritized.empty() || !view_.facts.contains(group.move.to)) return out;
+        for (const GroupReplica& replica : replicas_mounting(view_, ids_of(group.volumes))) {
+            if (occupancy_.replicas(group.move.to, replica.spec->name) != 0) continue;
+            for (const Occupant& victim :
+                 occupancy_.victims(group.move.to, *replica.spec).victims) {
+                out.insert(victim.id.slot.job);
+            }
+        }
+        return out;
+    }
+
     [[nodiscard]] Finding of_group(const GroupRecord* group) const {
         if (group != nullptr && group->move.active) {
-            return {view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
-                    "its volume is moving to " + view_.name_of(group->move.to) +
-                        move_condition(*group)};
+            Finding out{
+                view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
+                "its volume is moving to " + view_.name_of(group->move.to) + move_condition(*group),
+                victims_of_move(*group)};
+            if (!out.awaited.empty())
+                out.detail += ", where it preempts replicas of a lower priority";
+            return out;
         }
         if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
             return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};

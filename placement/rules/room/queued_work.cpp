@@ -1,6 +1,7 @@
 #include "placement/rules/room/queued_work.h"
 
 #include "placement/rules/batch.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/waiting.h"
@@ -8,18 +9,16 @@
 #include <algorithm>
 
 namespace shoal::placement {
-namespace {
 
 bool is_bound_elsewhere(const View& view, const job::Spec& spec, const WantedSlot& slot,
                         const NodeId& node) {
     const auto is_elsewhere = [&](const VolumeId& id) {
-        return view.holder(id).value_or(node) != node;
+        const auto holder = view.holder(id);
+        return holder ? *holder != node : has_copy(view, id);
     };
     return slot.node.value_or(node) != node ||
            std::ranges::any_of(volumes_of(spec.container.mounts, slot.index), is_elsewhere);
 }
-
-}  // namespace
 
 std::vector<WantedSlot> unplaced_slots(const View& view, const job::Spec& spec, Instant now) {
     auto slots = admitted_slots(view, spec, wanted_slots(view, spec));

@@ -17,6 +17,10 @@ namespace shoal::placement {
 [[nodiscard]] std::vector<WantedSlot> unplaced_slots(const View& view, const job::Spec& spec,
                                                      Instant now);
 
+// Whether the slot belongs to another node, or needs a volume that this node cannot provide.
+[[nodiscard]] bool is_bound_elsewhere(const View& view, const job::Spec& spec,
+                                      const WantedSlot& slot, const NodeId& node);
+
 struct QueuedReplicas {
     std::uint32_t count = 0;
     std::vector<NodeId> nodes{};  // that will have room; of a batch, only the first ones

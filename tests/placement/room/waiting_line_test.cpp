@@ -157,6 +157,33 @@ TEST_F(WaitingLines, ForgetAJobThatNobodyAsksForAnyMore) {
     EXPECT_FALSE(lone.machine().line().contains(site.name));
 }
 
+TEST_F(WaitingLines, LeaveTheRoomOfInterruptedTasksToAServiceAfterAPowerCut) {
+    const auto started_beside = [&](const job::Spec& service) {
+        LoneExecutor next{lone.disk(), 2};
+        next.view().see(FactsSeen{kSelf, facts_of("self")});
+        (void)next.learns(tasks);
+        (void)next.learns(service);
+        return all<StartContainer>(next.starts()).size();
+    };
+    EXPECT_EQ(started_beside(sized_service("huge", 5000)), 4U);
+    EXPECT_EQ(started_beside(sized_service("low", 2000, -1)), 4U);
+    EXPECT_EQ(started_beside(site), 0U);
+}
+
+TEST_F(WaitingLines, KeepRoomForAServiceWhenTheNodeOpens) {
+    auto facts = facts_of("self");
+    lone.view().see(FactsSeen{kSelf, facts});
+    Effects ignored;
+    facts.availability.mode = NodeMode::Cordoned;
+    lone.machine().set_facts(kMorning, facts, ignored);
+    (void)task_ends();
+    (void)task_ends();
+    (void)lone.learns(site);
+    lone.machine().set_facts(kMorning, facts_of("self"), ignored);
+    EXPECT_THAT(is_declined(tasks), Contains(Cause::RoomKept));
+    expect_tasks_invited_after(seconds{10});
+}
+
 TEST_F(WaitingLines, ForgetTheJobsOfALostCoordinator) {
     both_wait();
     lone.machine().line().asker_lost(kAnn);

@@ -59,6 +59,7 @@ const char* failover_outcome(const placement::JobForecast& job) {
 
 std::string failover_detail(const job::Spec& spec, const placement::JobForecast& job,
                             const api::JobFailover& shown) {
+    if (job.is_down() && job.lost == 0) return "it is down until there is room for it again";
     if (job.is_down()) return "it is down until the node returns";
     if (!job.waits_for.empty()) return "it depends on " + job.waits_for;
     const auto all = job.remaining + job.lost + job.preempted;
