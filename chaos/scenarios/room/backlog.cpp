@@ -120,6 +120,7 @@ public:
         for (const auto& effect : effects) {
             const auto* stop = std::get_if<agent::StopContainer>(&effect);
             if (stop == nullptr || !m.containers.contains(stop->id)) continue;
+            if (stop->reason == placement::StopReason::JobDeleted) continue;
             if (is_served_by_another({m.host, stop->id})) continue;
             oracles().fail(stop->id.slot.job == kSiteBesideBacklog ? "S121" : "S120",
                            m.facts.name + " stops the only replica of " + to_string(stop->id.slot));
