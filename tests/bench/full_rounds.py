@@ -53,8 +53,9 @@ class Shop:
         return answer
 
     def nodes_of(self, job):
-        """The node of each replica, or None for one that is not healthy."""
-        return [slot["node"] if slot["state"] == "healthy" else None for slot in self.get(f"/v1/jobs/{job}")["slots"]]
+        """The node of each replica, or None for one that is not healthy or is being replaced."""
+        return [slot["node"] if slot["state"] == "healthy" and not slot.get("successor") else None
+                for slot in self.get(f"/v1/jobs/{job}")["slots"]]
 
     def is_protected(self, member):
         copies = [copy for volume in member.ask("volume", "ls") for copy in volume["standbys"]]
