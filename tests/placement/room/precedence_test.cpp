@@ -84,7 +84,7 @@ TEST_F(Precedences, OfHooksAndOneOffCommandsAreThoseOfTheirService) {
     EXPECT_EQ(work_class(command), WorkClass::Service);
 }
 
-TEST_F(Precedences, OrderJobsAndKeepTheOrderOfEquals) {
+TEST_F(Precedences, OrderJobsAndSortEqualsByName) {
     auto preview = sized_service("preview", 100);
     preview.ttl_ms = 1000;
     auto offered = sized_service("offered", 100);
@@ -99,7 +99,7 @@ TEST_F(Precedences, OrderJobsAndKeepTheOrderOfEquals) {
     std::vector<std::string> names{"tasks", "offered", "preview", "serving", "down", "urgent"};
     sort_by_precedence(view, names);
     EXPECT_THAT(names,
-                testing::ElementsAre("urgent", "down", "serving", "preview", "tasks", "offered"));
+                testing::ElementsAre("urgent", "down", "serving", "preview", "offered", "tasks"));
 }
 
 }  // namespace
