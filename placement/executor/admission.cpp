@@ -19,6 +19,14 @@ bool is_about_room(const Reason& reason) {
     return reason.filter == Filter::Cpu || reason.filter == Filter::Memory;
 }
 
+Resources total_need(const std::vector<KeptRoom>& all) {
+    Resources out;
+    for (const KeptRoom& kept : all) {
+        out = sum_of(out, kept.need);
+    }
+    return out;
+}
+
 Resources need_beyond(Resources need, const Promise* instead) {
     return instead == nullptr ? need : reduced_by(need, reserved(instead->spec));
 }
@@ -83,10 +91,7 @@ VictimChoice Executor::Admission::victims_for(const RoomRequest& request, const 
     const bool frees_room = !executor_.endings_.empty() || !executor_.unsaved_ends_.empty();
     if (request.preempts == Preemption::None || spec == nullptr || frees_room) return {};
     const auto ahead = line_.kept_before(now_, request.job);
-    Resources kept;
-    for (const KeptRoom& other : ahead) {
-        kept = sum_of(kept, other.need);
-    }
+    const Resources kept = total_need(ahead);
     // The jobs before this one may need the same victims.
     if (!ahead.empty() && !line_.will_have_room(now_, request.job, kept)) return {};
     std::vector<Occupant> occupants;

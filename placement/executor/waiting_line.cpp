@@ -28,33 +28,39 @@ bool knows_invitations(const View& view, const NodeId& node) {
     return facts != view.facts.end() && facts->second.level >= kWaitingLineLevel;
 }
 
+// An older coordinator withdraws nothing, so each of its tasks would leave room idle.
+bool may_wait(const View& view, const Ledger& ledger, const job::Spec* spec,
+              const RoomRequest& request) {
+    return spec != nullptr && fits_into(request.need, ledger.capacity()) &&
+           (work_class(*spec) != WorkClass::Batch ||
+            !view.is_below(request.asker, kWaitingLineLevel));
+}
+
+// A takeover and a task from an offer have only this node.
+bool keeps_room(const RoomRequest& request, const job::Spec& spec, const Waiter& waiter) {
+    return request.keeps_room || waiter.precedence.is_takeover || spec.from_offer;
+}
+
 }  // namespace
 
 std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
     if (request.need == Resources{} || SHOAL_MUTANT(OverCommit)) return request.slots;
     const bool fits = fits_into(request.need, ledger_.free());
     const bool is_asked = !request.asker.is_zero();
-    if (fits && is_asked && entries_.empty()) return request.slots;
-    if (!fits_into(request.need, ledger_.capacity())) return 0;
-    const job::Spec* spec = view_.spec(request.job);
-    if (fits && is_asked && !contains(request.job)) {
-        plan(now);
-        if (kept_.empty()) return request.slots;
-    }
-    if (spec == nullptr) return 0;
-    // An older coordinator withdraws nothing, so each of its tasks would leave room idle.
-    if (work_class(*spec) == WorkClass::Batch && view_.is_below(request.asker, kWaitingLineLevel))
-        return 0;
     const bool is_known = contains(request.job);
+    if (fits && is_asked && !is_known &&
+        (entries_.empty() || kept_before(now, request.job).empty())) {
+        return request.slots;
+    }
+    const job::Spec* spec = view_.spec(request.job);
+    if (!may_wait(view_, ledger_, spec, request)) return 0;
     Entry& entry = enter(now, *spec);
     Waiter waiter = entry.waiter;
     waiter.need = request.need;
     if (!request.is_award || !is_known) {
-        waiter.slots = entry.is_held ? std::max(waiter.slots, request.slots) : request.slots;
+        waiter.slots = std::max(request.slots, entry.is_held ? waiter.slots : 0);
         if (!entry.is_held) waiter.preemptible = preemptible_for(*spec, request.preempts);
-        // A takeover and a task from an offer have only this node.
-        const bool keeps =
-            request.keeps_room || waiter.precedence.is_takeover || entry.is_from_offer;
+        const bool keeps = keeps_room(request, *spec, waiter);
         is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
     }
     update(entry, waiter);

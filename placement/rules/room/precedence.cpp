@@ -56,7 +56,8 @@ std::int32_t effective_priority(const View& view, const job::Spec& spec) {
         const job::Spec* service = view.spec(job::served_job(next));
         if (service == nullptr) highest = std::max(highest.value_or(next.priority), next.priority);
         visit(service);
-        if (!SHOAL_MUTANT(InheritNoPriority)) each_priority_source(view, next, seen_volumes, visit);
+        const bool inherits_nothing = SHOAL_MUTANT(InheritNoPriority);
+        if (!inherits_nothing) each_priority_source(view, next, seen_volumes, visit);
     }
     return highest.value_or(spec.priority);
 }

@@ -46,14 +46,9 @@ public:
         bool is_full = false;  // No node has room for another replica of the job.
         for (const WantedSlot& slot : wanted_slots(view_, spec)) {
             const auto only = slot.node ? slot.node : pins_.of(now_, spec, slot.index).only;
-            const auto held = view_.claims_of({spec.name, slot.index});
-            const auto old = std::ranges::find_if(held, [&](const Held& one) {
-                return is_over(one.claim, spec) ||
-                       (is_live(one.claim.state) && view_.is_present(one.node));
-            });
-            if (old == held.end()) {
-                if (is_full && !only) continue;
-                if (!add_replica(spec, nodes_with_facts(view_, only)) && !only) is_full = true;
+            const auto old = replica_in(spec, slot.index);
+            if (!old) {
+                is_full = add_unless_full(spec, only, is_full);
             } else if (is_replaced(spec, *old)) {
                 if (outgoing) occupancy_.remove(outgoing->node, spec.name, outgoing->claim.need);
                 const bool starts_first = update(spec, nodes_with_facts(view_, only), *old);
@@ -66,6 +61,22 @@ public:
     [[nodiscard]] const RoomTroubles& troubles() const { return troubles_; }
 
 private:
+    [[nodiscard]] std::optional<Held> replica_in(const job::Spec& spec, std::uint32_t index) const {
+        for (Held& one : view_.claims_of({spec.name, index})) {
+            if (is_over(one.claim, spec) ||
+                (is_live(one.claim.state) && view_.is_present(one.node)))
+                return std::move(one);
+        }
+        return std::nullopt;
+    }
+
+    // Returns whether it is known afterwards that no node has room.
+    bool add_unless_full(const job::Spec& spec, const std::optional<NodeId>& only, bool is_full) {
+        if (!only) return is_full || !add_replica(spec, nodes_with_facts(view_));
+        add_replica(spec, nodes_with_facts(view_, only));
+        return is_full;
+    }
+
     // Old replicas stay beside canaries.
     [[nodiscard]] bool is_replaced(const job::Spec& spec, const Held& old) const {
         return !is_of(old.claim, spec) && spec.hold.canary == 0 && view_.facts.contains(old.node) &&
