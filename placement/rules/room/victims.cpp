@@ -42,23 +42,25 @@ bool can_be_victim(const View& view, const job::Spec& spec) {
            (work_class(spec) == WorkClass::Batch || is_movable(view, spec));
 }
 
+struct VictimJob {
+    std::int32_t priority = 0;
+    std::uint32_t spare = 0;  // replicas that are not precious
+};
+
+std::optional<VictimJob> as_victim(const View& view, const job::Spec& spec, Preemption scope,
+                                   const std::string& name) {
+    if (!may_preempt(view, spec, scope, name)) return std::nullopt;
+    const job::Spec& other = *view.spec(name);
+    const std::int32_t priority = effective_priority(view, other);
+    if (!volumes_of(other.container.mounts, 0).empty()) return VictimJob{priority, 0};
+    const auto healthy = work_class(other) == WorkClass::Batch ? 0 : count_healthy(view, name);
+    return VictimJob{priority, healthy == 0 ? UINT32_MAX : healthy - 1};
+}
+
 // The replicas that may be stopped, the most expendable one first.
 std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, Preemption scope,
                                        std::vector<Occupant> occupants) {
-    struct Target {
-        std::int32_t priority = 0;
-        std::uint32_t spare = 0;  // replicas that are not precious
-    };
-
-    std::map<std::string, std::optional<Target>> targets;
-    const auto target_of = [&](const std::string& name) -> std::optional<Target> {
-        if (!may_preempt(view, spec, scope, name)) return std::nullopt;
-        const job::Spec& other = *view.spec(name);
-        const std::int32_t priority = effective_priority(view, other);
-        if (!volumes_of(other.container.mounts, 0).empty()) return Target{priority, 0};
-        const auto healthy = work_class(other) == WorkClass::Batch ? 0 : count_healthy(view, name);
-        return Target{priority, healthy == 0 ? UINT32_MAX : healthy - 1};
-    };
+    std::map<std::string, std::optional<VictimJob>> targets;
     std::ranges::sort(occupants, [](const Occupant& a, const Occupant& b) {
         return std::tie(b.started.ms, a.id, a.need.cpu_milli, a.need.memory_bytes) <
                std::tie(a.started.ms, b.id, b.need.cpu_milli, b.need.memory_bytes);
@@ -71,7 +73,7 @@ std::vector<Candidate> rank_candidates(const View& view, const job::Spec& spec, 
         }
         const auto [known, is_new] = targets.try_emplace(occupant.id.slot.job);
         auto& target = known->second;
-        if (is_new) target = target_of(known->first);
+        if (is_new) target = as_victim(view, spec, scope, known->first);
         if (!target) continue;
         const bool is_precious = target->spare == 0;
         if (!is_precious) --target->spare;
@@ -109,18 +111,19 @@ VictimChoice choose_victims(const View& view, const job::Spec& spec, Preemption 
     if (!fits_into(lack, freed)) return {};
     // A later and larger victim can make earlier ones unnecessary.
     VictimChoice out;
-    for (auto last = chosen.rbegin(); last != chosen.rend(); ++last) {
-        const Resources without = reduced_by(freed, last->occupant.need);
+    std::ranges::reverse(chosen);
+    for (Candidate& last : chosen) {
+        const Resources without = reduced_by(freed, last.occupant.need);
         if (fits_into(lack, without) && !SHOAL_MUTANT(KeepSpareVictims)) {
             freed = without;
             continue;
         }
-        if (!last->occupant.is_stopping) {
-            out.harm.priority = std::max(out.harm.priority, last->priority);
-            out.harm.precious += last->is_precious ? 1U : 0U;
+        if (!last.occupant.is_stopping) {
+            out.harm.priority = std::max(out.harm.priority, last.priority);
+            out.harm.precious += last.is_precious ? 1U : 0U;
             ++out.harm.replicas;
         }
-        out.victims.push_back(std::move(last->occupant));
+        out.victims.push_back(std::move(last.occupant));
     }
     return out;
 }
