@@ -119,6 +119,11 @@ void add_coming_tasks(const View& view, const NodeLoss& loss, job::Spec spec,
     }
 }
 
+bool is_forecast(const job::Spec* spec) {
+    return spec != nullptr &&
+           (!job::is_batch(*spec) || (is_plain_batch(*spec) && !is_never_repeated(*spec)));
+}
+
 class Forecaster {
 public:
     Forecaster(const View& view, const NodeLoss& loss)
@@ -184,9 +189,7 @@ private:
         std::set<std::pair<TurnAfterLoss, SlotId>> lost;
         for (const auto& [slot, claims] : before_.claims) {
             const job::Spec* spec = before_.spec(slot.job);
-            if (spec == nullptr) continue;
-            if (job::is_batch(*spec) && (!is_plain_batch(*spec) || is_never_repeated(*spec)))
-                continue;
+            if (!is_forecast(spec)) continue;
             for (const auto& [owner, claim] : claims) {
                 if (!is_live(claim.state) || claim.canary) continue;
                 if (owner.first == loss_.node) {

@@ -154,20 +154,21 @@ VictimChoice Occupancy::victims(const NodeId& node, const job::Spec& spec, Preem
 
 std::optional<RoomFound> Occupancy::find_room(const std::vector<NodeId>& nodes,
                                               const job::Spec& spec, Preemption scope) const {
-    for (const NodeId& node : nodes) {
-        if (!objection(node, spec)) return RoomFound{node};
-    }
+    const auto free =
+        std::ranges::find_if(nodes, [&](const NodeId& node) { return !objection(node, spec); });
+    if (free != nodes.end()) return RoomFound{*free};
     std::optional<RoomFound> out;
     Harm least;
     for (const NodeId& node : nodes) {
-        if (objection(node, spec, Headroom::Preemptible)) continue;
         VictimChoice choice = victims(node, spec, scope);
-        if (choice.victims.empty() || (out && least <= choice.harm)) continue;
+        const bool is_worse = out && least <= choice.harm;
+        if (choice.victims.empty() || is_worse || objection(node, spec, Headroom::Preemptible))
+            continue;
         least = choice.harm;
         out = RoomFound{node, std::move(choice.victims)};
     }
     if (out || work_class(spec) == WorkClass::Batch) return out;
-    // A node keeps room only for a replica that will fit without any preemption.
+    // The estimate does not count on ended tasks and preemption together.
     const auto later = std::ranges::find_if(nodes, [&](const NodeId& node) {
         return !objection(node, spec, Headroom::Eventual) &&
                fits_into(sum_of(lasting(node), reserved(spec)), view_.facts.at(node).capacity);
