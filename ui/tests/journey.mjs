@@ -136,7 +136,7 @@ describe("the web page", () => {
     await show(page, "");
     await page.getByRole("link", { name: "The queue has 1 task of 1 job." }).click();
     await page.getByRole("row", { name: /backlog.*1 queued.*priority -5/ }).waitFor();
-    await shoal("rm", "backlog");
+    await shoal("rm", "-y", "backlog");
   });
 
   it("shows what does not work, and says what a filter hides", async () => {
