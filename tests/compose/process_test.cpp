@@ -1,6 +1,7 @@
 // How a service's program runs and what it may do: each key in each of its forms, as the job has
 // it.
 #include "node/api/job_json.h"
+#include "node/base/level.h"
 #include "node/compose/render.h"
 #include "node/job/newer.h"
 #include "node/job/pod.h"
