@@ -1,4 +1,4 @@
-// What the invariants know about priorities. It uses none of the rules of placement/rules.
+// Priorities as the invariants compute them, without any of the rules of placement/rules.
 #pragma once
 
 #include "chaos/world.h"

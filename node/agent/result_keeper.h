@@ -38,7 +38,7 @@ public:
     // claims that placement has published.
     [[nodiscard]] std::vector<store::Fact> take_edits();
 
-    // Reports when what is left of this node's log becomes, or stops being, the reserve that tasks
+    // Reports when the space in this node's log falls to, or rises above, the reserve that tasks
     // may not use.
     [[nodiscard]] std::optional<placement::LogSpace> take_space_change();
 

@@ -1,6 +1,6 @@
 // A pack: one fact that holds the claims of ended tasks, for one job and 256 consecutive indexes.
 //
-// What the claims have in common is stored once, so a task takes about 20 bytes instead of 200.
+// The common fields of the claims are stored once, so a task takes about 20 bytes, not 200.
 // Nothing of a claim is lost.
 #pragma once
 

@@ -19,7 +19,7 @@ struct Dependency {
     std::string condition = "service_started";
     bool required = true;
     bool from_links = false;  // it is dropped without an error if its profile is not enabled
-    // Once pods are assembled: the companion whose dependency it was, and the one that it named.
+    // In assembled pods: the companion that had the dependency, and the companion that it named.
     std::string of_companion{};
     std::string on_companion{};
     friend bool operator==(const Dependency&, const Dependency&) = default;

@@ -21,7 +21,7 @@ struct OwnResults : testing::Test {
 
     static job::Spec batch(std::uint32_t tasks, const std::string& image = "app:1") {
         job::Spec out = job(tasks, image);
-        out.name = "work";
+        out.name = "load";
         out.restart = job::RestartPolicy::Never;
         out.batch.parallelism = 4;
         return out;
@@ -49,7 +49,7 @@ struct OwnResults : testing::Test {
 
     [[nodiscard]] std::vector<placement::Claim> results() const {
         std::vector<placement::Claim> out;
-        for (const auto& [slot, claims] : lone.view().claims_of_job("work")) {
+        for (const auto& [slot, claims] : lone.view().claims_of_job("load")) {
             for (const auto& [owner, claim] : claims) {
                 out.push_back(claim);
             }
@@ -93,11 +93,11 @@ TEST_F(OwnResults, GoWhenTheBatchRunsAgainOrIsRemoved) {
     EXPECT_EQ(results().size(), 120U);
     EXPECT_TRUE(has_pack());
     const auto removed = lone.synced(lone.step(
-        ClientWrite{.request = 99, .key = "job/work", .submission = {9, 9}, .wall = {3000}}));
+        ClientWrite{.request = 99, .key = "job/load", .submission = {9, 9}, .wall = {3000}}));
     EXPECT_TRUE(results().empty());
     EXPECT_FALSE(has_pack());
     EXPECT_TRUE(std::ranges::any_of(all<FactChanged>(removed), [](const FactChanged& fact) {
-        return fact.key.starts_with("alloc/work/7/") && !fact.value;
+        return fact.key.starts_with("alloc/load/7/") && !fact.value;
     })) << "watchers hear of claims";
 }
 
@@ -106,7 +106,7 @@ TEST_F(OwnResults, OfASmallBatchStayUnpackedAndLeaveRoomForServices) {
     runs_tasks(lone.submits(batch(100)));
     EXPECT_FALSE(has_pack());
     EXPECT_LT(started, 80U);
-    const auto sentence = lone.agent().placement().sentence("work");
+    const auto sentence = lone.agent().placement().sentence("load");
     EXPECT_NE(sentence.find("cluster state for services"), std::string::npos) << sentence;
     EXPECT_TRUE(has<StartContainer>(lone.submits(job())));
     EXPECT_EQ(lone.view().claims_of({"web", 0}).size(), 1U);
@@ -123,12 +123,12 @@ TEST_F(OwnResults, ArePackedAfterAnUpgradeOnlyOnceTheBatchIsWrittenAgain) {
     lone.sets_level(kLevel);
     lone.boots_again();
     runs_tasks({});
-    EXPECT_LT(lone.view().jobs.at("work").sealed_at, kPackedResultsLevel);
+    EXPECT_LT(lone.view().jobs.at("load").sealed_at, kPackedResultsLevel);
     EXPECT_FALSE(has_pack());
     auto faster = batch(150);
     faster.batch.parallelism = 5;
     runs_tasks(lone.submits(faster));
-    EXPECT_EQ(lone.view().jobs.at("work").sealed_at, kPackedResultsLevel);
+    EXPECT_EQ(lone.view().jobs.at("load").sealed_at, kPackedResultsLevel);
     EXPECT_TRUE(has_pack());
     EXPECT_EQ(started, 150U);
 }
@@ -144,7 +144,7 @@ struct ForeignResults : testing::Test {
         return claims.empty() ? std::nullopt : std::optional{claims.front().claim.state};
     }
 
-    const placement::Claim done{.slot = {"work", 300},
+    const placement::Claim done{.slot = {"load", 300},
                                 .epoch = 1,
                                 .state = placement::ClaimState::Complete};
     Lone lone;
@@ -179,7 +179,7 @@ TEST_F(ForeignResults, ComeFromTheirOwnPackEvenIfAnotherHasTheSameBytes) {
 TEST_F(ForeignResults, NeverSeemGoneWhenAnEpitaphReplacesTheLog) {
     placement::View view = lone.view();
     view.see(placement::JobChanged{
-        "work", 1, job::Spec{.name = "work", .restart = job::RestartPolicy::Never}});
+        "load", 1, job::Spec{.name = "load", .restart = job::RestartPolicy::Never}});
     const Burial burial = burial_of({author.id(), 1, 1}, view);
     const auto effects = lone.synced(lone.step(ClientWrite{.request = 1,
                                                            .key = burial.key,

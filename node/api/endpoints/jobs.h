@@ -61,7 +61,7 @@ SHOAL_SCHEMA("JobSummary", JobSummary, ROW(name).names(Owner::Job), ROW(image), 
              ROW(suspended).when(!value.trigger.empty()), ROW(next_run).if_set(), ROW(last_run),
              ROW(requested_run));
 
-// What decides the order in which jobs get free room.
+// The properties that decide the order in which jobs get free room.
 struct JobRank {
     std::int64_t effective_priority = 0;
     std::string work_class{};  // empty if the agent is older

@@ -47,7 +47,7 @@ struct NewReleaseQuery {
 
 SHOAL_FIELDS(NewReleaseQuery, FLAT(write), ROW(user), ROW(message));
 
-// What a lack of room is expected to do to a service of the release.
+// The expected effect of a lack of room on a service of the release.
 struct RoomRemark {
     std::string job{};
     std::string code{};

@@ -1,4 +1,4 @@
-// What `ls` and `explain` say about a job's rank, and about its wait for room.
+// The rank of a job and its wait for room, as `ls` and `explain` show them.
 #pragma once
 
 #include "node/api/endpoints/jobs.h"

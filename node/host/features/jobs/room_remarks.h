@@ -1,4 +1,4 @@
-// What the response to a release says about the room that its services need.
+// The remarks in the response to a release about the room that its services need.
 #pragma once
 
 #include "node/api/endpoints/release_writes.h"
