@@ -1,4 +1,4 @@
-"""`./dev bench large [NODES]`: real agents with the fake runtime, of which a random tenth is killed in each round."""
+"""`./dev bench large [NODES]`: real agents with the fake runtime, of which a random tenth is killed."""
 import argparse
 import os
 import random
@@ -9,7 +9,7 @@ from collections.abc import Callable
 import usage
 from harness import Node, ProcessTest, until
 
-REPLICAS_OF_JOB, REPLICAS_OF_NODE, ROUNDS, WRITES, IDLE_SECONDS = 100, 10, 3, 20, 20
+REPLICAS_OF_JOB, REPLICAS_OF_NODE, WRITES, IDLE_SECONDS = 100, 10, 20, 20
 REPLICAS_OF_SIMULATED_NODE, STATE_WORKERS = 20, 16
 
 
@@ -78,8 +78,7 @@ class LargeCluster(ProcessTest):
     def measure(self) -> None:
         print(f"{len(self.nodes)} agents on {os.cpu_count()} cores")
         print(f"all replicas run after {self.start_jobs():.1f} s", flush=True)
-        for _ in range(ROUNDS):
-            print(f"a tenth of the agents is replaced after {self.lose_a_tenth():.1f} s", flush=True)
+        print(f"a tenth of the agents is replaced after {self.lose_a_tenth():.1f} s", flush=True)
         time.sleep(IDLE_SECONDS)
         pids = [node.process.pid for node in self.nodes]
         print(f"an idle agent takes {statistics.mean(usage.idle_percent(pids, IDLE_SECONDS)):.2f} % of a core and "

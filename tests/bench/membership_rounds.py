@@ -102,8 +102,7 @@ def measure_revocations(size, told, folder, network):
             for victim in random.sample(agents.addresses[1:], min(told.losses, size - 2)):
                 refusals.append(agents.revoke(victim)[1])
     say(f"{size} agents with a member list: all know all {statistics.median(starts):.2f} s; revoke -> all refuse "
-        f"{figure(statistics.median(refusals), 3)} s, maximum {figure(max(refusals), 3)} s (target: 2 s), "
-        f"n={len(refusals)}")
+        f"{with_range(refusals, 3)} s (target: 2 s), n={len(refusals)}")
     if math.inf in refusals:
         raise Failed(f"of {size} agents some never knew of a revocation")
 

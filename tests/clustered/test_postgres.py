@@ -235,8 +235,8 @@ class Postgres(unittest.TestCase):
                 downtimes[name].append(self.suffer(name, self.node_of[role], harm, repair, seconds))
                 print(f"    no writes for {downtimes[name][-1]:.1f} s", file=sys.stderr)
         for name, times in downtimes.items():
-            print(f"{name}: median {statistics.median(times):.1f} s, maximum {max(times):.1f} s of {len(times)}",
-                  file=sys.stderr)
+            print(f"{name}: median {statistics.median(times):.1f} s ({min(times):.1f} to {max(times):.1f}) "
+                  f"of {len(times)}", file=sys.stderr)
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ from violations import Violation
 IDLE_SECONDS = site.LONGEST_TASK_SECONDS + 10  # beyond the quiet time; a move would have found room by then
 FIGURES = {"web": "the longest gap of the web service at a surviving node",
            "address": "the longest gap at the floating address",
-           "database": "the downtime of the database",
+           "database": "the downtime of the database, if its node was cut",
            "recovery": "from the return until the forecast is as good as at the start"}
 
 
@@ -179,12 +179,13 @@ class Night:
     def cut(self, victim):
         self.fleet.eventually(self.check_full)
         time.sleep(random.random())  # The cut falls at a random point between two probes.
+        had_database = self.database_node() is victim
         began, ended = self.cut_and_return(victim)
         recovery = self.await_protection() - ended
         at_survivors = [self.at_node[member] for member in self.others(victim)]
         *web, address, database = (verdicts.longest_gap(stream.requests, began, ended)
                                    for stream in (*at_survivors, self.address, self.database))
-        self.cuts.append(cut := Cut(victim.name, max(web), address, database, recovery))
+        self.cuts.append(cut := Cut(victim.name, max(web), address, database, recovery, had_database))
         during = [one for stream in at_survivors for one in stream.requests if began < one.sent < ended]
         self.fleet.note(f"  gaps: web {cut.web:.1f} s ({sum(bool(one.error) for one in during)} of {len(during)} "
                         f"requests failed), address {address:.1f} s, database {database:.1f} s; the forecast is good "
@@ -241,8 +242,9 @@ class Night:
     def print_summary(self, lost):
         note, heading = self.fleet.note, f"{len(self.cuts)} cuts on {len(self.fleet.members)} nodes"
         for field, meaning in FIGURES.items():
-            seconds = [getattr(cut, field) for cut in self.cuts]
-            note(f"{heading}, {meaning}: median {statistics.median(seconds):.1f} s, at most {max(seconds):.1f} s")
+            seconds = [getattr(cut, field) for cut in self.cuts if field != "database" or cut.had_database]
+            note(f"{heading}, {meaning}: median {statistics.median(seconds):.1f} s "
+                 f"({min(seconds):.1f} to {max(seconds):.1f}) of {len(seconds)}")
         note(f"{heading}, requests lost outside the cuts: {len(lost)} of {self.counts['requests']}")
         verb = "are judged" if self.quiet == DEFAULT_QUIET_SECONDS else "are not judged with this quiet time"
         note(f"the limits of {verdicts.LONGEST_GAP_SECONDS} s for the web service and "

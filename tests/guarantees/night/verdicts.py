@@ -29,6 +29,7 @@ class Cut(NamedTuple):
     address: float
     database: float
     recovery: float  # from the return of the power until the forecast is as good as at the start
+    had_database: bool = False
 
 
 def longest_gap(requests, began, ended):
