@@ -172,11 +172,16 @@ run_install_script() {
     ssh_host_root
     as_root 'machines with sshd' env SHOAL="$program" SHOAL_HOST_ROOT="$kept/ssh-host/root" PYTHONDONTWRITEBYTECODE=1 \
         SHOAL_RELEASED_PACKAGE="${released_package:-}" \
-        PYTHONPATH="$(printf '%s:' "$root"/{tests/{process,containerd},scripts/{lab,demo}})$root/scripts/play" python3 "${@:2}"
+        PYTHONPATH="$(install_paths)" python3 "${@:2}"
 }
+
+install_paths() { echo "$(printf '%s:' "$root"/{tests/{process,containerd},scripts/{lab,demo}})$root/scripts/play"; }
 
 # ssh_hosts [--from RELEASE] [-- COMMAND..]
 ssh_hosts() {
+    if [[ ${1:-} = -h || ${1:-} = --help ]]; then
+        SHOAL='' PYTHONPATH=$(install_paths) exec python3 -B "$root/tests/install/trial.py" --help
+    fi
     need run >&2
     run_install_script dev "$root/tests/install/trial.py" "$@"
 }
