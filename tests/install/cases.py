@@ -23,6 +23,21 @@ services:
     deploy: {replicas: 3}
     x-shoal: {routes: [{host: web.test, tls: "off"}]}
 """
+DATABASE = """
+  db:
+    image: busybox:1
+    command: sh -c 'while sleep 0.2; do echo row >>/data/rows; done'
+    init: true
+    restart: always
+    volumes: ["data:/data"]
+    x-shoal: {on_volume_node_loss: standby, standby: {every: 5s, after: 3s}}
+volumes:
+  data:
+"""
+# Two tasks fit on a node. The first three outlast the test, and the others queue for the remaining room.
+BACKLOG = ("sudo shoal run -d --name load/backlog --completions 2000 --parallelism 12 --init --reserve-cpu {} "
+           "busybox:1 sh -c 'exec sleep $((SHOAL_INDEX < 3 ? 3600 : 3))'")
+NODE_EVENTS = {"node-stopped", "node-returned"}
 ADD = "sudo shoal node add"
 UPGRADE = "sudo shoal cluster upgrade"
 
@@ -33,6 +48,11 @@ def program_of(machine):
 
 def installations(machine):
     return (machine.root / "var/log/dpkg.log").read_text().count(" configure shoal:")
+
+
+def containers(machine):
+    lines = machine.ok(f"sudo ctr -n {machine.host.namespace} tasks list").out.splitlines()[1:]
+    return sorted(tuple(line.split()[:2]) for line in lines)
 
 
 def block(machine, rule):
@@ -136,21 +156,59 @@ class Add(Machines):
 
 
 class Upgrade(Machines):
-    def test_from_the_last_release_no_request_is_lost_and_no_container_restarts(self):
+    def deploy_on_old_release(self, version, project):
+        """Returns a client for the gateway and for the published port of each node."""
         n1, n2, n3 = self.machines
-        n1.put(old_release(), "old")
+        n1.put(old_release(version), "old")
         n1.put(release(), "release")
         n1.ok("sudo sh old/install.sh && sudo shoal init --secure && dpkg -x release/*_amd64.deb new")
         n1.ok(f"sudo new/usr/bin/shoal node add {n2.address} {n3.address} --label kept=yes")
         put_busybox(n1)
-        (n1.root / "home/ann/compose.yaml").write_text(PROJECT)
+        (n1.root / "home/ann/compose.yaml").write_text(project)
         n1.ok("sudo shoal image load busybox.tar && sudo shoal up -y")
         clients = [functools.partial(request, one.address, port) for one in self.machines for port in (80, 8080)]
         until(lambda: all(client() == b"hello\n" for client in clients * 6), "all nodes serve")
+        return clients
 
-        def containers(machine):
-            return sorted(machine.ok(f"sudo ctr -n {machine.host.namespace} tasks list").out.splitlines()[1:])
+    def test_from_0_4_0_on_full_nodes_nothing_is_lost_restarted_or_moved(self):
+        n1 = self.n1
+        clients = self.deploy_on_old_release("0.4.0", PROJECT + DATABASE.lstrip("\n"))
+        self.each(lambda machine: machine.ok("sudo mkdir /run/dbus"))  # The installed program needs D-Bus.
+        of_project = self.each(containers)
+        n1.ok("sudo shoal volume sync shop_data")
+        n1.ok(BACKLOG.format(round(0.35 * n1.ask("node inspect n1")["capacity"]["cpus"], 2)))
 
+        def tasks(state):
+            return {one["index"] for one in n1.ask("ps load/backlog") if one["state"] == state}
+
+        def lasting_replicas():
+            return [(one["job"], one["index"], one["node"], one["epoch"], one["restarts"], one["state"])
+                    for one in n1.ask("ps") if one["job"] != "load/backlog" or one["index"] < 3]
+
+        def copies():
+            return [(one["node"], [(copy["node"], copy["id"], copy["usable"]) for copy in one["standbys"]])
+                    for one in n1.ask("volume ls")]
+
+        until(lambda: {0, 1, 2} <= tasks("healthy") and tasks("complete"), "the backlog runs")
+        replicas, volumes = lasting_replicas(), copies()
+        with repeating(*clients) as answers:
+            ran = n1.ok(f"{UPGRADE} --from release")
+            completed = len(tasks("complete"))
+            n1.ok("sudo shoal volume sync shop_data")
+            until(lambda: len(tasks("complete")) > completed + 12, "the backlog continues", deadline=120)
+        print(f"\n{ran.err}{ran.out}{answers}", file=sys.stderr)
+        self.assertEqual(list(answers), [b"hello\n"])
+        self.assertEqual((lasting_replicas(), copies()), (replicas, volumes))
+        for before, after in zip(of_project, self.each(containers)):
+            self.assertLessEqual(set(before), set(after))
+        starts = {(one["epoch"], one["restarts"]) for one in n1.ask("ps load/backlog") if one["node"]}
+        self.assertEqual(starts, {(1, 0)})
+        self.assertEqual({one["code"] for one in n1.ask("events --cluster")["events"]} - NODE_EVENTS, set())
+        self.assertEqual(set(self.each(program_of)), {n1.ok("sha256sum new/usr/bin/shoal").out.split()[0]})
+
+    def test_from_0_3_0_no_request_is_lost_and_no_container_restarts(self):
+        n1, _, n3 = self.machines
+        clients = self.deploy_on_old_release("0.3.0", PROJECT)
         before = self.each(containers)
         self.assertEqual([len(one) for one in before], [1, 1, 1])
         with repeating(*clients) as answers:

@@ -7,6 +7,7 @@ from pathlib import Path
 from harness import SHOAL
 from hosts import SOURCE, shell
 
+COMMITS = {"0.3.0": "e74303e", "0.4.0": "8398092"}
 FILES = """
 parts=$1/cmake/package
 mkdir -p usr/{bin,share/{lintian,doc/shoal,zsh/vendor-completions}}
@@ -44,11 +45,11 @@ def release(change=":", program=SHOAL, tarball=False):
     return folder / "release"
 
 
-def old_release():
-    """Release 0.3.0: its own package if SHOAL_RELEASED_PACKAGE names it, or else one around its program."""
-    package = os.environ.get("SHOAL_RELEASED_PACKAGE")
-    if not package:
-        return release("echo '# older' >>etc/shoal/agent.yaml", SOURCE / "tests/fixtures/released/shoal-e74303e.xz")
+def old_release(version="0.3.0"):
+    """The release's own package if SHOAL_RELEASED_PACKAGE names that, or else a package around its program."""
+    package, commit = os.environ.get("SHOAL_RELEASED_PACKAGE"), COMMITS[version]
+    if not package or commit not in shell('dpkg-deb -f "$1" Version', package):
+        return release("echo '# older' >>etc/shoal/agent.yaml", SOURCE / f"tests/fixtures/released/shoal-{commit}.xz")
     folder = Path(tempfile.mkdtemp(prefix="release"))
     shell('cp "$1" "$2/shoal_$(dpkg-deb -f "$1" Version)_amd64.deb"', package, folder)
     shell(RELEASE, folder, "", cwd=SOURCE)
