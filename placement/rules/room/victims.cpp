@@ -53,8 +53,9 @@ std::optional<VictimJob> as_victim(const View& view, const job::Spec& spec, Pree
     const job::Spec& other = *view.spec(name);
     const std::int32_t priority = effective_priority(view, other);
     if (!volumes_of(other.container.mounts, 0).empty()) return VictimJob{priority, 0};
-    const auto healthy = work_class(other) == WorkClass::Batch ? 0 : count_healthy(view, name);
-    return VictimJob{priority, healthy == 0 ? UINT32_MAX : healthy - 1};
+    if (work_class(other) == WorkClass::Batch) return VictimJob{priority, UINT32_MAX};
+    // A service that is still starting has no replica to spare either.
+    return VictimJob{priority, std::max(count_healthy(view, name), 1U) - 1};
 }
 
 // The replicas that may be stopped, the most expendable one first.

@@ -67,6 +67,14 @@ TEST_F(Victims, WithVolumesOrAsLastHealthyReplicasComeLast) {
     EXPECT_EQ(choice(3000).harm.precious, 1U);
 }
 
+TEST_F(Victims, SpareTheOnlyReplicaOfAServiceThatIsStillStarting) {
+    runs(sized_batch("tasks", 1000));
+    const auto blog = sized_service("blog", 1000);
+    const SlotId slot = runs(blog).id.slot;
+    view.see(ClaimSeen{kSelf, slot, 1, claim_of(blog, 0, 1, ClaimState::Starting)});
+    EXPECT_THAT(names(1000), ElementsAre("tasks.0"));
+}
+
 TEST_F(Victims, AreNeverMigrationsThatAServiceWaitsFor) {
     runs(sized_batch("migrate", 1000));
     EXPECT_THAT(names(1000), ElementsAre("migrate.0"));
