@@ -159,16 +159,19 @@ Weakness declined_by(const View& view, const NodeId& node, const job::Spec& spec
 
 Weakness behind_batches(const View& view, const NodeId& node, const job::Spec& spec,
                         const std::set<std::string>& batches) {
-    std::int64_t highest = INT32_MIN;
+    // The advice is the smallest useful step. A priority above another project's scheduled job
+    // would also let this job preempt that project's services.
+    const std::int32_t own = effective_priority(view, spec);
+    std::optional<std::int64_t> next;
     for (const auto& name : batches) {
-        highest = std::max<std::int64_t>(highest, effective_priority(view, *view.spec(name)));
+        const std::int64_t its = effective_priority(view, *view.spec(name));
+        if (its >= own) next = std::min(its, next.value_or(its));
     }
     const auto names = setting_names_of(spec);
     // If its priority is higher already, then something else rules out preemption.
     return {"behind-batch", view.name_of(node) + " has room only when batch tasks have ended",
-            effective_priority(view, spec) > highest
-                ? lower_reservations(names)
-                : names.before_priority + std::to_string(highest + 1) + names.after_priority};
+            next ? names.before_priority + std::to_string(*next + 1) + names.after_priority
+                 : lower_reservations(names)};
 }
 
 Weakness too_few_nodes(std::string code, std::string detail, const View& view) {

@@ -115,6 +115,16 @@ TEST_F(ForecastOfRoom, BesideAnUnreachableNodeOnlyTheFirstReplicaPreempts) {
     EXPECT_EQ(without_ann(Standing::Unreachable).at("web").replaced, 1U);
 }
 
+TEST_F(ForecastOfRoom, TheAdvisedPriorityIsNotAboveThatOfAnotherProjectsReport) {
+    runs_on(kAnn, service("web"));
+    runs_on(kSelf, tasks(3));
+    auto report = tasks(1);
+    report.name = "shop/report";
+    report.priority = 100;
+    runs_on(kSelf, report);
+    EXPECT_EQ(without_ann().at("web").weaknesses.at(0).fix, "add --priority 1 to 'shoal run'");
+}
+
 TEST_F(ForecastOfRoom, AServiceWaitsForTasksUntilItHasTheAdvisedPriority) {
     runs_on(kAnn, service("web"));
     runs_on(kSelf, tasks(4));
