@@ -161,6 +161,10 @@ void Placement::step_controllers(Instant now, Effects& out) {
     coordinator_.run(now, out);
 }
 
+void Placement::allow_rebalance(bool is_allowed) {
+    copies_->allow_rebalance(is_allowed);
+}
+
 void Placement::end_runs_at(Instant time) {
     copies_->end_runs_at(time);
 }

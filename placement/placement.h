@@ -50,6 +50,8 @@ public:
 
     // From that time on, a move interrupts the runs that mount its volumes.
     void end_runs_at(Instant time);
+    // While this is allowed, the volumes of a stranded service move to a node with room.
+    void allow_rebalance(bool is_allowed);
 
     // The only way in. `now` never runs backwards.
     Effects step(Instant now, const Input& input);

@@ -65,6 +65,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_alerts(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_backlog(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_full_failover(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_volume_room(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_spreading(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_priorities(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_batches(const ScenarioOptions& options);

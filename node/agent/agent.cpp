@@ -91,6 +91,7 @@ Effects Agent::step(Instant now, const Input& input) {
     run_errands(now, out);
     maintenance_.rebalance(
         now, {placement_.view(), placement_.flaps(), wall_at(now), placement_.settled()});
+    placement_.allow_rebalance(maintenance_.may_rebalance());
     if (maintenance_.advance(now, placement_.view())) {
         placement_.end_runs_at(maintenance_.runs_end_at());
         if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {

@@ -264,6 +264,10 @@ enum class Mutant : std::uint8_t {
     SpreadStopFirst,     // replicas move although their job stops the old one first
     SpreadOnlyIntoFree,  // the plan does not count the room of batch tasks
     RepeatFailedMove,    // a job moves again right after its move has failed
+    // moves of volumes on full nodes
+    StayStranded,        // a service without room waits on its volume's node
+    FinishNeedlessMove,  // its move goes on although it has got room there
+    MoveInAnyOrder,      // a move that waits for room holds up one with a higher priority
     // resumed runs
     ResumeRepeatsSteps,    // a step that has completed runs again
     ResumeRepeatsIndexes,  // the completed indexes of a failed step run again

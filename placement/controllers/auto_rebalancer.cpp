@@ -34,7 +34,11 @@ MoveState state_of_move(const View& view, const ReplicaMove& move, Epoch earlier
         if (is_live(claim.state)) return MoveState::Progressing;
     }
     const Occupancy occupancy{view};
-    if (!occupancy.fits_after_tasks(move.to, *spec)) return MoveState::Obsolete;
+    // While the move waits for room, other replicas can be preempted or placed.
+    if (!occupancy.fits_after_tasks(move.to, *spec) ||
+        !reduces_crowding(view, spec->name, view.self, move.to)) {
+        return MoveState::Obsolete;
+    }
     return occupancy.objection(move.to, *spec) ? MoveState::Progressing : MoveState::Idle;
 }
 
@@ -50,7 +54,8 @@ bool AutoRebalancer::advance(Instant now, const RebalanceContext& context) {
     if (now < check_at_ && is_active == (check_at_ != kNever)) return false;
     const auto before = move_;
     if (!is_active) open_nodes_.clear();
-    if (is_active && is_quiet(now, view) && context.may_move && !view.excluded) {
+    may_move_ = is_active && is_quiet(now, view) && context.may_move && !view.excluded;
+    if (may_move_) {
         if (move_) follow_move(now, view);
         if (!move_) begin_move(now, context);
     } else {

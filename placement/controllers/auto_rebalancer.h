@@ -42,6 +42,9 @@ public:
 
     [[nodiscard]] const std::optional<ReplicaMove>& move() const { return move_; }
 
+    // Whether the setting is on, and the cluster has been stable for the quiet time.
+    [[nodiscard]] bool may_move() const { return may_move_; }
+
 private:
     [[nodiscard]] bool is_quiet(Instant now, const View& view);
     void follow_move(Instant now, const View& view);
@@ -49,6 +52,7 @@ private:
 
     RebalanceSetting setting_{};
     Instant check_at_ = kNever;
+    bool may_move_ = false;
     std::set<NodeId> open_nodes_;
     Instant open_since_{};  // when `open_nodes_` last changed
     // The view's position at the last plan, and the time after which an equal view is planned too.

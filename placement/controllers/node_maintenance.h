@@ -36,6 +36,8 @@ public:
     // Call before advance(). An operator's move takes precedence over an automatic one.
     void rebalance(Instant now, RebalanceContext context);
 
+    [[nodiscard]] bool may_rebalance() const { return rebalancer_.may_move(); }
+
     // Call after every input. Returns true if the facts have to be published again.
     [[nodiscard]] bool advance(Instant now, const View& view);
 

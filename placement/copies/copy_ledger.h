@@ -69,6 +69,7 @@ struct CopyStep {
     Instant now{};
     WallTime wall{};
     Instant runs_end_at = kNever;  // A shutdown waits no longer for them.
+    bool may_rebalance = false;    // The automatic rebalance is on, and the cluster is quiet.
     CopyChange change{};
 
     [[nodiscard]] std::uint64_t new_id() const { return random.next() | 1U; }

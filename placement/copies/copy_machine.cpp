@@ -166,6 +166,7 @@ void CopyMachine::tick(Instant now, WallTime wall, Effects& out) {
     if (ledger_.is_writing()) return ledger_.write(out);
     confirm_volumes(now);
     CopyStep step{view_, executor_, ledger_, random_, now, wall, queued_.runs_end_at};
+    step.may_rebalance = queued_.may_rebalance;
     if (!view_.excluded) decide(step);
     ledger_.commit(std::move(step.change), out);
     if (!ledger_.is_writing() && is_active()) due_ = now + kCopyStepEvery;

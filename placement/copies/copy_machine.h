@@ -22,6 +22,8 @@ public:
 
     void end_runs_at(Instant time) { queued_.runs_end_at = time; }
 
+    void allow_rebalance(bool is_allowed) { queued_.may_rebalance = is_allowed; }
+
     void settle(Instant now);
     // Returns the volumes that the fact concerns.
     std::vector<VolumeId> see(Instant now, const CopyFactSeen& seen, Effects& out);
@@ -46,6 +48,7 @@ private:
         std::deque<CopyRequest> requests;
         std::deque<CopyTaskDone> results;
         Instant runs_end_at = kNever;
+        bool may_rebalance = false;
     };
 
     [[nodiscard]] bool is_active() const;

@@ -2,7 +2,6 @@
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
-#include "placement/copies/member_moves.h"
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
@@ -19,7 +18,6 @@ namespace {
 constexpr Duration kRegroupAfter = std::chrono::seconds{10};
 constexpr Duration kFormerHolderKeeps = std::chrono::minutes{10};
 constexpr Duration kEndedGroupStays = std::chrono::minutes{1};
-constexpr Duration kDrainMoveRetry = std::chrono::minutes{1};
 
 // True if others know a later state of the history than this node: its move is complete, or its
 // disk has gone back in time.
@@ -130,7 +128,9 @@ void form_wanted_group(CopyStep& step) {
 void GroupHolder::advance(CopyStep& step) {
     std::erase_if(progress_,
                   [&](const auto& item) { return !step.ledger.groups().contains(item.first); });
-    for (const auto& [history, group] : step.ledger.groups()) {
+    for (const GroupRecord* next : groups_by_priority(step)) {
+        const GroupRecord& group = *next;
+        const HistoryId history = group.history;
         if (!step.is_published(ids_of(group.volumes))) continue;
         Progress& progress = progress_[history];
         if (has_accepted_other_data(step, group)) {
@@ -175,6 +175,7 @@ void GroupHolder::advance_open(CopyStep& step, GroupRecord group, Progress& prog
         return step.put(group);
     }
     group.volumes = records;
+    cancel_needless_move(step, group, progress);
     if (group.move.active) {
         progress.mover.advance(step, group, companions_of(step, group));
     } else {
@@ -201,6 +202,7 @@ void GroupHolder::maintain(CopyStep& step, GroupRecord& group, Progress& progres
     if (group.options.copies != 0) {
         offer_round(step, group, progress);
         move_if_drained(step, group, progress);
+        move_if_stranded(step, group, progress);
     } else if (group.standbys.empty()) {
         group.phase = GroupPhase::Ended;
     }
@@ -225,38 +227,6 @@ void GroupHolder::offer_round(const CopyStep& step, GroupRecord& group, Progress
         progress.offered = step.now;
         progress.synced_for_shutdown = shuts_down;
         return;
-    }
-}
-
-void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress) {
-    const View& view = step.view;
-    if (!moves_with_drain(view, view.self, group)) return;
-    // A shutdown has a deadline, and stops the member anyway.
-    const bool has_time = view.facts.at(view.self).availability.departure == Departure::None;
-    if (has_time && is_other_member_starting(view, ids_of(group.volumes))) {
-        // Without a health check, that member is healthy before it serves.
-        const auto serving = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
-        progress.drain_at = std::max(progress.drain_at, serving);
-    }
-    const bool has_run_ended =
-        group.move.cause == Cause::RunInProgress && run_in_group(step, group) == nullptr;
-    if (step.now < progress.drain_at && (has_time || !has_run_ended)) return;
-    const auto& groups = step.ledger.groups();
-    const bool is_busy = std::any_of(groups.begin(), groups.end(), [&](const auto& item) {
-        return item.second.move.active && view.is_present(item.second.move.to);
-    });
-    if (is_busy || !view.facts.at(view.self).availability.is_drained()) return;
-    const auto target = choose_move_target(view, view.self, group);
-    if (!target) return;
-    auto others = volumes_of_same_project(view, group.volumes.front().id);
-    std::erase_if(others, [&](const VolumeId& id) {
-        const GroupRecord* other = step.ledger.group_with(id);
-        return other == nullptr || !moves_with_drain(view, view.self, *other);
-    });
-    begin_moves(step, group, *target, others);
-    progress.drain_at = step.now + kDrainMoveRetry;
-    for (const auto& [history, companion] : step.change.groups) {
-        progress_[history].drain_at = progress.drain_at;
     }
 }
 

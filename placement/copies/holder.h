@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -33,11 +34,17 @@ private:
         ConditionTimer split{};
         ConditionTimer healthy{};
         ConditionTimer unneeded{};
+        ConditionTimer stranded{};
+        bool moves_for_room = false;  // The active move has begun because a service is stranded.
     };
 
     void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
     void maintain(CopyStep& step, GroupRecord& group, Progress& progress);
     static void offer_round(const CopyStep& step, GroupRecord& group, Progress& progress);
+    // On a drained node, the groups with a higher priority come first.
+    [[nodiscard]] static std::vector<const GroupRecord*> groups_by_priority(const CopyStep& step);
+    void move_if_stranded(CopyStep& step, GroupRecord& group, Progress& progress);
+    static void cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress);
     void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
     void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
     // The groups of `others` move with `group`, as far as they can.

@@ -93,6 +93,11 @@ public:
         return std::move(moves_);
     }
 
+    [[nodiscard]] bool has_less_company(const std::string& job, const NodeId& from,
+                                        const NodeId& to) const {
+        return company_at(to, job) < present_company(from, job);
+    }
+
 private:
     [[nodiscard]] bool is_truncated() const { return steps_ >= kPlanStepsMax; }
 
@@ -282,6 +287,11 @@ std::string automatic_move_obstacle(const View& view, const job::Spec& spec) {
     if (std::ranges::any_of(spec.container.mounts, holds_data))
         return "writes to a directory of its host";
     return {};
+}
+
+bool reduces_crowding(const View& view, const std::string& job, const NodeId& from,
+                      const NodeId& to) {
+    return RebalancePlanner{view, {job}}.has_less_company(job, from, to);
 }
 
 std::vector<PlannedMove> plan_spreading(const View& view, const NodeId& source,

@@ -38,6 +38,10 @@ struct RebalancePlan {
 // Why the job's replicas are not moved unless an operator asks: a move could lose requests or data.
 [[nodiscard]] std::string automatic_move_obstacle(const View& view, const job::Spec& spec);
 
+// Whether a replica of the job on `from` would have less company of its job or image group on `to`.
+[[nodiscard]] bool reduces_crowding(const View& view, const std::string& job, const NodeId& from,
+                                    const NodeId& to);
+
 // The moves that `source` may begin now without an operator. Each of them reduces crowding by
 // itself, and of one job or image group only one replica in the cluster moves at a time. Load is
 // not levelled, and the room of batch tasks counts as free.

@@ -91,7 +91,7 @@ class QueuedWork(ProcessTest):
         until(lambda: len(names()) == 4, "all nodes have answered", *nodes)
         self.assertEqual(names(), ["a", "b", "c", "d"])
 
-    def preempt_database(self, site_cpus, filler_cpus=0, **database):
+    def preempt_database(self, site_cpus, tasks=0, filler_cpus=0, **database):
         """Returns the commands that `explain` suggests once the empty node b is available again."""
         a, _ = self.cluster("a", "b")
         self.assertEqual(a.cli("node", "cordon", "b").code, 0)
@@ -108,6 +108,8 @@ class QueuedWork(ProcessTest):
         self.shows(a, ["ps", "db"], "preempted by site", "shoal explain db")
         self.assertNotIn("to make it start", a.cli("explain", "db").out)
         self.assertEqual(a.cli("node", "uncordon", "b").code, 0)
+        if tasks:
+            self.add_tasks(a, tasks)
         self.shows(a, ["explain", "db"], "its volume keeps it on a; to make it start")
         return re.findall(r"'shoal (.*?)'", a.cli("explain", "db").out)
 
@@ -128,6 +130,9 @@ class QueuedWork(ProcessTest):
         commands = self.preempt_database(site_cpus=1.5)
         self.assertEqual(commands, ["volume mv data.0 b"])
         self.assert_database_starts("b", *commands)
+
+    def test_the_move_is_advised_although_tasks_hold_the_room_of_the_other_node(self):
+        self.assertEqual(self.preempt_database(site_cpus=2, tasks=4), ["volume mv data.0 b"])
 
     def test_a_drain_helps_if_the_volume_cannot_move_either(self):
         commands = self.preempt_database(site_cpus=1.5, constraints=["node.name==a"])

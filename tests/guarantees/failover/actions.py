@@ -3,6 +3,7 @@ import contextlib
 import re
 import time
 
+import make_image
 from failover import verdicts
 from failover.shop import AFTER_SECONDS, SHORT_MAX_LOSS
 from project_releases.command import Command
@@ -172,6 +173,22 @@ def drain_in_migration(run, draw):
 @action
 def drain_in_nightly_job(run, draw):
     drain_during(run, draw, "nightly", lambda node: Command(run.fleet, node, "job", "run", "shop/nightly"))
+
+
+@action
+def strand_database(run, _draw):
+    """A service with a higher priority takes the room of the database, whose volume then has to move."""
+    def check_moved():
+        assert run.has_moved(), f"No stranded service: the database has not left {run.holder.name}"
+
+    run.load.priorities.change("urgent", 1000)
+    run.shoal("rebalance", "--auto", "on", "--after", "2s")
+    run.shoal("run", "--name", "urgent", "--priority", "1000", "--reserve-memory", "1792MiB", "--init",
+              "--constraint", f"node.name=={run.holder.name}", make_image.NAME, "sleep", "1000000")
+    run.fleet.eventually(check_moved)
+    run.shoal("rm", "-y", "urgent")
+    run.shoal("rebalance", "--auto", "on", "--after", "2m")
+    run.load.judge_preemptions()
 
 
 @action

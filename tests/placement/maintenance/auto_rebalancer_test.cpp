@@ -79,6 +79,15 @@ TEST_F(CrowdedNode, AReplicaMovesOnlyAfterTheQuietTime) {
     EXPECT_EQ(rebalancer_.move()->to, kAnn);
 }
 
+TEST_F(CrowdedNode, AMoveThatWaitsForRoomIsWithdrawnOnceTheReplicasAreSpread) {
+    fill_ann(true);
+    ASSERT_TRUE(moves_after(seconds{123}));
+    const std::uint32_t other = 1 - rebalancer_.move()->slot.index;
+    claims(kSelf, web_, other, 1, ClaimState::Stopped);
+    claims(kAnn, web_, other, 2, ClaimState::Healthy);
+    EXPECT_FALSE(moves_after(seconds{2}));
+}
+
 TEST_F(CrowdedNode, ASuspicionOrACordonWithdrawsTheMoveAndRestartsTheQuietTime) {
     ASSERT_TRUE(moves_after(seconds{123}));
     view_.see(now_, PeerChanged{kAnn, Standing::Suspect});

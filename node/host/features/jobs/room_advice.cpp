@@ -95,13 +95,15 @@ private:
 
     [[nodiscard]] std::optional<NodeId> target_for(const job::VolumeId& volume) const {
         const auto group = placement::group_around(view_, holder_, volume);
-        const auto found = std::ranges::find_if(others_, [&](const NodeId& node) {
-            // The first test spares the costly second one on most nodes.
-            return !occupancy_.objection(node, spec_) &&
-                   placement::obstacle_for_group(view_, node, group, placement::Headroom::Free)
-                       .empty();
-        });
-        return found == others_.end() ? std::nullopt : std::optional{*found};
+        for (const auto room : {placement::Headroom::Free, placement::Headroom::Eventual}) {
+            const auto found = std::ranges::find_if(others_, [&](const NodeId& node) {
+                // The first test spares the costly second one on most nodes.
+                return !occupancy_.objection(node, spec_, room) &&
+                       placement::obstacle_for_group(view_, node, group, room).empty();
+            });
+            if (found != others_.end()) return *found;
+        }
+        return std::nullopt;
     }
 
     ClusterView cluster_;
