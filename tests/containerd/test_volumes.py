@@ -127,6 +127,24 @@ class Volumes(ProcessTest):
         until(lambda: self.volumes() == [], "its volume is gone", self.agent)
         until(lambda: [name for name in self.folders() if not name.startswith(".")] == [], "and its folder", self.agent)
 
+    def test_status_ignores_a_stale_anonymous_volume_of_a_manual_job(self):
+        containerd = Containerd()
+        self.addCleanup(containerd.remove)
+        containerd.start()
+        other = self.node("b", flags=[*containerd.flags(), "--network", "host"]).start()
+        token = self.token_of(self.agent).encode()
+        self.assertEqual(other.cli("join", self.agent.address, "--token-file", "-", stdin=token).code, 0)
+        self.assertEqual(self.agent.cli("node", "cordon", "a").code, 0)
+        self.up("{name: shop, jobs: {report: {image: 'test/keeping:1', command: 'true', triggers: {manual: true}}}}")
+        self.assertEqual(self.agent.cli("job", "run", "shop/report").code, 0)
+        other.kill()
+        self.all_see([self.agent], other, "agent-down")
+        for words in ("node forget -y b", "node uncordon a", "job run shop/report"):
+            self.assertEqual(self.agent.cli(*words.split()).code, 0, words)
+        self.all_see([self.agent], other.start(), "alive")
+        self.shows(self.agent, ["volume", "ls"], "stale")
+        self.assertNotIn("stale", self.agent.cli("status").out)
+
     def test_only_the_removal_of_its_owner_deletes_an_anonymous_volume(self):
         text = SHOP.replace("COMMAND", COUNTS).replace("test/busybox:1", "test/keeping:1")
         self.up(text.replace('    volumes: ["data:/data"]\n', ""))

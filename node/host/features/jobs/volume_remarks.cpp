@@ -92,6 +92,12 @@ std::string outsider_reason(const ClusterView& cluster, const job::Spec& spec,
         name, to_string(id));
 }
 
+// A run needs nothing that an earlier run has left in an anonymous volume.
+bool is_scratch_of_runs(const placement::View& view, const placement::VolumeRecord& record) {
+    const job::Spec* owner = view.spec(record.job);
+    return owner != nullptr && (job::has_trigger(*owner) || job::is_hook(*owner));
+}
+
 // Adds a sentence for each stale copy of the volume that is on a present node. A machine that
 // has joined under a new ID reports its directory again, so a "stale" copy can be the only one.
 void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id, api::Warnings& out) {
@@ -100,6 +106,7 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id, api::
     if (!holder) return;
     for (const auto& copy : view.volumes.at(id)) {
         if (copy.first == *holder || !view.is_present(copy.first)) continue;
+        if (is_scratch_of_runs(view, copy.second)) continue;
         if (!view.is_present(*holder)) {
             out.push_back({.kind = "stale-copy",
                            .text = fmt::format("volume {0} is held by {1}, which is absent; do not "
