@@ -128,6 +128,9 @@ void Placement::on(Instant now, const NoteSeen& seen, Effects& out) {
 }
 
 void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
+    if (seen.node == view_.self && seen.facts &&
+        seen.facts->availability.departure == Departure::Finished)
+        copies_->departed(now);
     const auto known = view_.facts.find(seen.node);
     const bool same = known == view_.facts.end() ? !seen.facts : seen.facts == known->second;
     if (same) return;

@@ -30,6 +30,10 @@ public:
     void volume_changed(Instant now, const VolumeId& volume);
     void job_changed(Instant now, const std::string& job);
     void examined(const VolumeExamined& seen);
+
+    // The agent stops soon, so the moves of the shutdown have to be cancelled at once.
+    void departed(Instant now) { wake(now); }
+
     void container_changed(Instant now);
     void request(Instant now, const CopyRequest& request, Effects& out);
     void task_done(Instant now, const CopyTaskDone& done);

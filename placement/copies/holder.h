@@ -4,6 +4,7 @@
 #include "placement/copies/copy_ledger.h"
 #include "placement/copies/mover.h"
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -24,6 +25,8 @@ public:
     void handle(CopyStep& step, const CopyRequest& request);
 
 private:
+    enum class MoveReason : std::uint8_t { Other, Stranded, Shutdown };
+
     struct Progress {
         Mover mover{};
         std::optional<Instant> offered{};  // the last periodic round
@@ -35,7 +38,7 @@ private:
         ConditionTimer healthy{};
         ConditionTimer unneeded{};
         ConditionTimer stranded{};
-        bool moves_for_room = false;  // The active move has begun because a service is stranded.
+        MoveReason reason = MoveReason::Other;  // of the active move
     };
 
     void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
@@ -44,12 +47,12 @@ private:
     // On a drained node, the groups with a higher priority come first.
     [[nodiscard]] static std::vector<const GroupRecord*> groups_by_priority(const CopyStep& step);
     void move_if_stranded(CopyStep& step, GroupRecord& group, Progress& progress);
-    static void cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress);
+    static void cancel_needless_move(CopyStep& step, GroupRecord& group, const Progress& progress);
     void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
     void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
     // The groups of `others` move with `group`, as far as they can.
     void begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
-                     const std::vector<VolumeId>& others);
+                     const std::vector<VolumeId>& others, MoveReason reason = MoveReason::Other);
     [[nodiscard]] Companions companions_of(const CopyStep& step, const GroupRecord& group) const;
 
     std::map<HistoryId, Progress> progress_;

@@ -37,9 +37,10 @@ std::optional<GroupRecord> movable_group(const CopyStep& step, const VolumeId& i
 }  // namespace
 
 void GroupHolder::begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
-                              const std::vector<VolumeId>& others) {
+                              const std::vector<VolumeId>& others, MoveReason reason) {
     const Mover::Batch batch{group.history, group.round + 1};
     progress_[group.history].mover.begin(step, group, target, batch);
+    progress_[group.history].reason = reason;
     std::vector<GroupRecord> moving{group};
     for (const VolumeId& id : others) {
         auto other = movable_group(step, id);
@@ -47,6 +48,7 @@ void GroupHolder::begin_moves(CopyStep& step, GroupRecord& group, const NodeId& 
         const auto node = choose_move_target(step.view, step.view.self, *other, moving);
         if (!node) continue;
         progress_[other->history].mover.begin(step, *other, *node, batch);
+        progress_[other->history].reason = reason;
         step.put(*other);
         moving.push_back(std::move(*other));
     }

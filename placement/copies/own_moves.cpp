@@ -68,17 +68,19 @@ void GroupHolder::move_if_stranded(CopyStep& step, GroupRecord& group, Progress&
     const auto target = choose_move_target(step.view, step.view.self, group);
     if (!target) return;
     step.log(ids_of(group.volumes), "its service has no room on this node");
-    begin_moves(step, group, *target, {});
-    progress.moves_for_room = true;
+    begin_moves(step, group, *target, {}, MoveReason::Stranded);
 }
 
-// A service that has got room meanwhile must not be stopped for the move.
-void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress) {
-    progress.moves_for_room = progress.moves_for_room && group.move.active;
-    if (progress.moves_for_room && group.phase == GroupPhase::Open &&
-        !may_move_for_room(step, group) && !SHOAL_MUTANT(FinishNeedlessMove)) {
+// A service must not be stopped for a move whose reason has passed: it has got room meanwhile, or
+// it will start again after the boot.
+void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group,
+                                       const Progress& progress) {
+    if (group.phase != GroupPhase::Open || SHOAL_MUTANT(FinishNeedlessMove)) return;
+    if (progress.reason == MoveReason::Stranded && !may_move_for_room(step, group))
         Mover::abandon(step, group, "the automatic rebalance has cancelled it");
-        progress.moves_for_room = false;
+    if (progress.reason == MoveReason::Shutdown &&
+        !moves_with_drain(step.view, step.view.self, group)) {
+        Mover::abandon(step, group, "the shutdown could not wait for it");
     }
 }
 
@@ -104,7 +106,9 @@ void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& 
         const GroupRecord* other = step.ledger.group_with(id);
         return other == nullptr || !moves_with_drain(view, view.self, *other);
     });
-    begin_moves(step, group, *target, others);
+    const bool shuts_down = !has_time && !view.facts.at(view.self).draining;
+    begin_moves(step, group, *target, others,
+                shuts_down ? MoveReason::Shutdown : MoveReason::Other);
     progress.drain_at = step.now + kDrainMoveRetry;
     for (const auto& [history, companion] : step.change.groups) {
         progress_[history].drain_at = progress.drain_at;

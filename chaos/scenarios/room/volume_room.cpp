@@ -1,5 +1,5 @@
-// Volumes move by themselves on full nodes: for a stranded service, and at a shutdown (S198, L74,
-// L75).
+// Volumes move by themselves on full nodes: for a stranded service, and at a shutdown (S198, S199,
+// L74, L75).
 #include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/volume_run.h"
 #include "placement/model/copy_index.h"
@@ -11,6 +11,7 @@
 namespace shoal::chaos {
 namespace {
 
+using std::chrono::milliseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
@@ -74,6 +75,14 @@ public:
             return !found.empty() && found.begin()->first != home_;
         };
         expect("L75", "the database with the higher priority stays", has_left, seconds{30});
+        const auto has_departed = [&] {
+            const auto& own = view_of(home_).facts.at(cluster().machine(home_).id);
+            return own.availability.departure == placement::Departure::Finished;
+        };
+        expect("L75", "the shutdown does not end", has_departed, seconds{35}, milliseconds{10});
+        cluster().run_for(milliseconds{200});
+        if (is_wiki_moving() != wiki_moves_already)
+            oracles().fail("S199", "the end of the shutdown has left the wrong moves active");
         return finish();
     }
 
