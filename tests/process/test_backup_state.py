@@ -3,6 +3,7 @@ import shutil
 from pathlib import Path
 
 from harness import free_port, main, until
+from test_hooks import PASSES, shop
 from volume_case import VolumeTest
 from webhook_receiver import Receiver
 
@@ -10,6 +11,20 @@ from webhook_receiver import Receiver
 class BackupState(VolumeTest):
     def states(self, node):
         return self.backup(node, "ls", "--state", "-o", "json").json()
+
+    def test_a_restored_service_does_not_wait_for_its_hook(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        self.run_job(a, "db", ["rows"], {})
+        project = shop(1, pre_start=[PASSES])
+        self.assertEqual(a.cli("up", "-y", "-", stdin=project).code, 0)
+        self.saved(a, "rows", "early")
+        self.assertNotIn("differs", self.backup(a, "restore", "--job", "shop", "-y").err)
+        self.shoal(a, "down", "-y", "-p", "shop")
+        self.assertIn("'shoal up' brings them back", self.backup(a, "restore", "--job", "shop", "-y").err)
+        until(lambda: self.healthy_on(a, "shop%2Fweb"), "the service runs", a)
+        self.assertEqual(a.cli("up", "-y", "-", stdin=project).code, 0)
+        self.assertEqual(self.job(a, "shop%2Fweb%2Fpre-1")["slots"][0]["state"], "complete")
 
     def test_what_was_deleted_returns_to_this_cluster_or_a_new_one(self):
         address = f"127.0.0.1:{free_port()}"

@@ -131,6 +131,20 @@ std::optional<placement::RebalanceSetting> exported_rebalance_setting(FieldReade
         std::max(setting.number("after_ms", placement::kQuietMsMax), placement::kQuietMsMin)};
 }
 
+// An export has no hook jobs, so a service that waited for them would never start.
+void drop_waits_for_hooks(ClusterExport& state) {
+    for (job::Spec& spec : state.jobs) {
+        const auto is_hook = [&](const job::After& after) {
+            return after.job.starts_with(spec.name + "/pre-") &&
+                   std::ranges::count(state.jobs, after.job, &job::Spec::name) == 0;
+        };
+        if (std::erase_if(spec.after, is_hook) == 0) continue;
+        state.notes.push_back(
+            "job " + spec.name +
+            " is saved without its pre_start hooks; 'shoal up' brings them back and runs them");
+    }
+}
+
 // restic cannot list the repositories of a target, so permanent snapshots name them in their tags.
 Result<void> list_volumes(const Task& task, const std::vector<Snapshot>& known,
                           const std::vector<VolumeId>& saved) {
@@ -276,6 +290,7 @@ Result<ClusterExport> parse_export(const std::string& text) {
         out.volumes.insert(*id);
     }
     if (!wrong.empty()) return fail(unreadable);
+    drop_waits_for_hooks(out);
     return out;
 }
 

@@ -29,6 +29,7 @@ bool is_same_job(job::Spec present, const job::Spec& saved) {
     present.template_hash = saved.template_hash;
     present.expires = saved.expires;
     present.route_state.since = saved.route_state.since;
+    job::detach_hooks(present);
     return portable_job(std::move(present)) == saved;
 }
 
