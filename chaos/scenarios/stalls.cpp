@@ -27,6 +27,8 @@ public:
     StallRun(Host nodes, const ScenarioOptions& options)
         : ScenarioRun{nodes, options}, nodes_{nodes} {
         watch(*this);
+        // A handshake that takes a hundred times as long counts as lost, and P1 excludes losses.
+        cluster().network().set_weather({.spike_per_million = 0});
     }
 
     std::optional<Violation> run() {
