@@ -128,14 +128,15 @@ void Placement::on(Instant now, const NoteSeen& seen, Effects& out) {
 }
 
 void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
-    if (seen.node == view_.self && seen.facts &&
-        seen.facts->availability.departure == Departure::Finished)
-        copies_->departed(now);
     const auto known = view_.facts.find(seen.node);
     const bool same = known == view_.facts.end() ? !seen.facts : seen.facts == known->second;
     if (same) return;
     view_.see(seen);
     coordinator_.facts_changed(now, seen.node);
+    if (seen.node == view_.self && seen.facts &&
+        seen.facts->availability.departure == Departure::Finished) {
+        copies_->departed(now);
+    }
     changes_.nodes = true;
 }
 

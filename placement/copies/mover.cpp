@@ -12,6 +12,8 @@ namespace {
 constexpr Duration kMoveStallMax = std::chrono::seconds{60};
 constexpr Duration kMoveStopMax = std::chrono::minutes{15};
 constexpr Duration kMoveRoomMax = std::chrono::minutes{10};
+// The room of a preempted task looks free until the claim of its preemptor has arrived.
+constexpr Duration kRoomSettlesIn = std::chrono::milliseconds{1'500};
 constexpr std::uint64_t kMoveRoundsMax = 5;
 constexpr std::uint32_t kQuickRoundMs = 2'000;
 // Files that are being written are read again in every round, so such a pause does not get shorter.
@@ -121,7 +123,9 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
     caught_up_ = true;
     const bool is_crowded = waits_for_room(step.view, group, companions);
     const bool is_in_vain = crowded_.has_held(is_crowded, step.now, kMoveRoomMax);
-    if (!companions.have_caught_up || waits_for_run(step, group) || (is_crowded && !is_in_vain)) {
+    if (is_crowded) room_trusted_at_ = step.now + kRoomSettlesIn;
+    const bool awaits_room = step.now < room_trusted_at_ && !is_in_vain;
+    if (!companions.have_caught_up || waits_for_run(step, group) || awaits_room) {
         // The wait can take hours, in which the target and the standbys must not fall behind.
         if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))
             return;

@@ -46,6 +46,7 @@ private:
     ConditionTimer waiting_;
     ConditionTimer stalled_;
     ConditionTimer crowded_;
+    Instant room_trusted_at_{};
     // The round that was offered after the replicas had stopped. A restarted agent offers another.
     std::uint64_t last_round_ = 0;
 };

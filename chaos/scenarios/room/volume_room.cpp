@@ -104,7 +104,8 @@ private:
     // These tasks do not end.
     void occupy_other_nodes() {
         for (const Host host : running()) {
-            job::Spec task = FullNodes::service(task_name(host), kWholeNode);
+            job::Spec task = FullNodes::service(task_name(host), kWholeNode / 4);
+            task.replicas = 4;
             task.restart = job::RestartPolicy::Never;
             task.batch.enabled = true;
             if (host != home_) full_.pin(host, task);
