@@ -102,6 +102,7 @@ Observer::Observer(const placement::View& view, Record record) : view_(view), re
     record_ = [](const Observation& /*known*/) {};
     for (const auto& [volume, records] : view.volumes) {
         if (const auto holder = view.holder(volume)) see_volume(*holder, volume);
+        see_move({}, volume);
     }
     for (const auto& [name, known] : view.jobs) {
         see_note({}, name);
@@ -146,6 +147,7 @@ void Observer::see(const Moment& moment, const store::FactChanged& change) {
         see_note(moment, key.substr(placement::kNotePrefix.size()));
     } else if (const auto volume = placement::parse_volume_key(key)) {
         see_volume(change.origin, *volume);
+        see_move(moment, *volume);
     }
 }
 
@@ -215,6 +217,28 @@ void Observer::see_volume(const NodeId& node, const placement::VolumeId& volume)
                         .node = name,
                         .volume = volume.name,
                         .lost_from = show_time(replaced.copied)}});
+}
+
+// A move changes the holder and keeps `since`.
+void Observer::see_move(const Moment& moment, const placement::VolumeId& volume) {
+    const auto holder = view_.holder(volume);
+    if (!holder) {
+        holders_.erase(volume);
+        return;
+    }
+    const placement::VolumeRecord& record = view_.volumes.at(volume).at(*holder);
+    const auto [from, since] = std::exchange(holders_[volume], {*holder, record.since});
+    if (from == *holder || since != record.since || !record.promoted || !moment.is_settled) return;
+    const auto subject = to_string(volume);
+    record_once(*holder, {Series::Takeovers,
+                          {.time = show_time(moment.now),
+                           .id = fmt::format("move/{}/{}/{}", subject, since.ms, record.version),
+                           .code = "volume-moved",
+                           .subject = subject,
+                           .text = fmt::format("{} was moved from {} to {}", subject,
+                                               view_.name_of(from), view_.name_of(*holder)),
+                           .node = view_.name_of(*holder),
+                           .volume = volume.name}});
 }
 
 void Observer::see_note(const Moment& moment, const std::string& name) {

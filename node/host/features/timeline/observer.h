@@ -12,6 +12,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace shoal::host::timeline {
 
@@ -32,6 +33,7 @@ public:
 private:
     void see_address(const NodeId& node, const std::string& address);
     void see_volume(const NodeId& node, const placement::VolumeId& volume);
+    void see_move(const Moment& moment, const placement::VolumeId& volume);
     void see_note(const Moment& moment, const std::string& name);
     void record_once(const NodeId& origin, const Observation& observation);
 
@@ -40,7 +42,8 @@ private:
     ReplicaObserver replicas_;
     std::set<NodeId> failed_;
     std::map<placement::VolumeId, WallTime> takeovers_;  // the newest `since` of each volume
-    std::map<std::string, std::string> outcomes_;        // the last event's ID, by note
+    std::map<placement::VolumeId, std::pair<NodeId, WallTime>> holders_;  // with `since`
+    std::map<std::string, std::string> outcomes_;  // the last event's ID, by note
     std::set<std::string> recent_ids_;
 };
 

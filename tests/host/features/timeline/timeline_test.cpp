@@ -199,12 +199,25 @@ TEST_F(Timeline, AKeptCopyReplacesAVolumeAndAMoveDoesNot) {
     change(b, placement::volume_key(volume));
     auto& record = view.volumes[volume][a] = {.since = moment.now, .promoted = true};
     change(a, placement::volume_key(volume));
-    EXPECT_EQ(texts(), Words{});
+    EXPECT_EQ(texts(), Words{"volume-moved: data.0 was moved from b to a"});
+    recorded.clear();
     record.since.ms += 1000;
     change(a, placement::volume_key(volume));
     EXPECT_EQ(
         texts(),
         Words{"volume-replaced: a kept copy or a backup on a has replaced the data of data.0"});
+}
+
+TEST_F(Timeline, AMoveOfAVolumeIsRecordedOnce) {
+    const placement::VolumeId volume{"data", 0};
+    view.volumes[volume][b] = {.since = moment.now};
+    change(b, placement::volume_key(volume));
+    view.volumes[volume][a] = {.version = 2, .since = moment.now, .promoted = true};
+    change(a, placement::volume_key(volume));
+    change(a, placement::volume_key(volume));
+    restart();
+    change(a, placement::volume_key(volume));
+    EXPECT_EQ(texts(), Words{"volume-moved: data.0 was moved from b to a"});
 }
 
 TEST_F(Timeline, AChangeOfBatchesAloneIsNoRelease) {
