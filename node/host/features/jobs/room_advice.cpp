@@ -95,7 +95,10 @@ private:
 
     [[nodiscard]] std::optional<NodeId> target_for(const job::VolumeId& volume) const {
         const auto group = placement::group_around(view_, holder_, volume);
+        // A replica that is queued on its own node gains nothing by waiting for other tasks.
+        const bool is_queued = !occupancy_.objection(holder_, spec_, placement::Headroom::Eventual);
         for (const auto room : {placement::Headroom::Free, placement::Headroom::Eventual}) {
+            if (is_queued && room != placement::Headroom::Free) break;
             const auto found = std::ranges::find_if(others_, [&](const NodeId& node) {
                 // The first test spares the costly second one on most nodes.
                 return !occupancy_.objection(node, spec_, room) &&
