@@ -152,6 +152,8 @@ const std::vector<Case>& cases() {
         in_scenario("volume-room", Mutant::StayStranded, "StayStranded", {"L74"}),
         in_scenario("volume-room", Mutant::FinishNeedlessMove, "FinishNeedlessMove", {"S198"}),
         in_scenario("volume-room", Mutant::MoveInAnyOrder, "MoveInAnyOrder", {"L75"}),
+        in_scenario("volume-room", Mutant::KeepRoomOnlyInMove, "KeepRoomOnlyInMove", {"L76"}),
+        in_scenario("volume-room", Mutant::LeaveWithData, "LeaveWithData", {"L77"}),
         in_scenario("spreading", Mutant::NeverSpread, "NeverSpread", {"L72"}),
         in_scenario("spreading", Mutant::SpreadAtOnce, "SpreadAtOnce", {"S192"}),
         in_scenario("spreading", Mutant::SpreadWithoutGain, "SpreadWithoutGain", {"S193"}),

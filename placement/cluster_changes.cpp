@@ -133,10 +133,9 @@ void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
     if (same) return;
     view_.see(seen);
     coordinator_.facts_changed(now, seen.node);
-    if (seen.node == view_.self && seen.facts &&
-        seen.facts->availability.departure == Departure::Finished) {
-        copies_->departed(now);
-    }
+    const auto departure = seen.facts ? seen.facts->availability.departure : Departure::None;
+    if (departure != Departure::None) executor_.line().review_holds(now);
+    if (departure == Departure::Finished && seen.node == view_.self) copies_->departed(now);
     changes_.nodes = true;
 }
 

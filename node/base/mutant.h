@@ -268,6 +268,8 @@ enum class Mutant : std::uint8_t {
     StayStranded,        // a service without room waits on its volume's node
     FinishNeedlessMove,  // its move goes on although it has got room there
     MoveInAnyOrder,      // a move that waits for room holds up one with a higher priority
+    KeepRoomOnlyInMove,  // other replicas of a departing node take the room of its volumes
+    LeaveWithData,       // a node leaves with a volume whose target has no room
     // resumed runs
     ResumeRepeatsSteps,    // a step that has completed runs again
     ResumeRepeatsIndexes,  // the completed indexes of a failed step run again

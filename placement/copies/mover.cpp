@@ -39,7 +39,10 @@ StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
         return own_words(run->slot.job + " is running, and would be interrupted",
                          Cause::RunInProgress);
     }
-    const auto obstacle = target_obstacle(step.view, group, companions, Headroom::Preemptible);
+    const auto obstacle =
+        is_leaving(step.view, step.view.self)
+            ? obstacle_besides_room(step.view, group.move.to, ids_of(group.volumes))
+            : target_obstacle(step.view, group, companions, Headroom::Preemptible);
     return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
 }
 
@@ -122,7 +125,8 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
     }
     caught_up_ = true;
     const bool is_crowded = waits_for_room(step.view, group, companions);
-    const bool is_in_vain = crowded_.has_held(is_crowded, step.now, kMoveRoomMax);
+    const bool is_in_vain = crowded_.has_held(is_crowded, step.now, kMoveRoomMax) ||
+                            (is_leaving(step.view, step.view.self) && step.now >= step.runs_end_at);
     if (is_crowded) room_trusted_at_ = step.now + kRoomSettlesIn;
     const bool awaits_room = step.now < room_trusted_at_ && !is_in_vain;
     if (!companions.have_caught_up || waits_for_run(step, group) || awaits_room) {

@@ -163,8 +163,8 @@ std::string unfit_for_group(const View& view, const NodeId& node,
     return {};
 }
 
-std::string obstacle_for_group(const View& view, const NodeId& node,
-                               const std::vector<VolumeId>& volumes, Headroom room) {
+std::string obstacle_besides_room(const View& view, const NodeId& node,
+                                  const std::vector<VolumeId>& volumes) {
     if (auto unfit = unfit_for_group(view, node, volumes); !unfit.empty()) return unfit;
     if (!view.is_present(node)) return "is not reachable";
     const NodeFacts& facts = view.facts.at(node);
@@ -175,6 +175,12 @@ std::string obstacle_for_group(const View& view, const NodeId& node,
                 show_volumes({id, *other}));
         }
     }
+    return {};
+}
+
+std::string obstacle_for_group(const View& view, const NodeId& node,
+                               const std::vector<VolumeId>& volumes, Headroom room) {
+    if (auto other = obstacle_besides_room(view, node, volumes); !other.empty()) return other;
     Occupancy occupancy{view};
     for (const GroupReplica& replica : replicas_mounting(view, volumes)) {
         auto obstacle = occupancy.obstacle(node, *replica.spec, room);

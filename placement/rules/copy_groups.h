@@ -39,7 +39,11 @@ struct GroupReplica {
 [[nodiscard]] std::string unfit_for_group(const View& view, const NodeId& node,
                                           const std::vector<VolumeId>& volumes);
 
-// The same, but the node must also be present and open, and have room for the replicas.
+// The same, but the node must also be present and open.
+[[nodiscard]] std::string obstacle_besides_room(const View& view, const NodeId& node,
+                                                const std::vector<VolumeId>& volumes);
+
+// The same, but the node must also have room for the replicas.
 [[nodiscard]] std::string obstacle_for_group(const View& view, const NodeId& node,
                                              const std::vector<VolumeId>& volumes,
                                              Headroom room = Headroom::Eventual);

@@ -1,6 +1,7 @@
 #include "placement/rules/standby_choice.h"
 
 #include "node/base/ascii.h"
+#include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
@@ -159,6 +160,11 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
     });
 }
 
+bool is_leaving(const View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() && facts->second.draining && !SHOAL_MUTANT(LeaveWithData);
+}
+
 Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const GroupRecord& group,
                                   const std::vector<GroupRecord>& companions) {
     const auto first_with = [&](Headroom room) {
@@ -167,7 +173,12 @@ Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const 
         });
     };
     const auto with_free_room = first_with(Headroom::Free);
-    return with_free_room ? with_free_room : first_with(Headroom::Eventual);
+    if (with_free_room) return with_free_room;
+    const auto with_later_room = first_with(Headroom::Eventual);
+    if (with_later_room || !is_leaving(view, holder)) return with_later_room;
+    return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
+        return obstacle_besides_room(view, node, ids_of(group.volumes));
+    });
 }
 
 std::vector<VolumeId> volumes_arriving(const NodeId& node, const GroupRecord& group,

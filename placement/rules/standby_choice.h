@@ -31,4 +31,7 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
 [[nodiscard]] bool moves_with_drain(const View& view, const NodeId& holder,
                                     const GroupRecord& group);
 
+// A node that leaves the cluster never returns, so its volumes move even to a node without room.
+[[nodiscard]] bool is_leaving(const View& view, const NodeId& node);
+
 }  // namespace shoal::placement

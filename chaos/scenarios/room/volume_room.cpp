@@ -1,5 +1,5 @@
-// Volumes move by themselves on full nodes: for a stranded service, and at a shutdown (S198, S199,
-// L74, L75).
+// Volumes move by themselves on full nodes: for a stranded service, and at a departure (S198, S199,
+// L74 to L77).
 #include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/volume_run.h"
 #include "placement/model/copy_index.h"
@@ -54,9 +54,7 @@ public:
         expect("L3", "the service does not return",
                [&] { return !replicas(kWikiDatabase).empty(); });
         const Replicas returned = replicas(kWikiDatabase);
-        for (const Host host : running()) {
-            if (host != home_) workload().remove(home_, task_name(host));
-        }
+        empty_other_nodes();
         cluster().run_for(minutes{1});
         if (replicas(kWikiDatabase) != returned)
             oracles().fail("S198", "the automatic rebalance has stopped a service with a volume");
@@ -70,11 +68,7 @@ public:
         if (wiki_moves_already) move(kExtraVolume, std::nullopt);
         run_up_to(3'000);
         cluster().feed(home_, agent::PrepareShutdown{30'000});
-        const auto has_left = [&] {
-            const Replicas found = replicas(kShopDatabase);
-            return !found.empty() && found.begin()->first != home_;
-        };
-        expect("L75", "the database with the higher priority stays", has_left, seconds{30});
+        expect_elsewhere("L75", kShopDatabase);
         const auto has_departed = [&] {
             const auto& own = view_of(home_).facts.at(cluster().machine(home_).id);
             return own.availability.departure == placement::Departure::Finished;
@@ -86,7 +80,40 @@ public:
         return finish();
     }
 
+    // One node has room for two replicas, and three have to move.
+    std::optional<Violation> shut_down_beside_spare_replica() {
+        place_database(kShopDatabase, kLogVolume, 0);
+        job::Spec web = FullNodes::service("front/web", 1000);
+        web.replicas = 2;
+        full_.submit(web);
+        expect("L3", "the site does not start", [&] { return replicas(web.name).size() == 2; });
+        const Host other = running().front() == home_ ? running().back() : running().front();
+        full_.pin(other, FullNodes::service("base", 1000));
+        cluster().feed(home_, agent::PrepareShutdown{30'000});
+        expect_elsewhere("L76", kShopDatabase);
+        expect_elsewhere("L76", kWikiDatabase);
+        return finish();
+    }
+
+    std::optional<Violation> leave_full_cluster(bool with_tasks) {
+        occupy_other_nodes(with_tasks);
+        cluster().machine(home_).leaving = true;
+        cluster().feed(home_, agent::Leave{.drain_ms = 30'000});
+        cluster().run_for(minutes{1});
+        empty_other_nodes();
+        expect_elsewhere("L77", kWikiDatabase);
+        return finish();
+    }
+
 private:
+    void expect_elsewhere(const char* invariant, const std::string& name) {
+        const auto has_moved = [&] {
+            const Replicas found = replicas(name);
+            return !found.empty() && found.begin()->first != home_;
+        };
+        expect(invariant, name + " does not start on another node", has_moved, seconds{30});
+    }
+
     static std::string task_name(Host host) { return "night/task-" + std::to_string(host); }
 
     void place_database(const char* name, const job::VolumeId& volume, std::int32_t priority) {
@@ -102,13 +129,19 @@ private:
     void preempt_wiki() { full_.pin(home_, FullNodes::service("urgent", kWholeNode, 100)); }
 
     // These tasks do not end.
-    void occupy_other_nodes() {
+    void occupy_other_nodes(bool with_tasks = true) {
         for (const Host host : running()) {
             job::Spec task = FullNodes::service(task_name(host), kWholeNode / 4);
             task.replicas = 4;
-            task.restart = job::RestartPolicy::Never;
-            task.batch.enabled = true;
+            task.batch.enabled = with_tasks;
+            if (with_tasks) task.restart = job::RestartPolicy::Never;
             if (host != home_) full_.pin(host, task);
+        }
+    }
+
+    void empty_other_nodes() {
+        for (const Host host : running()) {
+            if (host != home_) workload().remove(host, task_name(host));
         }
     }
 
@@ -129,14 +162,20 @@ private:
 }  // namespace
 
 std::optional<Violation> run_volume_room(const ScenarioOptions& options) {
-    VolumeRoomRun run{options.seed / 4 % 2 == 0 ? Host{2} : Host{3}, options};
-    switch (options.seed % 4) {
+    const auto script = options.seed % 7;
+    VolumeRoomRun run{script == 5 || options.seed / 7 % 2 == 0 ? Host{2} : Host{3}, options};
+    switch (script) {
         case 1:
             return run.strand_beside_backlog();
         case 2:
             return run.free_room_during_move();
+        case 3:
+        case 4:
+            return run.shut_down_holder(script == 3);
+        case 5:
+            return run.shut_down_beside_spare_replica();
         default:
-            return run.shut_down_holder(options.seed % 4 == 3);
+            return run.leave_full_cluster(script == 6);
     }
 }
 

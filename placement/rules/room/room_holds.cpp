@@ -4,6 +4,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/room/precedence.h"
+#include "placement/rules/standby_choice.h"
 
 #include <algorithm>
 #include <chrono>
@@ -30,12 +31,26 @@ bool expects_takeover(const View& view, const Published<GroupRecord>& group, con
            holds_all(view, group.node, ids_of(copy.volumes));
 }
 
+// A departing node moves one project at a time, and its other replicas move at once. They must not
+// take the room of the volumes whose turn has not come.
+bool expects_move(const View& view, const Published<GroupRecord>& group, const NodeId& node) {
+    const auto facts = view.facts.find(group.node);
+    if (facts == view.facts.end() || facts->second.availability.departure == Departure::None ||
+        group->move.active || !moves_with_drain(view, group.node, *group.record) ||
+        SHOAL_MUTANT(KeepRoomOnlyInMove)) {
+        return false;
+    }
+    const auto target = choose_move_target(view, group.node, *group.record);
+    return target && *target == node;
+}
+
 bool is_becoming_current(const View& view, const NodeId& node, const CopyRecord& copy,
                          Instant now) {
     if (copy.state != CopyState::Standby) return copy.state == CopyState::Installing;
     const auto group = copy_index(view).group(copy.history);
     if (!group) return false;
-    const bool is_moving = is_move_target(*group->record, node) && view.is_present(group->node);
+    const bool is_moving = view.is_present(group->node) && (is_move_target(*group->record, node) ||
+                                                            expects_move(view, *group, node));
     return (is_moving || expects_takeover(view, *group, copy, now)) &&
            obstacle_for_group(view, node, ids_of(copy.volumes)).empty();
 }
