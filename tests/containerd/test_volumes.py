@@ -24,6 +24,7 @@ services:
     volumes: ["data:/data"]
 volumes: {data: }
 """
+REPORT = "{name: shop, jobs: {report: {image: 'test/keeping:1', command: 'true', triggers: {manual: true}}}}"
 FILES = """
 name: files
 services:
@@ -135,15 +136,24 @@ class Volumes(ProcessTest):
         token = self.token_of(self.agent).encode()
         self.assertEqual(other.cli("join", self.agent.address, "--token-file", "-", stdin=token).code, 0)
         self.assertEqual(self.agent.cli("node", "cordon", "a").code, 0)
-        self.up("{name: shop, jobs: {report: {image: 'test/keeping:1', command: 'true', triggers: {manual: true}}}}")
+        self.up(REPORT)
         self.assertEqual(self.agent.cli("job", "run", "shop/report").code, 0)
         other.kill()
         self.all_see([self.agent], other, "agent-down")
+        self.assertNotIn("node forget", self.agent.cli("status").out)
         for words in ("node forget -y b", "node uncordon a", "job run shop/report"):
             self.assertEqual(self.agent.cli(*words.split()).code, 0, words)
         self.all_see([self.agent], other.start(), "alive")
         self.shows(self.agent, ["volume", "ls"], "stale")
         self.assertNotIn("stale", self.agent.cli("status").out)
+
+    def test_a_manual_job_is_restored_without_its_anonymous_volume(self):
+        self.up(REPORT)
+        self.up(SHOP.replace("COMMAND", "sleep 1000").replace("name: shop", "name: saved"))
+        for words in ("job run shop/report", f"backup init {self.root}/backups", "backup now saved_data",
+                      "down -y -v -p shop", "backup restore -y --job shop", "job run shop/report"):
+            ran = self.agent.cli(*words.split(), timeout=120)
+            self.assertEqual(ran.code, 0, ran)
 
     def test_only_the_removal_of_its_owner_deletes_an_anonymous_volume(self):
         text = SHOP.replace("COMMAND", COUNTS).replace("test/busybox:1", "test/keeping:1")

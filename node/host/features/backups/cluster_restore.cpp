@@ -45,6 +45,14 @@ bool is_only_for_new_cluster(const std::string& key) {
            key.starts_with(agent::secret_key(std::string{job::kReservedSecretPrefix}));
 }
 
+// A run needs nothing that an earlier run has left in an anonymous volume.
+bool is_scratch_of_run(const job::Spec& spec, const VolumeId& id) {
+    const auto is_anonymous = [&](const job::Mount& mount) {
+        return mount.implied && mount.source == id.name;
+    };
+    return job::has_trigger(spec) && std::ranges::any_of(spec.container.mounts, is_anonymous);
+}
+
 std::string missing_data_advice(const std::string& volume, bool is_in_trash) {
     if (is_in_trash) {
         return fmt::format(
@@ -328,6 +336,7 @@ private:
     [[nodiscard]] Result<void> check_data(const job::Spec& spec) const {
         for (const auto& id : state_.volumes) {
             if (!mounts_volume(spec, id)) continue;
+            if (unsaved_.contains(id) && is_scratch_of_run(spec, id)) continue;
             const auto name = job::to_string(id);
             if (unsaved_.contains(id) || (!is_own_ && spec.global && id.index != 0)) {
                 if (task_.allow_empty) continue;

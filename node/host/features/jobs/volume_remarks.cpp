@@ -137,7 +137,8 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id, api::
 // A standby that cannot take over has a warning of its own, with the same command.
 void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id, api::Warnings& out) {
     const auto& view = cluster.view();
-    if (view.is_present(*view.holder(id))) return;
+    const auto holder = *view.holder(id);
+    if (view.is_present(holder) || is_scratch_of_runs(view, view.volumes.at(id).at(holder))) return;
     const auto has_warning = [](const auto& copy) { return !copy->takeover_obstacle.empty(); };
     if (std::ranges::any_of(placement::usable_copies(view, id), has_warning)) return;
     for (const auto& [spec, index] : placement::replicas_mounting(view, {id})) {
