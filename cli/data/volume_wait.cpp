@@ -20,9 +20,10 @@ constexpr milliseconds kIdleReplicaPatience{30'000};
 
 // Why the volume is not in service on that node; empty if it is.
 std::string service_obstacle(const Volume& volume, const std::string& node_id) {
-    if (volume.node_id != node_id)
+    if (volume.node_id != node_id) {
         return "the volume is on " + volume.node +
                " instead; 'shoal events --cluster' lists takeovers";
+    }
     const auto where = "the volume is on " + volume.node;
     if (!is_on_present_node(volume)) return where + ", which is " + volume.standing;
     if (volume.state != "current") return where + ", but is not open";

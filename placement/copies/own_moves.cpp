@@ -41,7 +41,7 @@ bool waits_for_other_move(const CopyStep& step, const GroupRecord& group) {
 bool may_move_for_room(const CopyStep& step, const GroupRecord& group) {
     const auto volumes = ids_of(group.volumes);
     return step.may_rebalance && wants_takeover(step.view, volumes) &&
-           is_stranded(step.view, volumes);
+           is_stranded(step.view, volumes, Headroom::Preemptible);
 }
 
 }  // namespace
@@ -67,7 +67,13 @@ void GroupHolder::move_if_stranded(CopyStep& step, GroupRecord& group, Progress&
     progress.stranded = {};
     const auto target = choose_move_target(step.view, step.view.self, group);
     if (!target) return;
-    step.log(ids_of(group.volumes), "its service has no room on this node");
+    // A service that only waits for tasks here gains nothing by waiting for those of another node.
+    const auto volumes = ids_of(group.volumes);
+    if (!is_stranded(step.view, volumes, Headroom::Eventual) &&
+        !obstacle_for_group(step.view, *target, volumes, Headroom::Preemptible).empty()) {
+        return;
+    }
+    step.log(volumes, "its service has no room on this node");
     begin_moves(step, group, *target, {}, MoveReason::Stranded);
 }
 

@@ -460,6 +460,7 @@ void Executor::release(Instant now, const ContainerId& id, Effects& out) {
         run.detail = own_words(std::string{"was stopped: "}.append(to_string(promise->reason)));
         return give_up(now, id, ClaimState::Failed, true, out);
     }
+    if (promise != nullptr && !promise->spec.from_offer) line_.replica_ended(now, promise->spec);
     end_promise(id, out);
     if (!runs_.find(id)->pod || !given_up_.contains(id))
         out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});

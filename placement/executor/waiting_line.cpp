@@ -1,6 +1,7 @@
 #include "placement/executor/waiting_line.h"
 
 #include "node/base/mutant.h"
+#include "node/job/one_off.h"
 #include "placement/model/room.h"
 #include "placement/rules/room/room_holds.h"
 #include "placement/rules/room/victims.h"
@@ -19,6 +20,8 @@ constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
 constexpr Duration kNextOfferTime = std::chrono::seconds{1};
 // A coordinator asks again every few minutes, unless it has lost track of the job.
 constexpr Duration kAbandonedAfter = std::chrono::minutes{15};
+// A restore, a failed move or a rollback stops a service, and starts it again within this time.
+constexpr Duration kReturnTime = std::chrono::minutes{1};
 constexpr Duration kHoldReview = std::chrono::seconds{1};
 constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
 constexpr std::size_t kTenantsRemembered = 1024;
@@ -39,6 +42,20 @@ bool may_wait(const View& view, const Ledger& ledger, const job::Spec* spec,
 // A takeover and a task from an offer have only this node.
 bool keeps_room(const RoomRequest& request, const job::Spec& spec, const Waiter& waiter) {
     return request.keeps_room || waiter.precedence.is_takeover || spec.from_offer;
+}
+
+// A service with a volume can start again only on this node, and cannot preempt tasks of its own
+// priority. This place ranks just ahead of those, so it delays no service of that priority.
+std::optional<Waiter> place_for_return(const View& view, const job::Spec& spec) {
+    if (work_class(spec) != WorkClass::Service || job::is_hook(spec) ||
+        job::is_one_off(spec.name) || job::volumes_of(spec.container.mounts, 0).empty()) {
+        return std::nullopt;
+    }
+    return Waiter{.job = spec.name + " to return",
+                  .precedence = {.priority = effective_priority(view, spec),
+                                 .work = WorkClass::Batch,
+                                 .is_takeover = true},
+                  .need = reserved(spec)};
 }
 
 }  // namespace
@@ -162,7 +179,25 @@ void WaitingLine::job_changed(Instant now, const std::string& job) {
 }
 
 void WaitingLine::replica_ended(Instant now, const job::Spec& spec) {
-    if (!spec.from_offer || entries_.empty()) return;
+    if (entries_.empty()) return;
+    if (!spec.from_offer) {
+        const auto place = place_for_return(view_, spec);
+        const auto is_rival = [&](const auto& item) {
+            const Precedence& other = item.second.waiter.precedence;
+            return item.second.asker && other.work == WorkClass::Batch &&
+                   other.priority == place->precedence.priority;
+        };
+        if (!place || std::ranges::none_of(entries_, is_rival)) return;
+        Entry& entry = entries_[place->job];
+        const Resources need = larger_of(entry.waiter.need, place->need);
+        entry = {.waiter = *place,
+                 .wants_room_kept = true,
+                 .expires = now + kReturnTime,
+                 .lets_pass_at = now + kReturnTime};
+        entry.waiter.need = need;
+        is_outdated_ = true;
+        return;
+    }
     entries_[spec.name] = {.waiter = {.job = spec.name,
                                       .precedence = precedence_of(view_, spec),
                                       .need = reserved(spec),

@@ -172,9 +172,9 @@ Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const 
             return obstacle_for_group(view, node, volumes_arriving(node, group, companions), room);
         });
     };
-    const auto with_free_room = first_with(Headroom::Free);
+    auto with_free_room = first_with(Headroom::Free);
     if (with_free_room) return with_free_room;
-    const auto with_later_room = first_with(Headroom::Eventual);
+    auto with_later_room = first_with(Headroom::Eventual);
     if (with_later_room || !is_leaving(view, holder)) return with_later_room;
     return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
         return obstacle_besides_room(view, node, ids_of(group.volumes));

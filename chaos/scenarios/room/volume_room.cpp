@@ -1,5 +1,5 @@
 // Volumes move by themselves on full nodes: for a stranded service, and at a departure (S198, S199,
-// L74 to L77).
+// L74 to L78).
 #include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/volume_run.h"
 #include "placement/model/copy_index.h"
@@ -40,6 +40,33 @@ public:
         expect(
             "L74", "a service stays down on the node of its volume",
             [&] { return !replicas(kWikiDatabase).empty(); }, minutes{1});
+        return finish();
+    }
+
+    // The backlog may use only the database's node, and its tasks do not end.
+    std::optional<Violation> stop_beside_backlog(bool returns_soon) {
+        job::Spec tasks = FullNodes::service("night/tasks", 1000);
+        tasks.replicas = 8;
+        tasks.restart = job::RestartPolicy::Never;
+        tasks.batch.enabled = true;
+        tasks.constraints = {
+            {"node.name", job::Constraint::Op::Equals, cluster().machine(home_).facts.name}};
+        full_.submit(tasks);
+        cluster().run_for(seconds{10});
+        workload().remove(home_, kWikiDatabase);
+        cluster().run_for(seconds{returns_soon ? 30 : 70});
+        if (replicas(tasks.name).size() != (returns_soon ? 3U : 4U))
+            oracles().fail("L78", "tasks get a stopped service's room too early or too late");
+        full_.submit(database(kWikiDatabase, kExtraVolume, 0));
+        if (returns_soon) {
+            expect(
+                "L78", "the service does not get its room back",
+                [&] { return !replicas(kWikiDatabase).empty(); }, seconds{10});
+        } else {
+            turn_rebalance_on();
+            cluster().run_for(seconds{30});
+            expect_elsewhere("L74", kWikiDatabase);
+        }
         return finish();
     }
 
@@ -116,13 +143,17 @@ private:
 
     static std::string task_name(Host host) { return "night/task-" + std::to_string(host); }
 
-    void place_database(const char* name, const job::VolumeId& volume, std::int32_t priority) {
+    job::Spec database(const char* name, const job::VolumeId& volume, std::int32_t priority) {
         job::Spec spec = FullNodes::service(name, 1000, priority);
         spec.standby = jobs().standby;
         spec.on_volume_loss = job::OnVolumeLoss::Standby;
         spec.container.mounts.push_back({.source = volume.name, .target = "/data"});
         spec.container.mounts.back().shared = true;
-        full_.place(home_, spec);
+        return spec;
+    }
+
+    void place_database(const char* name, const job::VolumeId& volume, std::int32_t priority) {
+        full_.place(home_, database(name, volume, priority));
         cluster().run_for(seconds{15});
     }
 
@@ -162,8 +193,8 @@ private:
 }  // namespace
 
 std::optional<Violation> run_volume_room(const ScenarioOptions& options) {
-    const auto script = options.seed % 7;
-    VolumeRoomRun run{script == 5 || options.seed / 7 % 2 == 0 ? Host{2} : Host{3}, options};
+    const auto script = options.seed % 9;
+    VolumeRoomRun run{script == 5 || options.seed / 9 % 2 == 0 ? Host{2} : Host{3}, options};
     switch (script) {
         case 1:
             return run.strand_beside_backlog();
@@ -174,6 +205,9 @@ std::optional<Violation> run_volume_room(const ScenarioOptions& options) {
             return run.shut_down_holder(script == 3);
         case 5:
             return run.shut_down_beside_spare_replica();
+        case 7:
+        case 8:
+            return run.stop_beside_backlog(script == 7);
         default:
             return run.leave_full_cluster(script == 6);
     }

@@ -1,7 +1,6 @@
 #include "placement/rules/room/stranded.h"
 
 #include "placement/rules/copy_groups.h"
-#include "placement/rules/occupancy.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
 
@@ -9,7 +8,7 @@
 
 namespace shoal::placement {
 
-bool is_stranded(const View& view, const std::vector<VolumeId>& volumes) {
+bool is_stranded(const View& view, const std::vector<VolumeId>& volumes, Headroom room) {
     std::vector<const job::Spec*> waiting;
     for (const auto& [spec, index] : replicas_mounting(view, volumes)) {
         bool has_ended = false;
@@ -22,7 +21,7 @@ bool is_stranded(const View& view, const std::vector<VolumeId>& volumes) {
     if (waiting.empty() || !view.facts.contains(view.self)) return false;
     const Occupancy occupancy{view};
     return std::ranges::any_of(waiting, [&](const job::Spec* spec) {
-        const auto reason = occupancy.objection(view.self, *spec, Headroom::Eventual);
+        const auto reason = occupancy.objection(view.self, *spec, room);
         return reason && (reason->filter == Filter::Cpu || reason->filter == Filter::Memory);
     });
 }
