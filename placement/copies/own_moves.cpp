@@ -9,7 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
+#include <utility>
 
 namespace shoal::placement {
 namespace {
@@ -53,8 +53,8 @@ std::vector<const GroupRecord*> GroupHolder::groups_by_priority(const CopyStep& 
     }
     const auto own = step.view.facts.find(step.view.self);
     if (own == step.view.facts.end() || !own->second.availability.is_drained()) return out;
-    std::ranges::stable_sort(out, std::greater{}, [&](const GroupRecord* group) {
-        return priority_of_group(step.view, *group);
+    std::ranges::sort(out, {}, [&](const GroupRecord* group) {
+        return std::pair{-std::int64_t{priority_of_group(step.view, *group)}, group->history};
     });
     return out;
 }
