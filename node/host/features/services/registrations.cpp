@@ -90,4 +90,9 @@ placement::View view_for(const catalog::ServiceFacts& registrations, const place
     return out;
 }
 
+std::shared_ptr<const placement::View> shared_view_for(const catalog::ServiceFacts& registrations,
+                                                       const placement::View& view) {
+    return std::make_shared<const placement::View>(view_for(registrations, view));
+}
+
 }  // namespace shoal::host

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -41,6 +42,9 @@ bool add_changed_registration_ids(const ClusterView& cluster, const Changes& cha
 // jobs.
 [[nodiscard]] placement::View view_for(const catalog::ServiceFacts& registrations,
                                        const placement::View& view);
+// The same for a task, which may be copied on its way to the thread.
+[[nodiscard]] std::shared_ptr<const placement::View> shared_view_for(
+    const catalog::ServiceFacts& registrations, const placement::View& view);
 
 class RegistrationReader {
 public:
@@ -55,11 +59,11 @@ public:
     void read(const ClusterView& cluster, catalog::ServiceFacts all, Read read, Done done) {
         using Out = Result<decltype(read(cluster.view(), all))>;
         if (all.size() <= kInstancesOnLoopMax) return done(Out{read(cluster.view(), all)});
-        auto view = view_for(all, cluster.view());
+        auto view = shared_view_for(all, cluster.view());
         threads_.run(
             {.place = purpose_, .what = purpose_},
             [view = std::move(view), all = std::move(all), read = std::move(read)]() -> Out {
-                return read(view, all);
+                return read(*view, all);
             },
             std::move(done));
     }
