@@ -22,6 +22,9 @@ class Maintenance(Wired):
         """Acts on the node of the replica, while clients call the published port of the other two."""
         node = self.replica("shop/front").member
         others = [member for member in self.members if member is not node]
+        # While no replica is healthy, a node also sends requests to a replacement that does not listen yet.
+        self.until(lambda: all(member.ask("job", "inspect", "shop/front")["healthy"] == 1 for member in self.members),
+                   "every node knows that the replica is healthy")
         for member in self.members:
             self.hears(OUTSIDE, member.host.address, PORT, "shop-front-0")
         callers = [Caller.from_outside(member.host.address, PORT, 10) for member in others]
