@@ -25,7 +25,7 @@ public:
     void handle(CopyStep& step, const CopyRequest& request);
 
 private:
-    enum class MoveReason : std::uint8_t { Other, Stranded, Shutdown };
+    enum class MoveReason : std::uint8_t { Other, Stranded, Drain, Shutdown };
 
     struct Progress {
         Mover mover{};
@@ -47,7 +47,7 @@ private:
     // On a drained node, the groups with a higher priority come first.
     [[nodiscard]] static std::vector<const GroupRecord*> groups_by_priority(const CopyStep& step);
     void move_if_stranded(CopyStep& step, GroupRecord& group, Progress& progress);
-    static void cancel_needless_move(CopyStep& step, GroupRecord& group, const Progress& progress);
+    static void cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress);
     void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
     void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
     // The groups of `others` move with `group`, as far as they can.

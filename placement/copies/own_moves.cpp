@@ -77,17 +77,17 @@ void GroupHolder::move_if_stranded(CopyStep& step, GroupRecord& group, Progress&
     begin_moves(step, group, *target, {}, MoveReason::Stranded);
 }
 
-// A service must not be stopped for a move whose reason has passed: it has got room meanwhile, or
-// it will start again after the boot.
-void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group,
-                                       const Progress& progress) {
+// A service must not be stopped for a move whose reason has passed: it has got room meanwhile, its
+// node is no longer drained, or it will start again after the boot.
+void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress) {
     if (group.phase != GroupPhase::Open || SHOAL_MUTANT(FinishNeedlessMove)) return;
     if (progress.reason == MoveReason::Stranded && !may_move_for_room(step, group))
         Mover::abandon(step, group, "the automatic rebalance has cancelled it");
-    if (progress.reason == MoveReason::Shutdown &&
-        !moves_with_drain(step.view, step.view.self, group)) {
+    if (moves_with_drain(step.view, step.view.self, group)) return;
+    progress.drain_at = {};  // The next drain does not wait for a retry.
+    if (progress.reason == MoveReason::Drain) Mover::abandon(step, group, "the drain has ended");
+    if (progress.reason == MoveReason::Shutdown)
         Mover::abandon(step, group, "the shutdown could not wait for it");
-    }
 }
 
 void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress) {
@@ -112,9 +112,10 @@ void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& 
         const GroupRecord* other = step.ledger.group_with(id);
         return other == nullptr || !moves_with_drain(view, view.self, *other);
     });
-    const bool shuts_down = !has_time && !view.facts.at(view.self).draining;
-    begin_moves(step, group, *target, others,
-                shuts_down ? MoveReason::Shutdown : MoveReason::Other);
+    // A node that leaves does not return, so its moves stay necessary.
+    const auto departure =
+        view.facts.at(view.self).draining ? MoveReason::Other : MoveReason::Shutdown;
+    begin_moves(step, group, *target, others, has_time ? MoveReason::Drain : departure);
     progress.drain_at = step.now + kDrainMoveRetry;
     for (const auto& [history, companion] : step.change.groups) {
         progress_[history].drain_at = progress.drain_at;

@@ -2,6 +2,7 @@
 // L74 to L78).
 #include "chaos/scenarios/room/full_nodes.h"
 #include "chaos/scenarios/volume_run.h"
+#include "node/agent/node_settings.h"
 #include "placement/model/copy_index.h"
 #include "placement/model/rebalance_setting.h"
 
@@ -85,6 +86,24 @@ public:
         cluster().run_for(minutes{1});
         if (replicas(kWikiDatabase) != returned)
             oracles().fail("S198", "the automatic rebalance has stopped a service with a volume");
+        return finish();
+    }
+
+    std::optional<Violation> uncordon_during_move() {
+        occupy_other_nodes();
+        const Replicas before = replicas(kWikiDatabase);
+        for (int drain = 0; drain < 2; ++drain) {
+            set_home_mode(placement::NodeMode::Drained);
+            expect(
+                "L75", "the drain does not begin a move", [&] { return is_wiki_moving(); },
+                seconds{5});
+            set_home_mode(placement::NodeMode::Open);
+            cluster().run_for(seconds{2});
+        }
+        empty_other_nodes();
+        cluster().run_for(minutes{1});
+        if (replicas(kWikiDatabase) != before)
+            oracles().fail("S199", "a drain that has ended has stopped a service with a volume");
         return finish();
     }
 
@@ -176,6 +195,11 @@ private:
         }
     }
 
+    void set_home_mode(placement::NodeMode mode) {
+        write_entry(home_, agent::mode_key(cluster().machine(home_).id),
+                    placement::encode_settings({.mode = {.value = mode}}));
+    }
+
     void turn_rebalance_on() {
         write_entry(home_, std::string{placement::kRebalanceKey},
                     placement::encode_rebalance_setting({true, 10'000}));
@@ -193,8 +217,8 @@ private:
 }  // namespace
 
 std::optional<Violation> run_volume_room(const ScenarioOptions& options) {
-    const auto script = options.seed % 9;
-    VolumeRoomRun run{script == 5 || options.seed / 9 % 2 == 0 ? Host{2} : Host{3}, options};
+    const auto script = options.seed % 10;
+    VolumeRoomRun run{script == 5 || options.seed / 10 % 2 == 0 ? Host{2} : Host{3}, options};
     switch (script) {
         case 1:
             return run.strand_beside_backlog();
@@ -208,6 +232,8 @@ std::optional<Violation> run_volume_room(const ScenarioOptions& options) {
         case 7:
         case 8:
             return run.stop_beside_backlog(script == 7);
+        case 9:
+            return run.uncordon_during_move();
         default:
             return run.leave_full_cluster(script == 6);
     }
