@@ -78,10 +78,14 @@ std::string weakness_list(const char* kind, const std::vector<api::Weakness>& we
 }
 
 std::string clean_verdict(const api::Failover& forecast) {
-    const bool has_shared = std::ranges::any_of(
-        forecast.advice, [](const auto& one) { return one.code == api::kSharedReplicasAdvice; });
-    return has_shared ? "\nno weakness found, but some replicas share a node\n"
-                      : "\nno weakness found\n";
+    const auto has_advice = [&](const auto& code) {
+        return std::ranges::count(forecast.advice, code, &api::Weakness::code) != 0;
+    };
+    if (has_advice(api::kServiceDownAdvice))
+        return "\nno weakness found, but some services are already down\n";
+    if (has_advice(api::kSharedReplicasAdvice))
+        return "\nno weakness found, but some replicas share a node\n";
+    return "\nno weakness found\n";
 }
 
 }  // namespace

@@ -62,6 +62,15 @@ class Failover(ProcessTest):
         self.assertEqual((database["after_ms"], {holder, database["to"]}), (33_000, {"a", "b"}))
         self.assertGreaterEqual(database["data_loss_ms"], 60_000)
 
+    def test_a_service_that_is_already_down_is_named(self):
+        a, _ = self.cluster("a", "b")
+        self.shoal("run", "-d", "--name", "idle", "--replicas", "0", "example/web")
+        self.shoal("run", "-d", "--name", "web", "--constraint", "node.labels.disk==ssd", "example/web")
+        text = self.shoal("doctor", "--failover").out
+        self.assertIn("no weakness found, but some services are already down\n\nadvice service-down of web: ", text)
+        self.shoal("node", "label", "a", "disk=ssd")
+        until(lambda: not a.api("GET", "/v1/failover")[1]["advice"], "the service is part of the forecast", a)
+
     def test_what_standbys_leave_out_needs_other_fixes(self):
         a, b = self.cluster("a", "b")
         path, config = Path(a.dir, "compose.yaml"), Path(a.dir, "agent.yaml")

@@ -6,6 +6,7 @@
 namespace shoal::api {
 
 inline constexpr const char* kSharedReplicasAdvice = "shared-replicas";
+inline constexpr const char* kServiceDownAdvice = "service-down";
 
 struct Weakness {
     std::string code{};

@@ -9,6 +9,8 @@
 #include "node/job/pod.h"
 #include "placement/failover/forecast.h"
 #include "placement/rules/address_status.h"
+#include "placement/rules/room/precedence.h"
+#include "placement/rules/slots.h"
 
 #include <fmt/format.h>
 
@@ -143,6 +145,20 @@ void forecast_addresses(const ClusterView& cluster, api::Failover& out) {
                           "shoal address add IP"});
 }
 
+// A forecast without weaknesses must not suggest that all services run.
+void advise_on_down_services(const placement::View& view, api::Failover& out) {
+    for (const auto& [name, known] : view.jobs) {
+        const job::Spec* spec = view.spec(name);
+        if (spec == nullptr || !placement::is_movable(view, *spec) ||
+            placement::count_healthy(view, name) != 0 ||
+            placement::wanted_slots(view, *spec).empty()) {
+            continue;
+        }
+        out.advice.push_back(
+            {api::kServiceDownAdvice, name, "it has no healthy replica now", "shoal status"});
+    }
+}
+
 }  // namespace
 
 void show_failover(const CallOf<api::kShowFailover>& call) {
@@ -175,6 +191,7 @@ void show_failover(const CallOf<api::kShowFailover>& call) {
         }
     }
     out.advice = shared_replica_advice(call.member());
+    advise_on_down_services(view, out);
     forecast_addresses(cluster, out);
     call.reply(std::move(out));
 }
