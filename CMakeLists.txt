@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # A release, or X.Y.90 on the way from X.Y to the next. cmake/version.cmake derives the version of a build from it.
-project(shoal VERSION 0.4.90 LANGUAGES CXX)
+project(shoal VERSION 0.5.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
