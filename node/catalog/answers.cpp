@@ -44,6 +44,18 @@ bool is_superseded(const View& view, const placement::SlotClaims& claims, const 
                                 [&](const auto& volume) { return view.holder(volume) == node; });
 }
 
+bool is_untried(const View& view, const placement::SlotClaims& claims,
+                const placement::Claim& claim) {
+    if (claim.state == ClaimState::Healthy || !claim.replaces) return false;
+    const auto found = claims.find({claim.replaces->node, claim.replaces->epoch});
+    if (found == claims.end() || claim.replaces->kind != placement::ReplaceKind::Moved)
+        return false;
+    const placement::Claim& previous = found->second;
+    const bool runs =
+        previous.state == ClaimState::Starting || previous.state == ClaimState::Healthy;
+    return runs && previous.template_gen != claim.template_gen && !view.is_obsolete(previous);
+}
+
 }  // namespace
 
 Trust trust_in(const View& view, const NodeId& node) {
@@ -84,7 +96,8 @@ std::vector<Candidate> candidates_for(const View& view, const std::string& job, 
             if (trust != Trust::Full && is_taken_over(view, claims, owner)) continue;
             const bool yields = trust == Trust::Full && !claim.canary &&
                                 is_superseded(view, claims, owner.first, claim);
-            out.push_back({&owner.first, &claim, yields ? Trust::Less : trust});
+            out.push_back({&owner.first, &claim, yields ? Trust::Less : trust,
+                           is_untried(view, claims, claim)});
         }
     }
     return out;

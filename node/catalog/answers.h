@@ -23,6 +23,9 @@ struct Candidate {
     const NodeId* node = nullptr;
     const placement::Claim* claim = nullptr;
     Trust trust = Trust::None;
+    // It is a new version that is not healthy, and the replica that it updates has not stopped. It
+    // gets no new connections, even if the node of that replica has failed.
+    bool is_untried = false;
 
     [[nodiscard]] bool is_healthy() const { return claim->state == placement::ClaimState::Healthy; }
 };

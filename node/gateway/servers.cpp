@@ -71,7 +71,7 @@ JobServers servers_of_target(const placement::View& view, const Target& target,
     const bool needs_readiness = catalog::needs_readiness(view, target.job);
     drop_untried_versions(all);
     std::erase_if(all, [&](const auto& one) {
-        return (needs_readiness && !one.is_healthy()) ||
+        return one.is_untried || (needs_readiness && !one.is_healthy()) ||
                (target.only_fallback && !view.is_fallback(*one.claim)) ||
                address_of(one, target_for(view, *one.claim, target).port).empty();
     });

@@ -28,8 +28,8 @@ void let_stay(ServedReplica replica, NamedService& service) {
 // New connections go to the replicas of the least rank. A health check may call its own service, so
 // health must not decide whether a service can be reached at all.
 auto rank_of(const catalog::Candidate& one) {
-    return std::tuple{!one.is_healthy(), one.claim->state == placement::ClaimState::Draining,
-                      one.trust};
+    return std::tuple{!one.is_healthy(), one.is_untried,
+                      one.claim->state == placement::ClaimState::Draining, one.trust};
 }
 
 // Compose counts containers from 1: "shop_web_1" before version 2, "shop-web-1" since. That is the
@@ -118,7 +118,8 @@ void ServedReplicas::add(const std::vector<catalog::Candidate>& all, NamedServic
     const auto best = rank_of(*std::ranges::min_element(all, {}, rank_of));
     service.is_unhealthy = std::ranges::none_of(all, &catalog::Candidate::is_healthy);
     for (const auto& one : all) {
-        if (rank_of(one) == best && (one.is_healthy() || !service.needs_readiness)) {
+        const bool is_eligible = one.is_healthy() || !(service.needs_readiness || one.is_untried);
+        if (rank_of(one) == best && is_eligible) {
             service.replicas.push_back(replica_of(one));
         } else if (one.is_healthy() && one.trust == catalog::Trust::Less) {
             service.staying.push_back(replica_of(one));

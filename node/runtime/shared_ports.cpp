@@ -136,7 +136,7 @@ private:
             keep_port_of_range(*one.claim, inside, replica);
             const bool serves = std::any_of(replica.ports.begin(), replica.ports.end(),
                                             [&](const auto& port) { return port.port == inside; });
-            if (!serves) {
+            if (!serves || one.is_untried) {
                 service.staying.push_back(std::move(replica));
                 continue;
             }

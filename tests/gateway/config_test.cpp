@@ -128,5 +128,26 @@ TEST_F(GatewayTest, AnUntriedVersionDoesNotReplaceHealthyReplicasThatCannotBeRea
     EXPECT_EQ(servers_of(view_, entry, only_local).replicas.size(), 0U);
 }
 
+TEST_F(GatewayTest, AnUntriedVersionGetsNoRequestsWhenTheNodeOfItsPredecessorDies) {
+    const NodeId lost{0, 1};
+    submit("web", {{.host = "web.test", .port = 80}});
+    run("web", 0);
+    placement::Claim successor{.slot = {"web", 0},
+                               .epoch = 2,
+                               .template_gen = 2,
+                               .replaces = placement::Replaces{lost, 1}};
+    const auto servers_while = [&](placement::ClaimState state) {
+        successor.state = state;
+        view_.see(placement::ClaimSeen{kSelf, successor.slot, 2, successor});
+        return wanted().servers.begin()->second.replicas.size();
+    };
+    view_.see(Instant{}, placement::PeerChanged{lost, Standing::Dead});
+    EXPECT_EQ(servers_while(placement::ClaimState::Starting), 0U);
+    EXPECT_EQ(servers_while(placement::ClaimState::Healthy), 1U);
+    // The release is over, and then the agent restarts.
+    submit({.name = "web", .template_gen = 2, .routes = {{.host = "web.test", .port = 80}}});
+    EXPECT_EQ(servers_while(placement::ClaimState::Starting), 1U);
+}
+
 }  // namespace
 }  // namespace shoal::gateway

@@ -167,6 +167,27 @@ TEST_F(OneNetworkTable, APortOfTheGatewayLeadsOnlyToAReplicaThatHasItHere) {
     EXPECT_EQ(table().shared.at(0).why_not, "");
 }
 
+TEST_F(OneNetworkTable, AnUntriedVersionGetsNoConnectionsWhileItsPredecessorRuns) {
+    publish("shop/web", 80);
+    promise("shop/web");
+    const placement::Claim successor{.slot = {"shop/web", 0},
+                                     .epoch = 6,
+                                     .template_gen = 2,
+                                     .replaces = placement::Replaces{kFarNode, 5},
+                                     .state = ClaimState::Starting,
+                                     .serves = {{{80}, 20'002}}};
+    view_.see(placement::ClaimSeen{kFarNode, successor.slot, 6, successor});
+    const auto expect_only = [&](placement::Epoch epoch) {
+        const auto is_it = testing::Field(&ServedReplica::own_address, kFarBase + epoch);
+        EXPECT_THAT(table().projects.at(0).services.at(0).replicas, ElementsAre(is_it));
+        EXPECT_THAT(table().shared.at(0).service.replicas, ElementsAre(is_it));
+    };
+    runs_there("shop/web", 5, ClaimState::Starting);  // Its agent has restarted.
+    expect_only(5);
+    runs_there("shop/web", 5, ClaimState::Stopped);
+    expect_only(6);
+}
+
 TEST_F(OneNetworkTable, ASuccessorGetsThePortWhenItStands) {
     publish("web", 80);
     runs_there("web", 5, ClaimState::Healthy);
