@@ -56,7 +56,8 @@ def reboot(guest: Guest) -> str:
     shutdown.judge(guest, down)
     said = guest.run("journalctl -b -1 -u shoal-drain -o cat --no-pager")
     if "front.0 moved to second" not in said:
-        raise Failed(f"the shutdown did not drain the node: {said}")
+        agents = guest.run("journalctl -b -1 -n 60 -u shoal -u second -o cat --no-pager")
+        raise Failed(f"the shutdown did not drain the node: {said}\nthe agents before the reboot:\n{agents}")
     wait("the replica runs on the second node", lambda: [node for node, _ in _place(guest)] == ["second"])
     wait("the tunnel is back", lambda: guest.run("wg show interfaces") and guest.run("ip route show proto 115"))
     return said
