@@ -126,7 +126,7 @@ apt_get() {
 apt_install() {
     export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
     apt_get install -qq --no-remove --reinstall --allow-downgrades \
-        -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@" "$incoming/$file"
+        -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"
 }
 
 install_file() {
@@ -135,8 +135,12 @@ install_file() {
         return
     fi
     # A new machine often has old package lists, or none.
-    if [ ! -e /usr/bin/shoal ] || ! apt_install --download-only >/dev/null 2>&1; then apt_get update -qq || true; fi
-    apt_install
+    if [ ! -e /usr/bin/shoal ] || ! apt_install --download-only "$incoming/$file" >/dev/null 2>&1; then
+        apt_get update -qq || true
+    fi
+    # This dependency recommends a kernel, which apt would install wherever the kernel is not Debian's own.
+    command -v wg >/dev/null || apt_install --no-install-recommends --mark-auto wireguard-tools
+    apt_install "$incoming/$file"
 }
 
 keep_release() {

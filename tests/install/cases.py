@@ -81,6 +81,14 @@ class Machines(unittest.TestCase):
         self.assertEqual(self.n3.ask("status")["nodes"]["alive"], 3)
 
 
+class Install(Machines):
+    def test_the_script_installs_no_kernel(self):
+        self.n1.put(release("sed -i 's/^Depends: /&wireguard-tools, /' DEBIAN/control"), "release")
+        self.n1.ok("sudo dpkg --purge --force-depends wireguard-tools && sudo sh release/install.sh")
+        self.fails(1, "not installed", "dpkg --status test-kernel")
+        self.assertIn("wireguard-tools", self.n1.ok("apt-mark showauto").out.split())
+
+
 class Add(Machines):
     def test_hosts_are_checked_installed_and_joined(self):
         n1, n2, n3 = self.machines

@@ -80,7 +80,7 @@ class Machine:
 
 
 def shared_files(hosts):
-    """A layer with the keys, and with an apt repository that has one dependency of the packages."""
+    """A layer with the keys, and with an apt repository that has stand-ins for dependencies and for a kernel."""
     shared = Path(tempfile.mkdtemp(prefix="shared"))
     shell("""
         mkdir -p ssh apt/files/DEBIAN
@@ -89,11 +89,16 @@ def shared_files(hosts):
         cp ssh/id_ed25519.pub ssh/authorized_keys
         echo "10.99.0.* $(cat "$SHOAL_HOST_ROOT/etc/ssh/ssh_host_ed25519_key.pub")" >ssh/known_hosts
         mkdir srv && mv ssh apt systemd_stand_in srv && cd srv/apt
-        printf '%s\\n' 'Package: test-dependency' 'Version: 1' 'Architecture: all' 'Maintainer: none' \\
-            'Description: none' | tee Packages >files/DEBIAN/control
-        dpkg-deb --build files a.deb
-        printf '%s\\n' 'Filename: ./a.deb' "Size: $(stat -c %s a.deb)" "SHA256: $(sha256sum a.deb | head -c 64)" \\
-            >>Packages
+        publish() {
+            printf '%s\\n' "Package: $1" 'Version: 1' 'Architecture: all' 'Maintainer: none' 'Description: none' \\
+                "${@:2}" | tee -a Packages >files/DEBIAN/control
+            dpkg-deb --build files "$1.deb"
+            printf '%s\\n' "Filename: ./$1.deb" "Size: $(stat -c %s "$1.deb")" \\
+                "SHA256: $(sha256sum "$1.deb" | head -c 64)" '' >>Packages
+        }
+        publish test-dependency
+        publish wireguard-tools 'Recommends: wireguard-modules'
+        publish test-kernel 'Provides: wireguard-modules'
         """, SOURCE / "tests/install/systemd_stand_in", cwd=shared)
     (shared / "ssh_config").write_text(
         f"User ann\nIdentityAgent none\nIdentityFile {shared}/srv/ssh/id_ed25519\n"
