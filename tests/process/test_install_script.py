@@ -76,14 +76,15 @@ class InstallScript(unittest.TestCase):
 
     def test_an_installation_waits_for_the_locks_of_the_lists_and_of_the_downloads(self):
         self.program("dpkg", f'#!/bin/sh\necho "$*" >>{self.root}/calls\n')
+        self.program("wg", "#!/bin/sh\n")
         self.ends(0, self.start(APT_ROOT))
-        self.assertIn("E: ", self.ends(100, self.start("file=main.deb; apt_install")))
-        for path, script in (("var/lib/apt/lists/lock", "kind=package; install_file"),
-                             ("var/cache/apt/archives/lock", "apt_install")):
+        self.assertIn("E: ", self.ends(100, self.start("apt_install $incoming/main.deb")))
+        for path, script in (("var/lib/apt/lists/lock", "kind=package file=main.deb; install_file"),
+                             ("var/cache/apt/archives/lock", "apt_install $incoming/main.deb")):
             (self.root / "calls").write_text("")
             with open(self.root / path, "w", encoding="utf-8") as lock:
                 fcntl.lockf(lock, fcntl.LOCK_EX)
-                process = self.start("file=main.deb; " + script)
+                process = self.start(script)
                 self.assertIn("waiting for another apt process\n", process.stdout)
             self.ends(0, process)
             self.assertRegex((self.root / "calls").read_text(), "--unpack .*needed")
