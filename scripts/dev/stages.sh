@@ -108,7 +108,20 @@ stage_ctest() {
 }
 
 # run_waiting_tests CTEST_ARGUMENT..: most of these wait for containers and agents, not for a processor.
-run_waiting_tests() { run_and_record release $((3 * $(jobs_count))) "$@"; }
+run_waiting_tests() {
+    require_disk_space
+    run_and_record release $((3 * $(jobs_count))) "$@"
+}
+
+# An agent warns if less than a tenth of its disk is free, of at most 100 GiB (node/host/core/space_watch.cpp). That warning fails
+# every test that expects a healthy node. The tests' own files need 2 GiB more.
+require_disk_space() {
+    local used free needed
+    read -r used free < <(df --block-size=1M --output=used,avail /tmp | tail -n 1)
+    needed=$(((used + free < 102400 ? used + free : 102400) / 10 + 2048))
+    [ "$free" -ge "$needed" ] ||
+        die "/tmp has $free MiB free, and these tests need $needed MiB; with less, their agents warn that the disk is filling up"
+}
 
 every_folder_is_registered() {
     local folder name listed

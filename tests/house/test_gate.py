@@ -82,6 +82,25 @@ class Root(Checkout):
         self.assertNotIn("asked", self.dev("ci", "sim", PATH=path, code=3))
 
 
+class DiskSpace(Checkout):
+    def run_tests(self, used, free, code):
+        """Runs the stage `ctest` on a disk with these sizes in GiB."""
+        self.replace('become_root() { :; }; need() { :; }; run_and_record() { echo tested; }\n'
+                     'stage_ctest() { run_waiting_tests; }')
+        path = self.programs(df=f"echo Used Avail; echo {used * 1024} {free * 1024}")
+        return self.dev("ci", "ctest", PATH=path, code=code)
+
+    def test_no_test_runs_on_a_disk_that_the_agents_would_warn_about(self):
+        output = self.run_tests(used=200, free=9, code=1)
+        self.assertIn("/tmp has 9216 MiB free, and these tests need 12288 MiB", output)
+        self.assertNotIn("tested", output)
+
+    def test_the_needed_space_grows_with_the_disk_up_to_a_limit(self):
+        self.run_tests(used=26, free=4, code=1)
+        self.assertIn("tested", self.run_tests(used=25, free=5, code=0))
+        self.assertIn("tested", self.run_tests(used=1000, free=12, code=0))
+
+
 class Build(Checkout):
     def test_no_other_command_can_use_a_build_directory_while_cmake_runs(self):
         path = self.programs(cmake="""[ "$1" != --list-presets ] || exec echo '"release"'
