@@ -44,7 +44,10 @@ class Events:
         return sorted(at for at, name_space in list(self.starts) if at >= since and name_space in name_spaces)
 
     def last_of(self, count, since, name_spaces):
-        until(lambda: len(self.after(since, name_spaces)) >= count, f"{count} containers have started")
+        """The deadline applies to each start, because the time for all of them depends on the machine."""
+        while (started := len(self.after(since, name_spaces))) < count:
+            until(lambda: len(self.after(since, name_spaces)) > started,
+                  f"more than {started} of {count} containers have started")
         return self.after(since, name_spaces)[count - 1]
 
     def sample(self, count, since, name_spaces, meter):
