@@ -109,7 +109,7 @@ def unpack(name, into):
     """The data directory as it was. Returns what it held, and the path of the recording."""
     folder = os.path.join(FOLDER, name)
     with tarfile.open(os.path.join(folder, "data.tar.gz")) as packed:
-        packed.extractall(into)
+        packed.extractall(into, filter="tar")  # The default filter would drop the private modes of the directories.
     recording = os.path.join(into, "recording")
     with gzip.open(os.path.join(folder, "recording.gz")) as source, open(recording, "wb") as out:
         shutil.copyfileobj(source, out)
