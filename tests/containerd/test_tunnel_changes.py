@@ -185,6 +185,9 @@ class Changes(Wired):
     def test_a_cluster_of_the_fourth_release_keeps_its_containers_and_connections_in_an_upgrade(self):
         self.upgrade_keeps_containers_and_connections("0.4.0")
 
+    def test_a_cluster_of_the_fifth_release_keeps_its_containers_and_connections_in_an_upgrade(self):
+        self.upgrade_keeps_containers_and_connections("0.5.0")
+
     def upgrade_keeps_containers_and_connections(self, version):
         released = releases.unpack(version, self.first.agent.dir)
         for member in self.members:

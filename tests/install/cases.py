@@ -179,9 +179,15 @@ class Upgrade(Machines):
         return clients
 
     def test_from_0_4_0_on_full_nodes_nothing_is_lost_restarted_or_moved(self):
-        n1 = self.n1
         clients = self.deploy_on_old_release("0.4.0", PROJECT + DATABASE.lstrip("\n"))
         self.each(lambda machine: machine.ok("sudo mkdir /run/dbus"))  # The installed program needs D-Bus.
+        self.upgrade_full_nodes(clients)
+
+    def test_from_0_5_0_on_full_nodes_nothing_is_lost_restarted_or_moved(self):
+        self.upgrade_full_nodes(self.deploy_on_old_release("0.5.0", PROJECT + DATABASE.lstrip("\n")))
+
+    def upgrade_full_nodes(self, clients):
+        n1 = self.n1
         of_project = self.each(containers)
         n1.ok("sudo shoal volume sync shop_data")
         n1.ok(BACKLOG.format(round(0.35 * n1.ask("node inspect n1")["capacity"]["cpus"], 2)))

@@ -7,7 +7,7 @@ from pathlib import Path
 from harness import SHOAL
 from hosts import SOURCE, shell
 
-COMMITS = {"0.3.0": "e74303e", "0.4.0": "8398092"}
+COMMITS = {"0.3.0": "e74303e", "0.4.0": "8398092", "0.5.0": "92ac4fa"}
 FILES = """
 parts=$1/cmake/package
 mkdir -p usr/{bin,share/{lintian,doc/shoal,zsh/vendor-completions}}

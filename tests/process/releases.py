@@ -5,7 +5,7 @@ import os
 import shlex
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../fixtures/released")
-COMMITS = {"0.1.0": "3075345", "0.2.0": "6a1e761", "0.3.0": "e74303e", "0.4.0": "8398092"}
+COMMITS = {"0.1.0": "3075345", "0.2.0": "6a1e761", "0.3.0": "e74303e", "0.4.0": "8398092", "0.5.0": "92ac4fa"}
 KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
 # The first two load libraries of Debian 12, which `./dev setup ci` unpacks here.
 LIBRARIES = os.path.join(KEPT, "released/usr/lib/x86_64-linux-gnu")

@@ -98,7 +98,7 @@ class Habits(ProcessTest):
         b.kill()
         b.program = AGENT
         b.start()
-        until(lambda: {node["level"] for node in a.api("GET", "/v1/nodes")[1]} == {6}, "y is upgraded", a, b)
+        until(lambda: {node["level"] for node in a.api("GET", "/v1/nodes")[1]} == {7}, "y is upgraded", a, b)
         err, *same = up("old")
         self.assertEqual(same, old)
         self.assertIn("belong to root until a change", err)

@@ -208,5 +208,14 @@ class OfTheFourthRelease(OfTheThirdRelease):
     VERSION = "0.4.0"
 
 
+class OfTheFifthRelease(OfTheThirdRelease):
+    VERSION = "0.5.0"
+
+    def test_the_released_program_opens_it(self):
+        """An earlier commit with the same version wrote this directory."""
+        self.a.program = releases.unpack(self.VERSION, self.root)
+        self.holds_everything(self.a.start())
+
+
 if __name__ == "__main__":
     main()

@@ -1,9 +1,13 @@
 """Nodes of a released shoal and of this one in one cluster, as while it is upgraded node by node."""
 import hashlib
+import pathlib
+import string
 import subprocess
 
 import releases
-from harness import AGENT, SHOAL, ProcessTest, main, until
+from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
+
+MANY_FIELDS = pathlib.Path(__file__).parents[1] / "fixtures/released/many-fields.yaml"
 
 
 class Mixed:
@@ -17,7 +21,8 @@ class Mixed:
 
     def mixed(self, *programs):
         """a, b, c ... by these programs; the first founds the cluster."""
-        return self.joined(*(self.node(name, program=program) for name, program in zip("abcde", programs)))
+        named = zip(string.ascii_lowercase, programs)
+        return self.joined(*(self.node(name, program=program) for name, program in named))
 
     def holds(self, nodes, key, value):
         for node in nodes:
@@ -292,6 +297,100 @@ class BesideTheFourthRelease(BesideTheThirdRelease):
                        routes=[{"host": node.name + ".test", "port": 80, "tls": "off", "compress": True}])
             self.runs(nodes, "from-" + node.name, 2)
         self.assertNotIn("gets no replicas", nodes[0].cli("status").out)
+
+
+class BesideTheFifthRelease(BesideTheFourthRelease):
+    VERSION = "0.5.0"
+    BUILD = "+2170.g92ac4fa"
+    cli_environment = BRIEF_WATCH
+
+    def up(self, node, program, project, *flags, site="first"):
+        """Deploys a project with many fields. `site` is the content of a file that is reloaded when it changes."""
+        return self.succeeds(node, "up", "-y", "-p", project, "--priority", "3", *flags, str(MANY_FIELDS),
+                             program=program, env={"SITE": site, "KEY": "k"})
+
+    def levels(self, node):
+        return {one["name"]: one.get("level", 0) for one in node.api("GET", "/v1/nodes")[1]}
+
+    def replicas(self, node):
+        """Returns the values that change when a container is replaced or restarted."""
+        return sorted((slot["job"], slot["index"], slot["node"], slot["epoch"], slot["restarts"], slot["state"])
+                      for slot in node.api("GET", "/v1/slots?nodes=all")[1])
+
+    def definitions(self, node):
+        """Returns the jobs with their fields and generations, but without the reports of their replicas."""
+        jobs = [self.job(node, job["name"]) for job in node.api("GET", "/v1/jobs")[1]]
+        for job in jobs:
+            del job["slots"]
+            for file in job["files"]:
+                if file["secret"]:
+                    del file["digest"]  # Its key changes with each start of the agent.
+        return jobs
+
+    def test_its_data_opens_whole_and_its_templates_keep_their_hashes(self):
+        a = self.node("a", program=self.released).start()
+        self.succeeds(a, "init", "--secure")
+        self.succeeds(a, "secret", "put", "shop.stored", stdin=b"stored")
+        access = self.succeeds(a, "access", "add", "ci", "--role", "deploy", "--project", "shop").out.strip()
+        join = self.token_of(a)
+        self.up(a, self.released, "shop")
+        before = self.definitions(a), self.replicas(a)
+        self.assertEqual(a.terminate(), 0)
+
+        a.program = AGENT
+        a.start()
+        until(lambda: self.replicas(a) == before[1], f"it has adopted {before[1]}", a)
+        self.assertIn("up to date", self.up(a, SHOAL, "shop", "-d").out)
+        self.assertEqual((self.definitions(a), self.replicas(a)), before)
+        # A container is reloaded only if this program computes the hash that the release has stored for it.
+        self.up(a, SHOAL, "shop", site="second")
+        self.shows(a, ("logs", "shop/web"), hashlib.sha256(b"second").hexdigest(), "received signal 1")
+        self.assertEqual(self.replicas(a), before[1])
+
+        b = self.node("b").start()
+        self.succeeds(b, "join", a.address, "--token-file", "-", stdin=join.encode())
+        bearer = {"Authorization": "Bearer " + access}
+        until(lambda: b.api("GET", "/v1/jobs/shop/web", headers=bearer)[0] == 200, "b has the job and the token", a, b)
+
+    def test_all_its_fields_can_be_written_by_either_version_and_run_on_both(self):
+        nodes = a, b = [self.node("a").start(), self.node("b", program=self.released).start()]
+        self.succeeds(a, "init", "--secure")
+        self.succeeds(b, "join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
+        programs = {a: SHOAL, b: self.released}
+        for writer, reader in (nodes, reversed(nodes)):
+            project = "from-" + writer.name
+            until(lambda: min(self.levels(writer).values()) == 6, f"{writer.name} knows the levels", *nodes)
+            self.succeeds(writer, "secret", "put", project + ".stored", stdin=b"stored")
+            self.assertNotIn("older shoal", self.up(writer, programs[writer], project).err)
+            for name in ("web", "offline"):
+                self.runs(nodes, f"{project}/{name}", 2)
+                self.assertEqual(self.healthy_on(reader, f"{project}/{name}"), ["a", "b"])
+            before = self.replicas(writer)
+            until(lambda: self.replicas(reader) == before, f"{reader.name} sees {before}", *nodes)
+            self.assertIn("up to date", self.up(reader, programs[reader], project, "-d").out)
+            self.up(reader, programs[reader], project, site="second")
+            self.assertEqual(self.replicas(reader), before)
+
+    def test_status_names_it_as_older_and_no_feature_waits_for_its_upgrade(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+
+        def warnings(node):
+            details = node.api("GET", "/v1/status")[1]["warning_details"]
+            return [one["text"] for one in details if one["kind"] == "older-node"]
+
+        for node in nodes:
+            until(lambda: self.levels(node) == {"a": 7, "b": 6}, f"{node.name} knows both levels", *nodes)
+        for words in (("run", "-d", "--name", "offline", "--network", "none", "--priority", "5", "example/web"),
+                      ("access", "add", "ci", "--role", "deploy", "--project", "shop", "--max-priority", "5"),
+                      ("rebalance", "--auto", "on"), ("events", "--cluster"), ("node", "cordon", "b")):
+            ran = self.succeeds(a, *words)
+            self.assertNotIn("older", ran.out + ran.err)
+        self.assertEqual(warnings(a), ["b runs an older shoal: until it is upgraded, jobs cannot use newer features"])
+        self.assertEqual(warnings(b), [])
+        self.upgrade(b)
+        for node in nodes:
+            until(lambda: self.levels(node) == {"a": 7, "b": 7}, f"{node.name} knows of the upgrade", *nodes)
+            self.assertEqual(warnings(node), [])
 
     def test_all_versions_share_a_cluster(self):
         nodes = self.mixed(*(releases.unpack(version, self.root) for version in releases.COMMITS), AGENT)
