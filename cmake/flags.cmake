@@ -3,6 +3,10 @@
 option(SHOAL_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 option(SHOAL_TESTS "Build the tests (needs GoogleTest and rapidcheck)" ON)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "shoal needs GCC 16 or later, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}.")
+endif()
+
 find_program(SHOAL_CCACHE ccache)
 if(SHOAL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/cached_compile.sh ${SHOAL_CCACHE})
@@ -11,9 +15,11 @@ endif()
 # On arm64 only the GNU linker works around erratum 843419 of the Cortex-A53, which many small boards have.
 find_program(SHOAL_MOLD mold)
 if(SHOAL_MOLD AND NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-    # g++ 12 and clang 14 both know the name.
     add_link_options(-fuse-ld=mold)
 endif()
+
+# The compiler's C++ library is newer than that of the systems that the programs run on.
+add_link_options(-static-libstdc++ -static-libgcc)
 
 add_library(shoal_flags INTERFACE)
 target_include_directories(shoal_flags INTERFACE ${PROJECT_SOURCE_DIR})
@@ -22,9 +28,10 @@ target_compile_definitions(shoal_flags INTERFACE MSGPACK_NO_BOOST)
 target_compile_options(shoal_flags INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 target_compile_options(shoal_flags INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
     -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
-    # g++ 12 cries wolf about std::variant and std::string at -O2 (GCC bug 105329 and its kin).
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict -Wno-stringop-overflow
-    -Wno-array-bounds -Wno-stringop-overread>
+    # Debian's Abseil includes <ciso646>, which has a #warning.
+    -Wno-cpp
+    # g++ does not see that an empty std::optional never reads its value (GCC bug 80635).
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
     # g++ takes the sources of a unit for headers (units.cmake).
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 

@@ -1,7 +1,7 @@
 # The libraries of others, as targets external::NAME.
 #
 # One program is to run on every current distribution, so it loads only libraries that all of them have under
-# one name: libc, libstdc++, libcurl, OpenSSL and zlib. The rest is linked statically
+# one name: libc, libcurl, OpenSSL and zlib. The rest is linked statically
 # (docs/decisions/licences.md). Where a distribution has no static build, the shared library is used.
 find_package(CURL REQUIRED)
 find_package(nlohmann_json REQUIRED)

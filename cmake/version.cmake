@@ -3,7 +3,7 @@
 #
 # The commit with the tag vRELEASE is the release. Any other is RELEASE+COUNT.gCOMMIT, where COUNT is the
 # number of commits in its history, so that dpkg orders builds as git does. Uncommitted changes add `.dirty`.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # Sets `result` to the output of git, or to nothing if git fails. The checkout may belong to another user, as
 # under sudo; a repository above SOURCE is somebody else's.

@@ -15,12 +15,17 @@ jobs:
     container: debian:12
     timeout-minutes: 180
     steps:
-      - name: Install git, without which the checkout has no history
-        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - name: Install git, without which the checkout has no history, and what unpacks micromamba
+        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: scripts/install-toolchain /usr/local
       - run: ./dev release
       - name: Check that the program has the version of the tag
         run: test "v$(cat build/release/version.txt)" = "$GITHUB_REF_NAME"

@@ -88,25 +88,25 @@ Client::Settings Client::verified_settings() const {
     return out;
 }
 
-tl::expected<HttpResponse, Client::Rejection> Client::exchange(std::size_t index,
-                                                               const HttpRequest& request) {
+std::expected<HttpResponse, Client::Rejection> Client::exchange(std::size_t index,
+                                                                const HttpRequest& request) {
     auto& connection = connections_[index];
     if (!is_verified_[index]) {
         auto status =
             connection.exchange({.target = api::kShowStatus.path, .timeout = request.timeout});
         if (!status) {
             status.error().kind = Silence::Kind::NotConnected;  // The request itself was not sent.
-            return tl::unexpected{Rejection{status.error(), false}};
+            return std::unexpected{Rejection{status.error(), false}};
         }
         if (const auto mismatch = pin_mismatch(settings_, *status)) {
-            return tl::unexpected{Rejection{*mismatch, true}};
+            return std::unexpected{Rejection{*mismatch, true}};
         }
         is_verified_[index] = true;
     }
     auto response = connection.exchange(request);
     if (response) return std::move(*response);
     is_verified_[index] = settings_.cluster.empty();  // Another agent may answer there next time.
-    return tl::unexpected{Rejection{response.error(), false}};
+    return std::unexpected{Rejection{response.error(), false}};
 }
 
 Outcome<Answer> Client::call(const Request& request) {

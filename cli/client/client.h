@@ -67,7 +67,7 @@ private:
         bool has_answered = false;
     };
 
-    tl::expected<HttpResponse, Rejection> exchange(std::size_t index, const HttpRequest& request);
+    std::expected<HttpResponse, Rejection> exchange(std::size_t index, const HttpRequest& request);
     Outcome<Answer> understand(const Request& request, const HttpResponse& response) const;
 
     Settings settings_;

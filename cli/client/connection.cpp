@@ -198,10 +198,10 @@ Connection::Connection(Connection&&) noexcept = default;
 Connection& Connection::operator=(Connection&&) noexcept = default;
 Connection::~Connection() = default;
 
-tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& request) {
+std::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& request) {
     auto* handle = curl_->handle.get();
     if (handle == nullptr) {
-        return tl::unexpected{
+        return std::unexpected{
             Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
     const auto* http = std::get_if<HttpAddress>(&address_);
@@ -229,7 +229,7 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
     if (code == CURLE_OK) {
         curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &response.status);
         if (!uses_tls(address_) || !is_proxy_failure(response)) return response;
-        return tl::unexpected{
+        return std::unexpected{
             Silence{Silence::Kind::Broken,
                     fmt::format("the proxy answered with status {}", response.status),
                     "check that the proxy can reach the agent"}};
@@ -238,13 +238,13 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &error);
     double connected = 0;
     curl_easy_getinfo(handle, CURLINFO_PRETRANSFER_TIME, &connected);
-    return tl::unexpected{silence(static_cast<int>(code), static_cast<int>(error), connected > 0)};
+    return std::unexpected{silence(static_cast<int>(code), static_cast<int>(error), connected > 0)};
 }
 
-tl::expected<int, Silence> Connection::dial() {
+std::expected<int, Silence> Connection::dial() {
     auto* handle = curl_->handle.get();
     if (handle == nullptr) {
-        return tl::unexpected{
+        return std::unexpected{
             Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
     const std::string url = base_url(address_);
@@ -256,14 +256,14 @@ tl::expected<int, Silence> Connection::dial() {
     if (socket != CURL_SOCKET_BAD && uses_tls(address_)) {
         auto bridge = TlsBridge::start(handle, socket);
         if (!bridge)
-            return tl::unexpected{Silence{Silence::Kind::NotConnected, bridge.error().detail, {}}};
+            return std::unexpected{Silence{Silence::Kind::NotConnected, bridge.error().detail, {}}};
         curl_->bridge = std::move(*bridge);
         return curl_->bridge->socket();
     }
     if (socket != CURL_SOCKET_BAD) return socket;
     long error = 0;
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &error);
-    return tl::unexpected{silence(static_cast<int>(code), static_cast<int>(error), false)};
+    return std::unexpected{silence(static_cast<int>(code), static_cast<int>(error), false)};
 }
 
 Silence Connection::silence(int code_number, int system_error, bool sent) {

@@ -47,11 +47,11 @@ public:
     ~Connection();
 
     // One after another; the connection is kept open between them where the node allows.
-    tl::expected<HttpResponse, Silence> exchange(const HttpRequest& request);
+    std::expected<HttpResponse, Silence> exchange(const HttpRequest& request);
 
     // The socket alone, connected, for a conversation that is not libcurl's. It closes with this.
     // It carries plain bytes, also for https://.
-    tl::expected<int, Silence> dial();
+    std::expected<int, Silence> dial();
 
     [[nodiscard]] const Address& address() const { return address_; }
 

@@ -71,8 +71,8 @@ public:
     }
 
 private:
-    [[nodiscard]] tl::unexpected<Failure> refuse(std::string why, std::string hint = {},
-                                                 Exit exit = Exit::Failed) const {
+    [[nodiscard]] std::unexpected<Failure> refuse(std::string why, std::string hint = {},
+                                                  Exit exit = Exit::Failed) const {
         return failed({exit, shell_.wanted, std::move(why), std::move(hint)});
     }
 

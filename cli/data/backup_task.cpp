@@ -187,7 +187,7 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     print_backup_notes(context, *result);
     if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
     if (!task.await) return Exit::Ok;
-    return task.await(column(result->backups, &api::BackupSnapshot::volume)).map([] {
+    return task.await(column(result->backups, &api::BackupSnapshot::volume)).transform([] {
         return Exit::Ok;
     });
 }

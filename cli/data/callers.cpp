@@ -23,7 +23,7 @@ Outcome<Received<api::Callers>> fetch_callers(Context& context) {
     api::CallerQuery query;
     if (context.flags.node.empty()) query.nodes = "all";
     return context.client.call(api::kListCallers, {.wanted = kListCallers, .query = query})
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 // `name` is that of a job, of a project, or of a service without its project.

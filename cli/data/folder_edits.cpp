@@ -119,7 +119,7 @@ Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
         return context.client
             .call_at(original.node_id, api::kDismissOriginalEdits,
                      {.wanted = wanted, .name = volume.name, .body = body})
-            .map([&](const auto&) { return text; });
+            .transform([&](const auto&) { return text; });
     };
     if (arguments.forget) return dismiss({.forget = true}, "is no longer checked for edits");
     if (original.count == 0) return "has no edits, or no longer exists";

@@ -195,7 +195,7 @@ Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
         if (volume.move.group == begun.group && volume.move.round == begun.round) {
             last_seen = context.world.now();
             if (while_moving && volume.move.active) while_moving(volume);
-            return check_volume_move(wanted, volume, tasks).map([] { return false; });
+            return check_volume_move(wanted, volume, tasks).transform([] { return false; });
         }
         if (context.world.now() - last_seen < kGroupRecordPatience) return false;
         return failed(

@@ -139,7 +139,7 @@ Outcome<Volume> await_copy_gone(Context& context, const std::string& wanted,
     return await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
         for (const auto& copy : all_copies_of(volume)) {
             if (copy.id != copy_id) continue;
-            return tasks.check(volume, copy.node_id).map([] { return false; });
+            return tasks.check(volume, copy.node_id).transform([] { return false; });
         }
         return true;
     });

@@ -14,7 +14,7 @@
 namespace shoal::cli {
 namespace {
 
-tl::unexpected<Failure> bad_batch_flag(std::string happened, std::string hint) {
+std::unexpected<Failure> bad_batch_flag(std::string happened, std::string hint) {
     return failed({Exit::Usage, "run the job", std::move(happened), std::move(hint)});
 }
 

@@ -41,7 +41,7 @@ std::string contexts_directory(const World& world) {
 }
 
 // The errors name a line and never quote it, because it may contain a token.
-tl::unexpected<Error> bad_context_line(const YAML::Node& node, std::string_view expected) {
+std::unexpected<Error> bad_context_line(const YAML::Node& node, std::string_view expected) {
     return fail(Errc::Malformed,
                 fmt::format("line {}: expected {}", node.Mark().line + 1, expected));
 }

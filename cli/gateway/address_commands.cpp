@@ -30,7 +30,7 @@ struct AddressArguments {
 };
 
 Outcome<std::vector<Floating>> fetch_addresses(Context& context, const std::string& wanted) {
-    return context.client.call(api::kListAddresses, {wanted}).map_error(naming_older_agent);
+    return context.client.call(api::kListAddresses, {wanted}).transform_error(naming_older_agent);
 }
 
 Outcome<Floating> fetch_address(Context& context, const std::string& wanted,

@@ -28,7 +28,7 @@ struct GatewayArguments {
 Outcome<Exit> write_gateway_api(Context& context, Request request, const std::string& name,
                                 const std::string& sentence) {
     return send_write(context, std::move(request), name, printable(sentence))
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 Outcome<View> gateway_settings(Context& context) {
@@ -55,7 +55,9 @@ Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& 
                            "shoal gateway show"});
         }
         Result<std::string> value{word.substr(equals + 1)};
-        if (name == "acme-ca" && !value->empty()) value = read_file(*value).map(api::plain_text);
+        if (name == "acme-ca" && !value->empty()) {
+            value = read_file(*value).transform(api::plain_text);
+        }
         if (!value) return failed({Exit::Usage, wanted, "acme-ca: " + value.error().detail, {}});
         settings[name] = *value;
     }

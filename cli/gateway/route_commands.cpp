@@ -201,7 +201,8 @@ Outcome<Exit> run_route_maintenance(Context& context, const RouteArguments& argu
         begins ? request_for(api::kSetMaintenance, {.wanted = wanted, .name = host, .body = body})
                : request_for(api::kEndMaintenance, {wanted, host});
     const auto sentence = fmt::format("maintenance of '{}' is {}", printable(host), arguments.mode);
-    return send_write(context, std::move(request), host, sentence).map_error(naming_older_agent);
+    return send_write(context, std::move(request), host, sentence)
+        .transform_error(naming_older_agent);
 }
 
 }  // namespace

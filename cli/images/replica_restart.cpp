@@ -22,7 +22,7 @@ Outcome<RestartReceipt> ask_replica_node(Context& context, const std::string& wa
     const auto name = fmt::format("{}.{}", replica.job, replica.index);
     const auto request = request_for(endpoint, {.wanted = wanted, .name = name, .body = body});
     return received<RestartReceipt>(context.client.call_at(replica.node, request))
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 // Returns once the empty volumes are in place.
@@ -43,7 +43,7 @@ Outcome<RestartReceipt> empty_replica(Context& context, const std::string& wante
     CopyTaskWatch tasks{context, wanted};
     const auto is_replaced = [&](const Volume& now) -> Outcome<bool> {
         if (now.holder && now.since != before->since) return true;
-        return tasks.check(now, before->node_id).map([] { return false; });
+        return tasks.check(now, before->node_id).transform([] { return false; });
     };
     const auto replaced = await_volume(context, wanted, before->name, is_replaced);
     if (!replaced) return failed(replaced.error());

@@ -121,12 +121,12 @@ Outcome<void> check_manifest_use(const ComposeWords& words, const ComposePlace& 
     return {};
 }
 
-tl::expected<compose::Project, std::vector<compose::Problem>> load_project(
+std::expected<compose::Project, std::vector<compose::Problem>> load_project(
     const compose::Source& source) {
     return has_manifests(source) ? manifests::load(as_manifests(source)) : compose::load(source);
 }
 
-tl::expected<compose::Named, std::vector<compose::Problem>> load_project_name(
+std::expected<compose::Named, std::vector<compose::Problem>> load_project_name(
     const compose::Source& source) {
     return has_manifests(source) ? manifests::load_name(as_manifests(source))
                                  : compose::load_name(source);

@@ -23,9 +23,9 @@ Outcome<void> check_manifest_use(const ComposeWords& words, const ComposePlace& 
                                  const compose::Source& source);
 
 // These two read the source as manifests if it has any, and otherwise as Compose files.
-[[nodiscard]] tl::expected<compose::Project, std::vector<compose::Problem>> load_project(
+[[nodiscard]] std::expected<compose::Project, std::vector<compose::Problem>> load_project(
     const compose::Source& source);
-[[nodiscard]] tl::expected<compose::Named, std::vector<compose::Problem>> load_project_name(
+[[nodiscard]] std::expected<compose::Named, std::vector<compose::Problem>> load_project_name(
     const compose::Source& source);
 
 }  // namespace shoal::cli

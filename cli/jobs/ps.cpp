@@ -30,7 +30,7 @@ Outcome<std::vector<Replica>> slots_from(Context& context, const std::string& wo
     if (word.empty()) return fetch_slots(context.client, "list the replicas");
     if (names_replica(context, word)) {
         return find_replica(context, replica_or_pod(context, word), "list replica '" + word + "'")
-            .map([](const Replica& one) { return std::vector<Replica>(1, one); });
+            .transform([](const Replica& one) { return std::vector<Replica>(1, one); });
     }
     const auto job = job_word(word);
     const auto answer = fetch_job(context.client, job, "list the replicas of '" + word + "'");

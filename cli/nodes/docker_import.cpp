@@ -61,9 +61,8 @@ Outcome<void> DockerImport::plan(const compose::Project& project, const std::vec
 }
 
 Outcome<void> DockerImport::run(const std::string& step) {
-    return run_import_step(context_, request_, step).map([&](const api::ImportReport& report) {
-        report_ = report;
-    });
+    return run_import_step(context_, request_, step)
+        .transform([&](const api::ImportReport& report) { report_ = report; });
 }
 
 void DockerImport::show_plan() const {

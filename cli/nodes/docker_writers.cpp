@@ -30,7 +30,7 @@ Outcome<Received<api::DockerReport>> ask_about_docker(Context& context,
                                   .body = query,
                                   .repeatable = true,
                                   .timeout = std::chrono::seconds{30}})
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 std::string describe_docker_writer(const api::DockerWriter& writer) {

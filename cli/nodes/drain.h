@@ -17,7 +17,7 @@ namespace shoal::cli {
 // Sends a write that changes the settings of a node.
 template <class Declared>
 auto change_node(Context& context, const Declared& endpoint, CallArguments<Declared> arguments) {
-    return write(context, endpoint, std::move(arguments)).map_error(naming_older_agent);
+    return write(context, endpoint, std::move(arguments)).transform_error(naming_older_agent);
 }
 
 // Reads the drain status of a node until `is_over` accepts it, and returns that status. Fails after

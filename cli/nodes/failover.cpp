@@ -18,7 +18,7 @@ Outcome<Received<api::Failover>> fetch_forecast(Client& client, const std::strin
     api::FailoverQuery query;
     if (!node.empty()) query.of = node;
     return client.call(api::kShowFailover, {.wanted = "forecast a failover", .query = query})
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 Cell failover_cell(const std::string& outcome) {

@@ -120,7 +120,7 @@ Outcome<Received<api::MemberPlan>> ask_revocation_plan(Context& context,
         query.joined_since_ms = static_cast<std::uint64_t>(since->count());
     }
     return context.client.call(api::kShowMemberPlan, {.wanted = wanted, .query = query})
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments) {

@@ -184,7 +184,7 @@ Outcome<View> status_view(Context& context) {
         for (const auto& conflict : conflicts(context, jobs)) {
             view.text += "warning: " + printable(conflict) + "\n";
         }
-        view.text += main_volume_rows(context, {}).map(single_volumes_line).value_or("");
+        view.text += main_volume_rows(context, {}).transform(single_volumes_line).value_or("");
     }
     view.text += advice_lines(status.advice);
     view.quiet = printable(status.state) + "\n";

@@ -33,7 +33,7 @@ Outcome<Received<api::SessionCode>> create_ui_session(Context& context,
         return failed({Exit::Usage, kOpenPage, "--for: expected more than 0, and at most 49d", {}});
     const api::NewSession body{.role = arguments.role, .lifetime_ms = lifetime->count()};
     return context.client.call(api::kCreateSession, {.wanted = kOpenPage, .body = body})
-        .map_error(naming_older_agent);
+        .transform_error(naming_older_agent);
 }
 
 void print_ui_link(Context& context, Received<api::SessionCode> session,

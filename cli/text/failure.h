@@ -26,11 +26,11 @@ struct Failure {
 };
 
 template <class T>
-using Outcome = tl::expected<T, Failure>;
+using Outcome = std::expected<T, Failure>;
 
 // `return failed({Exit::Usage, "read FILE", "it is not JSON"});`
-[[nodiscard]] inline tl::unexpected<Failure> failed(Failure failure) {
-    return tl::unexpected<Failure>{std::move(failure)};
+[[nodiscard]] inline std::unexpected<Failure> failed(Failure failure) {
+    return std::unexpected<Failure>{std::move(failure)};
 }
 
 void print(const Failure& failure, std::ostream& err);

@@ -157,7 +157,7 @@ Grant with_key_limit(Grant grant, const std::vector<std::string>& prefixes) {
     return grant;
 }
 
-tl::unexpected<Error> deny(const Grant& grant, const std::string& action) {
+std::unexpected<Error> deny(const Grant& grant, const std::string& action) {
     if (grant.name.empty()) return fail(Errc::Denied, "this caller may not " + action);
     return fail(Errc::Denied,
                 "the access token '" + grant.name + "' (role " +

@@ -70,7 +70,7 @@ auto fields(Is<Grant> auto& v) {
 [[nodiscard]] Grant with_key_limit(Grant grant, const std::vector<std::string>& prefixes);
 
 // Returns Denied, with a message that names the token and its role.
-[[nodiscard]] tl::unexpected<Error> deny(const Grant& grant, const std::string& action);
+[[nodiscard]] std::unexpected<Error> deny(const Grant& grant, const std::string& action);
 
 // The form in which a relayed request carries the grant. Decoding validates it.
 [[nodiscard]] Bytes encode_grant(const Grant& grant);

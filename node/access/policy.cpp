@@ -84,8 +84,8 @@ std::span<const PolicyRow> policy_of(std::string_view api) {
     return {};
 }
 
-tl::unexpected<Error> deny_request(const Grant& grant, const Request& request,
-                                   std::string_view advice = {}) {
+std::unexpected<Error> deny_request(const Grant& grant, const Request& request,
+                                    std::string_view advice = {}) {
     return deny(grant, std::string{request.method}.append(" ").append(request.path).append(advice));
 }
 
@@ -147,8 +147,8 @@ bool has_permission(const Grant& grant, Permission permission, const Request& re
     return false;
 }
 
-tl::unexpected<Error> deny_permission(const Grant& grant, Permission permission,
-                                      const Request& request, const std::string& name) {
+std::unexpected<Error> deny_permission(const Grant& grant, Permission permission,
+                                       const Request& request, const std::string& name) {
     if (permission == Permission::MountHostPath) return deny(grant, "mount a host directory");
     if (permission == Permission::Administer) {
         return deny_request(grant, request, "; an administrator is needed");

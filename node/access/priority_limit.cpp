@@ -97,8 +97,8 @@ std::set<std::string> priority_heirs(const placement::View& view, const job::Spe
     return out;
 }
 
-tl::unexpected<Error> deny_priority(const Grant& grant, const std::string& action,
-                                    std::int32_t priority) {
+std::unexpected<Error> deny_priority(const Grant& grant, const std::string& action,
+                                     std::int32_t priority) {
     return deny(grant, action + " the priority " + std::to_string(priority) +
                            ", because its --max-priority is " + std::to_string(grant.max_priority));
 }

@@ -201,8 +201,8 @@ std::optional<NameConflict> conflict_of(const placement::View& view, const job::
 
 }  // namespace
 
-tl::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
-                                       const std::string& name) {
+std::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
+                                        const std::string& name) {
     return deny(grant, "use the " + kind + " '" + name + "', which is outside its projects");
 }
 

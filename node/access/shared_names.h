@@ -11,8 +11,8 @@
 
 namespace shoal::access {
 
-[[nodiscard]] tl::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
-                                                     const std::string& name);
+[[nodiscard]] std::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
+                                                      const std::string& name);
 
 // Returns the longest project, of the caller's and those that exist, with which the name begins
 // before one of the separators; or an empty string.

@@ -76,8 +76,8 @@ store::Write deletion_of(const std::string& key, std::uint64_t gen, WallTime wal
 
 }  // namespace
 
-tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now,
-                                                                 const ClientRelease& request) {
+std::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now,
+                                                                  const ClientRelease& request) {
     const auto name = placement::release_name(request.project, request.info.id);
     WriteDone refusal{.request = request.request,
                       .outcome = store::WriteOutcome::Exists,
@@ -87,14 +87,14 @@ tl::expected<store::WriteBatch, WriteDone> ReleaseKeeper::submit(Instant now,
     for (const auto& [id, other] : submissions_) {
         if (other.release != name && store_.find(other.release) == nullptr &&
             placement::project_of_release(other.release) == request.project) {
-            return tl::unexpected{refusal};
+            return std::unexpected{refusal};
         }
     }
     auto batch = writes_of({store_, placement_, now}, request);
     if (!batch) {
         refusal.outcome = store::WriteOutcome::TooLarge;
         refusal.why = batch.error().detail;
-        return tl::unexpected{refusal};
+        return std::unexpected{refusal};
     }
     const auto count = std::ranges::count(batch->writes, request.request, &store::Write::request);
     submissions_[request.request] = {name, static_cast<std::size_t>(count)};

@@ -18,8 +18,8 @@ public:
         : store_(store), placement_(placement) {}
 
     // Returns the writes of the release, or the answer that refuses it.
-    [[nodiscard]] tl::expected<store::WriteBatch, WriteDone> submit(Instant now,
-                                                                    const ClientRelease& request);
+    [[nodiscard]] std::expected<store::WriteBatch, WriteDone> submit(Instant now,
+                                                                     const ClientRelease& request);
 
     // Returns nothing while other writes of the same release are unanswered.
     [[nodiscard]] std::optional<WriteDone> written(const WriteDone& done);

@@ -39,8 +39,8 @@ inline constexpr std::uint32_t kAutoRebalanceLevel = 6;
 inline constexpr std::uint32_t kTimelineLevel = 6;
 // Its nodes resume failed runs.
 inline constexpr std::uint32_t kResumeLevel = 6;
-// Level 6 is open: no release has it, so new fields and states belong to it. A rule for older
+// Level 7 is open: no release has it, so new fields and states belong to it. A rule for older
 // nodes names the level that it needs and never kLevel, or it would change with the next level.
-inline constexpr std::uint32_t kLevel = 6;
+inline constexpr std::uint32_t kLevel = 7;
 
 }  // namespace shoal

@@ -1,13 +1,13 @@
 // Result<T>: a value, or the reason there is none.
 //
 // For everything that can go wrong without shoal being wrong: bytes from the network, the disk,
-// configuration, containerd. An alias of tl::expected, which is std::expected for C++20.
+// configuration, containerd.
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 
 namespace shoal {
@@ -36,15 +36,15 @@ struct Error {
 };
 
 template <class T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
 // `return fail(Errc::NotFound, "no such node: " + name);`
-[[nodiscard]] inline tl::unexpected<Error> fail(Errc code, std::string detail, Cause cause = {}) {
-    return tl::unexpected<Error>{Error{code, std::move(detail), cause}};
+[[nodiscard]] inline std::unexpected<Error> fail(Errc code, std::string detail, Cause cause = {}) {
+    return std::unexpected<Error>{Error{code, std::move(detail), cause}};
 }
 
-[[nodiscard]] inline tl::unexpected<Error> fail(Error error) {
-    return tl::unexpected<Error>{std::move(error)};
+[[nodiscard]] inline std::unexpected<Error> fail(Error error) {
+    return std::unexpected<Error>{std::move(error)};
 }
 
 // An error about one field of the input has the form "FIELD: PROBLEM", where FIELD is a path such

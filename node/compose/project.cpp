@@ -55,7 +55,7 @@ public:
           as_before_(std::move(as_before)),
           documents_(source.read, source.beside, problems_, out_.remarks) {}
 
-    tl::expected<Project, std::vector<Problem>> project() {
+    std::expected<Project, std::vector<Problem>> project() {
         if (!read_root() || !resolve_name()) return failed();
         const auto unhonoured = find_unhonoured(out_.root, problems_);
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
@@ -87,7 +87,7 @@ public:
         return std::move(out_);
     }
 
-    tl::expected<Named, std::vector<Problem>> name() {
+    std::expected<Named, std::vector<Problem>> name() {
         if (!read_variables()) return failed();
         out_.root = Value{Value::Kind::Map, {}};
         for (const auto& file : files()) {
@@ -108,13 +108,13 @@ public:
     }
 
 private:
-    tl::unexpected<std::vector<Problem>> failed() {
+    std::unexpected<std::vector<Problem>> failed() {
         auto problems = problems_.take();
         name_job_entries(job_entries_, problems);
         for (auto& problem : problems) {
             problem.file = documents_.name_of(problem.mark);
         }
-        return tl::unexpected<std::vector<Problem>>{std::move(problems)};
+        return std::unexpected<std::vector<Problem>>{std::move(problems)};
     }
 
     // Marks have numbers for files; who prints them has not.
@@ -217,7 +217,7 @@ private:
 
 }  // namespace
 
-tl::expected<Project, std::vector<Problem>> load(const Source& source) {
+std::expected<Project, std::vector<Problem>> load(const Source& source) {
     auto project = Loading{source}.project();
     std::vector<Path> as_before;
     const auto load_again = [&](const Project* known) {
@@ -231,7 +231,7 @@ tl::expected<Project, std::vector<Problem>> load(const Source& source) {
     return project;
 }
 
-tl::expected<Named, std::vector<Problem>> load_name(const Source& source) {
+std::expected<Named, std::vector<Problem>> load_name(const Source& source) {
     return Loading{source}.name();
 }
 

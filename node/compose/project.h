@@ -52,7 +52,7 @@ struct Project {
     std::uint32_t deadline_ms = 0;     // a release fails after this long without progress; 0: none
 };
 
-[[nodiscard]] tl::expected<Project, std::vector<Problem>> load(const Source& source);
+[[nodiscard]] std::expected<Project, std::vector<Problem>> load(const Source& source);
 
 struct Named {
     std::string name{};
@@ -60,7 +60,7 @@ struct Named {
 };
 
 // The name alone, for a file whose services do not matter.
-[[nodiscard]] tl::expected<Named, std::vector<Problem>> load_name(const Source& source);
+[[nodiscard]] std::expected<Named, std::vector<Problem>> load_name(const Source& source);
 
 // The name of the job of a service: "shop/web". Jobs are named in lower case without dots.
 [[nodiscard]] std::string job_name(const std::string& project, const std::string& service);

@@ -7,14 +7,9 @@ shoal_library(containerd EXTERN fmt json FOLDERS client common images mounts exe
     UNITS "(common|images|mounts)/" "(exec|names)/|[^/]*$"
     DEPENDS shoal::host shoal::network
     PRECOMPILE <asio/io_context.hpp> <asio/post.hpp> <filesystem> <nlohmann/json.hpp>)
-# g++ 12 sees a mismatch in how asio's coroutine frames are allocated; there is none.
-target_compile_options(shoal_containerd PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+# Debian 12's asio does not detect the standard coroutines of clang.
+target_compile_definitions(shoal_containerd PUBLIC ASIO_HAS_CO_AWAIT=1)
 target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive CURL::libcurl)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-    # clang 14 has coroutines and does not say so to libstdc++ and asio.
-    target_compile_definitions(shoal_containerd PUBLIC __cpp_impl_coroutine=201902L
-        ASIO_HAS_CO_AWAIT=1 ASIO_HAS_STD_COROUTINE=1)
-endif()
 
 # What runs beside or inside containers: static, because it runs among files nobody knows, and never
 # instrumented, because a sanitizer cannot be. The library carries their bytes (helper_files.cpp).

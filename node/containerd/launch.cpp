@@ -124,11 +124,6 @@ Result<oci::User> user_of(const oci::SpecWish& wish, std::string_view passwd,
     return user;
 }
 
-template <class T>
-void append(std::vector<T>& to, std::vector<T> more) {
-    std::move(more.begin(), more.end(), std::back_inserter(to));
-}
-
 // The wish with what its node mounts into it. The host's own files are not the container's to
 // write.
 Result<oci::SpecWish> with_mounts(const Site& site, const placement::StartContainer& request,
@@ -163,13 +158,12 @@ Awaitable<Result<oci::SpecWish>> with_vendors(Site& site, oci::SpecWish wish) {
     if (std::none_of(wished.devices.begin(), wished.devices.end(), job::parse_vendor_device)) {
         co_return wish;
     }
-    // Named, as g++ 12 destroys what is made within a co_await twice.
     Disks::Errand errand{"devices for " + wish.id, "reading CDI specifications"};
     const auto look = [wished] { return oci::vendor_devices(wished.devices); };
     auto found = co_await on_disk(site.disks, std::move(errand), look);
     if (!found) co_return fail(found.error());
-    if (!wished.privileged) append(wish.devices, std::move(found->devices));
-    append(wish.environment, std::move(found->environment));
+    if (!wished.privileged) wish.devices.append_range(found->devices);
+    wish.environment.append_range(found->environment);
     wish.vendor_mounts = std::move(found->mounts);
     wish.vendor_hooks = std::move(found->hooks);
     co_return wish;

@@ -29,8 +29,8 @@ std::uint16_t contested_port(const Settings& settings, const job::Spec& spec,
     return 0;
 }
 
-tl::unexpected<Error> port_conflict(std::uint16_t port, const std::string& publisher,
-                                    const std::string& routed) {
+std::unexpected<Error> port_conflict(std::uint16_t port, const std::string& publisher,
+                                     const std::string& routed) {
     return fail(Errc::Conflict, "job " + publisher + " publishes port " + std::to_string(port) +
                                     ", which the gateway needs for " + routed + "; give " +
                                     publisher +

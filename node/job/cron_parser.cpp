@@ -45,8 +45,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kCronShor
     {"@annually", "0 0 1 1 *"},
 }};
 
-tl::unexpected<Error> invalid_part(std::string_view what, std::string_view text,
-                                   std::string_view expected) {
+std::unexpected<Error> invalid_part(std::string_view what, std::string_view text,
+                                    std::string_view expected) {
     return fail(Errc::Malformed, std::string{what} + " '" + std::string{text} +
                                      "' is not valid; expected " + std::string{expected});
 }

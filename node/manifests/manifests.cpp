@@ -31,10 +31,10 @@ void set_file_names(auto& list, const Report& report) {
     }
 }
 
-tl::unexpected<std::vector<compose::Problem>> problems_of(Report& report) {
+std::unexpected<std::vector<compose::Problem>> problems_of(Report& report) {
     auto problems = report.problems.take();
     set_file_names(problems, report);
-    return tl::unexpected{std::move(problems)};
+    return std::unexpected{std::move(problems)};
 }
 
 compose::Named name_project(const Source& source, const std::string& name_space, Report& report) {
@@ -139,7 +139,7 @@ bool is_manifest(std::string_view text) {
     });
 }
 
-tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source& source) {
+std::expected<compose::Project, std::vector<compose::Problem>> load(const Source& source) {
     Report report;
     report.ignored = source.ignored;
     const Documents documents{source, report};
@@ -176,7 +176,7 @@ bool is_skipped_hook(const compose::Finding& finding) {
     return finding.why.starts_with(kSkippedHook);
 }
 
-tl::expected<compose::Named, std::vector<compose::Problem>> load_name(const Source& source) {
+std::expected<compose::Named, std::vector<compose::Problem>> load_name(const Source& source) {
     Report report;
     std::string name_space;
     if (source.project.empty())

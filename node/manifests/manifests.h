@@ -26,13 +26,13 @@ struct Source {
 
 // Each workload becomes one service, whose job is valid even if there are refusals among the
 // findings. The path of a finding begins with "KIND/NAME". Project::root stays null.
-[[nodiscard]] tl::expected<compose::Project, std::vector<compose::Problem>> load(
+[[nodiscard]] std::expected<compose::Project, std::vector<compose::Problem>> load(
     const Source& source);
 
 // Whether the finding reports a Helm hook that is left out as a whole.
 [[nodiscard]] bool is_skipped_hook(const compose::Finding& finding);
 
-[[nodiscard]] tl::expected<compose::Named, std::vector<compose::Problem>> load_name(
+[[nodiscard]] std::expected<compose::Named, std::vector<compose::Problem>> load_name(
     const Source& source);
 
 }  // namespace shoal::manifests

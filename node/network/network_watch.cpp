@@ -69,8 +69,8 @@ WatchReport Network::watch() {
         repair_switches(report);
     }
     entrances_.try_again();
-    note(report, translate().map([] { return std::string{}; }));
-    note(report, slots_.store().map([] { return std::string{}; }));
+    note(report, translate().transform([] { return std::string{}; }));
+    note(report, slots_.store().transform([] { return std::string{}; }));
     report.failed = watch_.end_check(std::move(report.failed));
     return report;
 }

@@ -69,7 +69,7 @@ Result<void> PortProbe::set_up_link() {
     if (!link) return fail(link.error());
     const int index = link->value_or(Link{}).index;
     if (auto up = set_up(*kernel, index); !up) return up;
-    return add_route(*kernel, {masked(kProbeSource, 32), index}).map([](bool /*is_new*/) {});
+    return add_route(*kernel, {masked(kProbeSource, 32), index}).transform([](bool /*is_new*/) {});
 }
 
 Result<std::set<std::uint16_t>> PortProbe::unanswered(const ProbedPorts& ports) {

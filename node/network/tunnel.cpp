@@ -134,13 +134,15 @@ void Tunnel::choose_peers(const std::vector<Route>& of_others) {
 
 Result<void> Tunnel::open_echoes() {
     if (echoes_ || routed_.empty()) return {};
-    return Echoes::open(plan_.gateway).map([&](Echoes opened) { echoes_ = std::move(opened); });
+    return Echoes::open(plan_.gateway).transform([&](Echoes opened) {
+        echoes_ = std::move(opened);
+    });
 }
 
 // Returns its index; 0 where none is needed.
 Result<int> Tunnel::ensure_link(Netlink& kernel) {
     link_kind_.clear();
-    if (routed_.empty()) return remove_link(kernel, plan_.name).map([] { return 0; });
+    if (routed_.empty()) return remove_link(kernel, plan_.name).transform([] { return 0; });
     const auto found = find_link(kernel, plan_.name);
     if (!found) return fail(found.error());
     if (!*found) written_.clear();

@@ -123,13 +123,13 @@ std::string describe(const ExitStatus& status) {
 Process::Started Process::start(const ProcessOptions& options) {
     std::array<int, 2> ends{-1, -1};
     const bool piped = options.input == kPipe || options.output == kPipe || options.errors == kPipe;
-    if (piped && ::pipe2(ends.data(), O_CLOEXEC) != 0) return tl::unexpected<int>{errno};
+    if (piped && ::pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected<int>{errno};
     if (options.input == kPipe) std::swap(ends[0], ends[1]);
     Descriptor parent_end{ends[0]};
     const Descriptor child_end{ends[1]};
     pid_t pid = -1;
     if (const int error = spawn(options, child_end.get(), pid); error != 0) {
-        return tl::unexpected<int>{error};
+        return std::unexpected<int>{error};
     }
     return Process{pid, std::move(parent_end)};
 }
@@ -138,7 +138,7 @@ Process::Started Process::start_after(const std::function<bool()>& prepare,
                                       const std::vector<std::string>& arguments) {
     const auto pointers = c_strings(arguments);
     const pid_t pid = ::fork();
-    if (pid < 0) return tl::unexpected<int>{errno};
+    if (pid < 0) return std::unexpected<int>{errno};
     if (pid > 0) return Process{pid, Descriptor{}};
     if (prepare()) ::execvp(pointers[0], pointers.data());
     ::_exit(kNotExecuted);

@@ -79,7 +79,7 @@ enum class OnSignal : std::uint8_t { KeepWaiting, StopWaiting };
 
 class Process {
 public:
-    using Started = tl::expected<Process, int>;  // The error is an errno.
+    using Started = std::expected<Process, int>;  // The error is an errno.
 
     [[nodiscard]] static Started start(const ProcessOptions& options);
 

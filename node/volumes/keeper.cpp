@@ -45,7 +45,7 @@ void Keeper::check_allowed(const std::string& path, const std::vector<std::strin
                            std::function<void(Result<void>)> done) {
     if (!needs_confinement(path, allowed)) return done({});
     const auto work = [path, allowed] {
-        return resolve_allowed(path, allowed).map([](const std::string&) {});
+        return resolve_allowed(path, allowed).transform([](const std::string&) {});
     };
     disks_->run({path, "resolving a path"}, work,
                 [weak = std::weak_ptr{alive_}, done = std::move(done)](Result<void> checked) {

@@ -27,12 +27,18 @@ choose_arch() {
     esac
 }
 
+# GCC's C++ library for arm64 comes from conda-forge, because Debian's is too old.
+arm64_libraries() {
+    arm64_sysroot
+    conda_environment "$kept/gcc-arm64" {libgcc,libstdcxx}-devel_linux-aarch64=16
+}
+
 # The libraries of the sets `build` and `test`, and the programs of the client image, for arm64. They are unpacked, because several of them cannot be
 # installed for two architectures. They come from this machine's release, so that they match its protoc.
 arm64_sysroot() {
     local libraries wanted
     mapfile -t libraries < <(printf '%s\n' "${build_packages[@]}" | grep -E '.-dev$')
-    libraries+=(libstdc++6 libgtest-dev libgmock-dev librapidcheck-dev "${client_image_packages[@]}")
+    libraries+=(libgtest-dev libgmock-dev librapidcheck-dev "${client_image_packages[@]}")
     wanted="$(distribution): ${libraries[*]}"
     [ "$(cat "$sysroot/contents" 2>/dev/null)" != "$wanted" ] || return 0
     [ "$(native_arch)" = amd64 ] || die 'the set arm64 is for cross builds on amd64; ./dev package builds for this machine'

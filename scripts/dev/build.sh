@@ -3,21 +3,22 @@
 
 # locked_cmake PRESET ARGUMENT..: commands that run in parallel must not write one build directory at the same time.
 # The locale is fixed, because ccache finds nothing that was compiled under another one.
+# CMake would prefer the libraries of an active conda environment to Debian's.
 locked_cmake() {
-    as_owner env -u LC_ALL -u LC_CTYPE -u LC_MESSAGES LANG=C.UTF-8 flock "$root/build/$1.lock" cmake "${@:2}"
+    as_owner env -u CONDA_PREFIX -u LC_ALL -u LC_CTYPE -u LC_MESSAGES LANG=C.UTF-8 flock "$root/build/$1.lock" cmake "${@:2}"
 }
 
 # configure PRESET: with the test programs only when what they need is installed. Ninja notices every change but those
 # of this option and of the presets, so CMake runs only after these.
 configure() {
     local preset=$1 tests=ON directory=$root/build/$1 output
-    if ! { [ -e /usr/include/gmock/gmock.h ] && [ -e /usr/include/rapidcheck.h ] && command -v python3 >/dev/null; }; then
+    if ! { [ -e /usr/include/gmock/gmock.h ] && [ -e /usr/include/rapidcheck.h ]; }; then
         tests=OFF
     fi
     if [ "$directory/configured-tests-$tests" -nt CMakePresets.json ] && [ -e "$directory/CMakeCache.txt" ]; then return; fi
     as_owner mkdir -p "$directory"
     rm -f "$directory"/configured-tests-*
-    output=$(locked_cmake "$preset" --preset "$preset" -DSHOAL_TESTS=$tests 2>&1) || {
+    output=$(locked_cmake "$preset" --preset "$preset" --fresh -DSHOAL_TESTS=$tests 2>&1) || {
         say "$output" >&2
         die "configuring '$preset' failed"
     }
@@ -70,25 +71,25 @@ write_api_files() {
     as_owner env SHOAL="$root/build/dev/cli/shoal" PYTHONPATH="$root/tests/process" python3 -B scripts/api/api_files.py
 }
 
-# By folder, not by git: an exported tree has no repository.
-sources() {
-    local folder folders=()
-    for folder in membership store placement trust node cli chaos tests cmake; do
-        [ ! -d "$folder" ] || folders+=("$folder")
-    done
-    find "${folders[@]}" \( -name '*.h' -o -name '*.cpp' \) -print0
+# format_changes COMMIT OPTION..: runs clang-format with the options on the lines that differ from that commit.
+format_changes() {
+    changed_since "$1" | sed -nE "\#$cpp_files#p" | python3 -B scripts/dev/tidy/formatting.py "$@"
 }
 
-# format_sources OPTION..
-format_sources() {
-    local folder=$kept/formatter/usr
-    sources | LD_LIBRARY_PATH=$folder/lib/$(uname -m)-linux-gnu PATH=$folder/bin:$PATH \
-        xargs -0 -n 16 -P "$(jobs_count)" clang-format-14 "$@"
+check_format() {
+    local since
+    since=$(lint_base) || exit
+    if [ -z "$since" ]; then
+        say 'clang-format: NOT RUN, because only changed lines count'
+        return
+    fi
+    format_changes "$since" --dry-run -Werror || die 'some lines are not formatted; run: ./dev fmt'
 }
-
-check_format() { format_sources --dry-run -Werror || die 'some files are not formatted; run: ./dev fmt'; }
 
 format_in_place() {
-    formatter_program
-    format_sources -i
+    local since
+    since=$(lint_base) || exit
+    [ -n "$since" ] || die 'only changed lines are formatted, and there is no base; name a commit: DEV_BASE=HEAD ./dev fmt'
+    command -v clang-format-22 >/dev/null || need ci
+    format_changes "$since" -i
 }

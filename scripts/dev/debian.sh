@@ -18,13 +18,13 @@ suite_of() {
     esac
 }
 
-# The archive this machine itself uses, or Debian's.
+# debian_mirror [debian-security]: the archive that this machine itself uses, or Debian's.
 debian_mirror() {
-    local mirror
+    local archive=${1:-debian} mirror
     # shellcheck disable=SC2016  # apt expands it
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 2>/dev/null |
-        grep -E '/debian/?$' | head -n 1 || true)
-    echo "${mirror:-http://deb.debian.org/debian}"
+        grep -E "/$archive/?$" | head -n 1 || true)
+    echo "${mirror:-http://deb.debian.org/$archive}"
 }
 
 # as_root_for_target WHY COMMAND..: like as_root, and the command can start programs of the chosen architecture.
@@ -33,7 +33,8 @@ as_root_for_target() {
 }
 
 # new_debian_root RELEASE FOLDER [PACKAGE,..]: a minimal system that reaches the archive as this machine does.
-# It is disposable, so dpkg does not wait for the disk, and no service starts in it.
+# It is disposable, so dpkg does not wait for the disk, and no service starts in it. Debian 12 has clang 22 only
+# among its security updates.
 new_debian_root() {
     local suite proxies
     suite=$(suite_of "$1") || exit
@@ -42,7 +43,8 @@ new_debian_root() {
     as_root_for_target 'a new Debian root' mmdebstrap --quiet --variant=minbase --include="ca-certificates${3:+,$3}" \
         ${cross_arch:+--architectures="$cross_arch" --skip=check/qemu} \
         --dpkgopt=force-unsafe-io --skip=cleanup/apt ${proxies:+--aptopt="$proxies"} \
-        "$suite" "$2" "deb $(debian_mirror) $suite main" || die "could not make a Debian $1 in $2"
+        "$suite" "$2" "deb $(debian_mirror) $suite main" "deb $(debian_mirror debian-security) $suite-security main" ||
+        die "could not make a Debian $1 in $2"
     printf '#!/bin/sh\nexit 101\n' | as_root 'a new Debian root' install /dev/stdin "$2/usr/sbin/policy-rc.d"
 }
 

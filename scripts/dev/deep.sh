@@ -6,7 +6,7 @@
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
     released1 released4 released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
     import install vpn night etcd sentinel rabbitmq zookeeper postgres git)
-asked_parts=(released tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
+asked_parts=(released released5 tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -54,12 +54,13 @@ deep_released1() { released_tests 0.1.0; }
 deep_released2() { released_tests 0.2.0; }
 deep_released3() { released_tests 0.3.0; }
 deep_released4() { released_tests 0.4.0; }
+deep_released5() { released_tests 0.5.0; }
 
 # All releases. Each has its turn, whatever the others do.
 deep_released() {
     local part failed=''
-    for part in "${deep_parts[@]}"; do
-        [[ $part != released* ]] || "$root/dev" test deep "$part" || failed+=" $part"
+    for part in "${deep_parts[@]}" "${asked_parts[@]}"; do
+        [[ $part != released? ]] || "$root/dev" test deep "$part" || failed+=" $part"
     done
     [ -z "$failed" ] || die "these parts failed:$failed"
 }
@@ -318,10 +319,7 @@ deep_tidy() { lint_all; }
 deep_consul() {
     # shellcheck disable=SC2154  # in scripts/dev/setup.sh
     local programs=$kept/consul
-    if [ ! -x "$programs/bin/traefik" ] || [ ! -x "$programs/bin/consul" ]; then
-        command -v micromamba >/dev/null || die 'Traefik and consul come from conda-forge: install micromamba first'
-        micromamba create -y -q -p "$programs" --override-channels -c conda-forge traefik consul
-    fi
+    conda_environment "$programs" traefik consul
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/consul_programs.py
 }
@@ -330,10 +328,7 @@ deep_consul() {
 deep_docker() {
     # shellcheck disable=SC2154  # in scripts/dev/setup.sh
     local programs=$kept/docker
-    if [ ! -x "$programs/bin/docker" ] || [ ! -x "$programs/bin/docker-compose" ] || [ ! -x "$programs/bin/traefik" ]; then
-        command -v micromamba >/dev/null || die 'the clients of Docker come from conda-forge: install micromamba first'
-        micromamba create -y -q -p "$programs" --override-channels -c conda-forge docker-cli docker-compose traefik
-    fi
+    conda_environment "$programs" docker-cli docker-compose traefik
     compile release shoal containerd_test_image >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/docker_programs.py
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin \
@@ -346,10 +341,7 @@ deep_docker() {
 deep_s3() {
     # shellcheck disable=SC2154  # in scripts/dev/setup.sh
     local programs=$kept/rclone
-    if [ ! -x "$programs/bin/rclone" ]; then
-        command -v micromamba >/dev/null || die 'rclone comes from conda-forge: install micromamba first'
-        micromamba create -y -q -p "$programs" --override-channels -c conda-forge rclone
-    fi
+    conda_environment "$programs" rclone
     compile release shoal >&2
     python3 -B tests/images/real_images.py
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin \
@@ -361,7 +353,7 @@ deep_s3() {
 deep_openapi() {
     local programs=$kept/schemathesis
     if [ ! -x "$programs/bin/schemathesis" ]; then
-        python3 -m venv "$programs" || die 'Schemathesis comes from PyPI: install python3-venv first'
+        python3 -m venv "$programs" || die 'Schemathesis comes from PyPI: install the module venv of Python first'
         "$programs/bin/pip" install --quiet schemathesis==4.32.5
     fi
     compile release shoal >&2
@@ -374,13 +366,26 @@ deep_openapi() {
 deep_compose() {
     # shellcheck disable=SC2154  # in scripts/dev/setup.sh
     local programs=$kept/compose
-    if [ ! -x "$programs/bin/docker-compose" ]; then
-        command -v micromamba >/dev/null || die 'docker-compose comes from conda-forge: install micromamba first'
-        micromamba create -y -q -p "$programs" --override-channels -c conda-forge docker-compose
-    fi
+    conda_environment "$programs" docker-compose
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin SHOAL_SOURCE_DIR=$root \
         PYTHONPATH=$root/tests/containerd python3 -B tests/process/compose_differential.py
+}
+
+# need_version PURPOSE NAME LEAST COMMAND..: the command prints the version of a tool that only a deep part needs.
+need_version() {
+    local output
+    output=$("${@:4}" 2>/dev/null) || output=
+    [[ $output =~ [0-9]+(\.[0-9]+)+|^[0-9]+ ]] ||
+        die "building $1 needs $2 $3 or later, and there is no working $4 in PATH"
+    is_at_least "${BASH_REMATCH[0]}" "$3" ||
+        die "building $1 needs $2 $3 or later, and $(command -v "$4") is version ${BASH_REMATCH[0]}"
+}
+
+# need_java PURPOSE
+need_java() {
+    need_version "$1" Java 25 jlink --version
+    need_version "$1" Maven 3.10 mvn --batch-mode --version
 }
 
 # Spring Cloud, Dubbo and Nacos' Python SDK. They come from Maven Central and PyPI, so only by hand.
@@ -388,7 +393,7 @@ deep_compose() {
 deep_java() {
     local program=${SHOAL:-$root/build/release/cli/shoal} cases command
     [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
-    hash mvn jlink || die 'the examples need Maven and Java 17 or later: install maven and default-jdk-headless first'
+    need_java 'the examples'
     read -ra cases <<<"${java_cases:-}"
     command=(env SHOAL="$program" XDG_CACHE_HOME="${kept%/*}" PYTHONPATH="$root/tests/images"
         python3 -B "$root/tests/java/run_cases.py" "${cases[@]}")
@@ -401,7 +406,7 @@ deep_java() {
 # A MapReduce job beside a web service, during a power cut.
 deep_hadoop() {
     local command
-    hash mvn jlink || die 'the image needs Maven and Java 17 or later: install maven and default-jdk-headless first'
+    need_java 'the image of Hadoop'
     command=(env SHOAL="$root/build/release/cli/shoal" XDG_CACHE_HOME="${kept%/*}"
         PYTHONPATH="$root/tests/process:$root/tests/containerd:$root/tests/images:$root/tests/java:$root/scripts/lab:$root/scripts/demo"
         python3 -B)
@@ -423,12 +428,13 @@ deep_git() { example_test deploy_from_git; }
 
 # The log store and its collector have no packages, so they are built from their Go modules, and only by hand.
 deep_monitoring() {
-    local programs=$kept/monitoring
+    local logs=v1.52.5 telegraf=v1.41.0
+    local programs=$kept/monitoring-$logs-$telegraf
     if [ ! -x "$programs/victoria-logs" ] || [ ! -x "$programs/telegraf" ]; then
-        command -v go >/dev/null || die 'VictoriaLogs and Telegraf are built from their sources: install Go first'
-        CGO_ENABLED=0 GOBIN=$programs go install github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@v1.52.5
+        need_version 'VictoriaLogs and Telegraf' Go 1.27 go version
+        CGO_ENABLED=0 GOBIN=$programs go install github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@$logs
         CGO_ENABLED=0 GOBIN=$programs go install -tags custom,inputs.docker_log,outputs.http,serializers.template \
-            github.com/influxdata/telegraf/cmd/telegraf@v1.37.2
+            github.com/influxdata/telegraf/cmd/telegraf@$telegraf
     fi
     ln -sf "$kept/clients/usr/bin/prometheus" "$programs"
     example_test monitoring SHOAL_TEST_PROGRAMS="$programs"

@@ -1,9 +1,14 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# What changed since the last landing has to be clean: clang-tidy, shellcheck, flake8; and mypy over the
+# What changed since the last landing has to be clean: clang-tidy, shellcheck, Ruff; and mypy over the
 # scripts, and tsc and Biome over the web page, which any change can break.
 
 # One line about the last run of clang-tidy, for the summary of the gate.
 tidy_summary=$root/build/tidy-summary
+
+cpp_files='^(membership|store|placement|trust|node|cli|chaos|tests|cmake)/.*\.(h|cpp)$'
+
+# `DEV_BASE=none` is for running every stage: new lines are still those since the last landing.
+lint_base() { DEV_BASE=${DEV_BASE#none} base_commit; }
 
 # lint [all]
 lint() {
@@ -26,8 +31,7 @@ lint_all() {
 # lint_changes SECONDS: clang-tidy gets that long. Every tool has its say before any of them ends this.
 lint_changes() {
     local tidy_seconds=$1 since files tool wrong=()
-    # `none` is for running every stage: new lines are still those since the last landing.
-    since=$(DEV_BASE=${DEV_BASE#none} base_commit) || exit
+    since=$(lint_base) || exit
     if [ -n "$since" ]; then
         say "lint: what changed since $(git log -1 --format='%h of %ci' "$since")"
         files=$(changed_since "$since" | while read -r file; do [ ! -f "$file" ] || echo "$file"; done)
@@ -35,7 +39,7 @@ lint_changes() {
         say 'lint: there is no base to compare with, so all scripts are checked, and no line of C++ counts as new'
         files=$(find . \( -path ./build -o -path ./.git \) -prune -o -type f -printf '%P\n')
     fi
-    for tool in shellcheck flake8 mypy tsc biome clang_tidy; do
+    for tool in shellcheck ruff mypy tsc biome clang_tidy; do
         "run_$tool" <<<"$files" || wrong+=("${tool/_/-}")
     done
     [ ${#wrong[@]} = 0 ] || die "failed: ${wrong[*]}; to rerun: ${DEV_BASE:+DEV_BASE=$DEV_BASE }./dev lint"
@@ -51,17 +55,17 @@ run_shellcheck() {
     [ ${#files[@]} = 0 ] || shellcheck --external-sources --format gcc "${files[@]}"
 }
 
-run_flake8() {
+run_ruff() {
     local files
     mapfile -t files < <(grep '\.py$')
-    [ ${#files[@]} = 0 ] || flake8 "${files[@]}"
+    [ ${#files[@]} = 0 ] || "$kept/linters/bin/ruff" check --quiet --output-format concise "${files[@]}"
 }
 
 # A folder at a time: two have a play.py.
 run_mypy() {
     local folder status=0
     for folder in scripts/*/ scripts/*/*/; do
-        ! compgen -G "$folder*.py" >/dev/null || mypy --no-error-summary "$folder"*.py || status=1
+        ! compgen -G "$folder*.py" >/dev/null || "$kept/linters/bin/mypy" --no-error-summary "$folder"*.py || status=1
     done
     return "$status"
 }
@@ -77,7 +81,7 @@ run_clang_tidy() {
         say 'clang-tidy: NOT RUN, because only changed lines count; over everything: ./dev lint all' | tee "$tidy_summary"
         return
     fi
-    files=$(grep -E '^(membership|store|placement|trust|node|cli|chaos|tests)/.*\.(h|cpp)$') || true
+    files=$(grep -E "$cpp_files" | grep -v '^cmake/') || true
     unknown=$(python3 -B "$tidy" unknown "$verdicts" "$since" <<<"$files") || return
     if [ -n "$unknown" ]; then
         # Not a build: only what says how each source is compiled, and what protoc makes of containerd's API.

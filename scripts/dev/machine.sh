@@ -4,7 +4,7 @@
 
 machine_packages=systemd-sysv,dbus,udev,kmod,iproute2,openssh-server,linux-image-cloud-$(native_arch),initramfs-tools
 # What the demo needs beyond the package and its dependencies.
-demo_packages='python3 busybox-static wireguard-go'
+demo_packages='busybox-static wireguard-go'
 # The machine for shares has a root of its own, so that these hide no missing dependency of the package.
 share_packages=nfs-kernel-server,samba,containerd,nftables,apparmor
 # So has the machine for the host steps. scripts/machine/host.py defines them.

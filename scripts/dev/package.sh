@@ -42,7 +42,7 @@ releases_for_package() {
 # try_package RELEASE package|tarball: in a new root it is installed, runs containers, and is upgraded, removed and purged.
 try_package() {
     have_root || die 'installing a package into a new root needs root: sudo ./dev test deep package'
-    local home=$root/build/package-root status=0
+    local home=$root/build/package-root status=0 python
     machine_root "$1" "$(package_file)"
     say "Debian $1:"
     as_root 'a new root' rm -rf --one-file-system "$home"
@@ -51,6 +51,9 @@ try_package() {
     as_root 'filling a new root' cp "$(tarball_file)" "$home/shoal.tar.gz"
     as_root 'filling a new root' mkdir "$home/source"
     as_root 'filling a new root' cp -a --parents scripts tests/{process,containerd} "$home/source"
+    # The demo needs this machine's Python. No other program in the root finds the libraries that come with it.
+    python=$(python3 -c 'import sys; print(sys.base_prefix)')
+    as_root 'filling a new root' cp -a "$python/." "$home/opt/python"
     as_root 'installing into a new root' unshare --net scripts/machine/enter "$home" \
         "/source/scripts/machine/$2_acts" || status=1
     as_root 'removing the new root' rm -rf --one-file-system "$home"

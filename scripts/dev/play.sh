@@ -12,7 +12,7 @@ play() {
     cd "${OLDPWD:-$root}" || die "cannot go back to $OLDPWD"
     # In place of this shell, so that whoever ends this process ends the nodes.
     set -- env ${SHOAL:+SHOAL="$SHOAL"} XDG_CACHE_HOME="${XDG_CACHE_HOME:-$HOME/.cache}" "$root/scripts/play/play.py" "$@"
-    if [ "$(id -u)" != 0 ]; then set -- sudo "$@"; fi
+    if [ "$(id -u)" != 0 ]; then set -- sudo env PATH="$PATH:/usr/sbin:/sbin" "$@"; fi
     exec "$@"
 }
 

@@ -2,27 +2,27 @@
 # Nine sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
-build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
+build_packages=(libc6-dev binutils ninja-build pkg-config ccache mold git esbuild
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
-    libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
+    libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
     libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
     libnghttp2-dev libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
 # The compiler of the preset `dev`, and the files and programs that every agent and test reads.
-dev_packages=(clang python3 netbase tzdata procps)
+dev_packages=(clang-22 netbase tzdata procps)
 # `./dev test`
-test_packages=(libgtest-dev libgmock-dev librapidcheck-dev binutils)
+test_packages=(libgtest-dev libgmock-dev librapidcheck-dev)
 # What the nodes of the demo and of the playground run.
 run_packages=(nftables wireguard-tools wireguard-go iproute2 iptables curl
     containerd runc busybox-static restic openssl mmdebstrap debian-archive-keyring)
 # What the gate, the lint and the deep tests need besides.
-ci_packages=(valgrind libclang-rt-dev clang-tidy shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs
+ci_packages=(valgrind libclang-rt-22-dev clang-tidy-22 clang-format-22 shellcheck rsync xfsprogs bind9-dnsutils e2fsprogs
     musl-tools openssh-client chromium-headless-shell fonts-dejavu-core knot-dnsutils jq)
-bench_packages=(iproute2 python3)
+bench_packages=(iproute2)
 client_image_packages=(busybox-static ca-certificates git)
 # Making and judging the Debian package; the root it is tried in.
-package_packages=(dpkg-dev file lintian mmdebstrap python3 "${client_image_packages[@]}")
-# The cross compiler, and the emulator that runs what it builds. The libraries are unpacked (arm64.sh).
-arm64_packages=(g++-aarch64-linux-gnu qemu-user debian-archive-keyring)
+package_packages=(dpkg-dev file lintian mmdebstrap "${client_image_packages[@]}")
+# The cross compiler, its linker, and the emulator that runs what it builds. The libraries are unpacked (arm64.sh).
+arm64_packages=(clang-22 binutils-aarch64-linux-gnu qemu-user debian-archive-keyring)
 # A machine to install it on.
 vm_packages=(qemu-system-x86 qemu-utils seabios openssh-client e2fsprogs iproute2 busybox-static)
 arm64_vm_packages=(qemu-system-arm qemu-utils openssh-client e2fsprogs iproute2)
@@ -32,8 +32,6 @@ emulator_packages=(qemu-user-static)
 proto_packages=(golang-github-containerd-containerd-dev golang-github-containerd-cgroups-dev)
 
 # The following come from Debian 12 on every distribution, so that tests meet the same programs everywhere.
-# Each version of clang-format formats a little differently.
-formatter_packages=(clang-format-14 libclang-cpp14 libllvm14 libz3-4 libxml2 libicu72 libedit2 libbsd0)
 # What the released binaries load (tests/fixtures/released).
 released_packages=(librocksdb7.8 libfmt9 libspdlog1.10 libyaml-cpp0.7 libabsl20220623 libre2-9
     libgrpc29 libgrpc++1.51 libprotobuf32)
@@ -94,11 +92,8 @@ missing_of() {
     has_apt || return 0
     installed=$(dpkg-query -W -f='${db:Status-Status} ${Package} ${Provides}\n' |
         sed -n 's/^installed //p' | tr -s ', ' '\n')
-    { packages_of "$1" && npm_if_missing; } | awk '!seen[$0]++' | grep -vxFf <(echo "$installed") || true
+    packages_of "$1" | awk '!seen[$0]++' | grep -vxFf <(echo "$installed") || true
 }
-
-# Any npm will do, and Debian's brings hundreds of packages.
-npm_if_missing() { command -v npm >/dev/null || printf '%s\n' nodejs npm; }
 
 # Packages with a daemon must not start it: invoke-rc.d asks policy-rc.d, and 101 means no. A policy
 # that is already there is left alone; ours goes again however this ends, hence the subshell.
@@ -171,9 +166,9 @@ unpacked_for() {
     has_apt || return 0
     protos
     case $1 in
-        arm64) arm64_sysroot ;;
+        arm64) arm64_libraries ;;
         vm-arm64)
-            arm64_sysroot
+            arm64_libraries
             [ -x "$static_emulator" ] || unpack "$kept/emulator" "${emulator_packages[@]}"
             ;;
         run) gateway_programs ;;
@@ -182,7 +177,7 @@ unpacked_for() {
             gateway_programs
             ;;
         ci)
-            formatter_program
+            python_linters
             released_libraries
             registry_server
             sftp_server
@@ -226,8 +221,14 @@ docker_engine() {
     [ -x "$kept/engine/usr/sbin/dockerd" ] || unpack "$kept/engine" "${engine_packages[@]}"
 }
 
-formatter_program() {
-    [ -x "$kept/formatter/usr/bin/clang-format-14" ] || unpack "$kept/formatter" "${formatter_packages[@]}"
+python_linters() {
+    local wanted=$root/scripts/dev/linters.txt
+    # The environment stops working when its interpreter is removed.
+    cmp -s "$wanted" "$kept/linters/linters.txt" && [ -x "$kept/linters/bin/python3" ] && return
+    say "fetching into $kept/linters: the Python linters"
+    python3 -m venv --clear "$kept/linters"
+    "$kept/linters/bin/pip" install --quiet --requirement "$wanted" || die 'pip could not fetch them'
+    cp "$wanted" "$kept/linters"
 }
 
 released_libraries() {

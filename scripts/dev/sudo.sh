@@ -42,14 +42,14 @@ announce_sudo() {
     say "sudo, because $1 needs root: ${*:2}" >&2
 }
 
-# as_root WHY COMMAND..: the command finds the programs that `./dev setup` has unpacked for the calling user.
+# as_root WHY COMMAND..: the command finds the user's tools, and the programs that `./dev setup` has unpacked for the calling user.
 as_root() {
     if [ "$(id -u)" = 0 ]; then
         "${@:2}"
         return
     fi
     announce_sudo "$@"
-    sudo env XDG_CACHE_HOME="${kept%/*}" PYTHONDONTWRITEBYTECODE=1 "${@:2}"
+    sudo env PATH="$PATH:/usr/sbin:/sbin" XDG_CACHE_HOME="${kept%/*}" PYTHONDONTWRITEBYTECODE=1 "${@:2}"
 }
 
 # become_root WHY ARGUMENT..: replaces this process by `sudo ./dev ARGUMENT..`. Long commands begin with it, because sudo

@@ -1,4 +1,4 @@
-"""The calls Python 3.11 does not have."""
+"""System calls for namespaces and mounts."""
 import contextlib
 import ctypes
 import os
@@ -6,8 +6,6 @@ import socket
 import sys
 from collections.abc import Iterator
 
-CLONE_NEWPID = 0x20000000
-CLONE_NEWNET = 0x40000000
 MNT_DETACH = 2
 SO_NETNS_COOKIE = 71
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -19,21 +17,15 @@ def _checked(done: int, what: str) -> None:
         raise OSError(number, f"{what}: {os.strerror(number)}")
 
 
-def unshare_pids() -> None:
-    """The next child of this process is the first of a new world of pids, and the last: it takes all
-    others with it, however it ends."""
-    _checked(_libc.unshare(CLONE_NEWPID), "a PID namespace")
-
-
 @contextlib.contextmanager
 def network(path: str) -> Iterator[None]:
     """Meanwhile this thread is in that network namespace. Sockets that it makes stay there."""
     with open("/proc/thread-self/ns/net", "rb") as home, open(path, "rb") as there:
-        _checked(_libc.setns(there.fileno(), CLONE_NEWNET), f"entering {path}")
+        os.setns(there, os.CLONE_NEWNET)
         try:
             yield
         finally:
-            _checked(_libc.setns(home.fileno(), CLONE_NEWNET), f"leaving {path}")
+            os.setns(home, os.CLONE_NEWNET)
 
 
 def network_cookie(path: str) -> int:

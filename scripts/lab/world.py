@@ -18,7 +18,6 @@ from collections.abc import Mapping, Sequence
 from types import FrameType
 from typing import Any
 
-import kernel
 import run
 
 FIRST = os.path.join(os.path.dirname(os.path.abspath(__file__)), "first.py")
@@ -49,7 +48,8 @@ class World:
         """Once only: the kernel gives this process no children after the world's end."""
         environment = {**os.environ, **(env or {}), "SHOAL_RUN": self.id, "TMPDIR": self.folder}
         try:
-            kernel.unshare_pids()
+            # The next child is process 1 of the new namespace. However it ends, all others end with it.
+            os.unshare(os.CLONE_NEWPID)
             # A session of its own: ^C reaches this process alone, which ends the world in one blow.
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--propagation", "private",

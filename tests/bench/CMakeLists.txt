@@ -1,6 +1,5 @@
 # What `./dev bench` measures with. ctest runs one short round of each,
 # so that they stay true.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(bare_start bare_start.cpp)
 target_link_libraries(bare_start PRIVATE shoal::containerd)
 target_compile_options(bare_start PRIVATE $<$<CONFIG:Release>:-O2>) # as the agent that it is compared with

@@ -1,5 +1,4 @@
 # One deep part for each application. They need root, and the network for their images.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(path tests/process tests/containerd tests/images scripts/lab scripts/demo)
 list(TRANSFORM path PREPEND ${PROJECT_SOURCE_DIR}/)
 list(JOIN path : path)

@@ -1,6 +1,5 @@
 # Against a real containerd that each test starts for itself, in a world of its own: see
 # scripts/lab/world.py. Needs root; without it the tests fail, they do not pass over in silence.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(world ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/lab/world.py)
 set(image ${CMAKE_CURRENT_BINARY_DIR}/busybox.tar)
 set(saved ${CMAKE_CURRENT_BINARY_DIR}/busybox-saved.tar)

@@ -1,5 +1,4 @@
 """Gateways beside Pebble and Knot, in a network that has only a loopback link."""
-import ctypes
 import os
 import subprocess
 import tempfile
@@ -15,8 +14,7 @@ PRIMARY, SECONDARY = "127.0.1.1", "127.0.1.2"
 
 def leave_network():
     """After this, neither this process nor its children can reach a real service or resolver."""
-    new_network, new_mounts = 0x40000000, 0x20000
-    assert ctypes.CDLL(None).unshare(new_network | new_mounts) == 0, "this test needs root"
+    os.unshare(os.CLONE_NEWNET | os.CLONE_NEWNS)
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     with tempfile.NamedTemporaryFile(buffering=0) as file:

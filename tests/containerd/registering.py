@@ -1,6 +1,5 @@
 """Two nodes with Consul, Eureka and Nacos, and clients that register from the networks of containers."""
 import concurrent.futures
-import ctypes
 import json
 import os
 import subprocess
@@ -36,7 +35,7 @@ class Client(NamedTuple):
     def connect_to_nacos(self):
         def connect():
             with open(f"/proc/{self.pid}/ns/net", "rb") as network:
-                assert ctypes.CDLL(None).setns(network.fileno(), 0) == 0
+                os.setns(network)
             return NacosClient(8848, host=self.server).set_up()
 
         with concurrent.futures.ThreadPoolExecutor() as pool:  # Only its thread enters the network.

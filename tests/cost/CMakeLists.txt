@@ -1,5 +1,4 @@
 # Counts instructions with callgrind, which cannot run a program that has sanitizers.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(NOT TARGET shoal OR CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     return()
 endif()

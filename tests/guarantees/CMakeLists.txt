@@ -1,5 +1,4 @@
 # All but the test of the checker need root.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(python ${Python3_EXECUTABLE} -B)
 set(lab ${PROJECT_SOURCE_DIR}/scripts/lab)
 

@@ -1,5 +1,4 @@
 # The rules no compiler knows. A script and a CTest test each; every rule has a planted violation.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # What people run, or what links most of it while the program itself is not there.
 set(programs)
@@ -17,7 +16,7 @@ list(JOIN programs ":" programs)
 get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
 list(JOIN archives ":" archives)
 
-foreach(name rules uniqueness purity licences lint sudo gate plan results package released)
+foreach(name rules uniqueness purity licences lint sudo gate toolchain plan results package released)
     add_test(NAME house.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")

@@ -6,7 +6,8 @@ import tempfile
 import unittest
 
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
-ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json", "tests/process/npm", ".gitignore",
+ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "ruff.toml",
+          "CMakePresets.json", "tests/process/npm", ".gitignore",
           ".gitattributes", "cmake/version.cmake", "ui/package.json", "ui/package-lock.json", "ui/tsconfig.json",
           "ui/biome.json")
 KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
@@ -51,6 +52,8 @@ class Checkout(unittest.TestCase):
     def programs(self, **scripts):
         """Writes shell scripts that stand in for programs, and returns a PATH that has them first."""
         for name, text in scripts.items():
+            if name == "cmake":
+                text = f'[ "$1" != --version ] || exec echo "cmake version ${{CMAKE_VERSION:-4.4.0}}"\n{text}'
             self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
             os.chmod(os.path.join(self.tree, "bin", name), 0o755)
         return f"{self.tree}/bin:{os.environ['PATH']}"

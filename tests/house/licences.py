@@ -13,7 +13,6 @@ EVIDENCE = {
     "BSD-2-Clause": r"(?i)BSD-2-?clause",
     "BSD-3-Clause": r"(?i)BSD-?3|Redistribution and use in source and binary forms",
     "BSL-1.0": r"(?i)boost",
-    "CC0-1.0": r"CC0",
     "curl": r"(?m)^License: curl",
     "bzip2": r"BSD-variant",
     "GPL-2": r"GPL",

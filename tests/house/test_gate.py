@@ -183,18 +183,19 @@ class Setup(Checkout):
         os.makedirs(tools)
         for name in ("bash", "dirname", "uname", "xargs", "echo", "fold", "sed"):
             os.symlink(shutil.which(name), os.path.join(tools, name))
+        self.replace("use_toolchain() { :; }")
         self.write("os-release", "ID=fedora\nVERSION_ID=44\n")
         return self.dev("setup", *wanted, DEV_OS_RELEASE=os.path.join(self.tree, "os-release"), PATH=tools)
 
     def test_the_demo_needs_no_package_that_only_tests_use(self):
         listed = self.without_apt("run").split()
         self.assertIn("runc", listed)
-        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "libgtest-dev"} & set(listed))
+        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy-22", "libgtest-dev"} & set(listed))
 
     def test_the_daily_tests_need_no_container_runtime_and_no_linter(self):
         listed = self.without_apt("test").split()
         self.assertIn("libgtest-dev", listed)
-        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "runc", "nftables"} & set(listed))
+        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy-22", "runc", "nftables"} & set(listed))
 
     def test_without_apt_it_lists_and_installs_nothing(self):
         said = self.without_apt()

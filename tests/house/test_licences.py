@@ -9,11 +9,11 @@ import licences
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
 PROGRAMS = os.environ["SHOAL_PROGRAMS"].split(os.pathsep)
 # Headers leave no trace in a program; what CMake finds of them is this list.
-HEADERS = ("libasio-dev", "libmsgpack-cxx-dev", "libexpected-dev", "libcli11-dev", "nlohmann-json3-dev",
+HEADERS = ("libasio-dev", "libmsgpack-cxx-dev", "libcli11-dev", "nlohmann-json3-dev",
            "libvalijson-dev", "libtomlplusplus-dev", "libspdlog-dev", "libfmt-dev")
 ARCHIVES = {os.path.basename(path).removesuffix(".a"): path for path in os.environ["SHOAL_ARCHIVES"].split(os.pathsep)}
-# What Debian 12, Debian 13 and Ubuntu 24.04 all have.
-EVERYWHERE = {"libc.so.6", "libm.so.6", "ld-linux-x86-64.so.2", "libstdc++.so.6", "libgcc_s.so.1", "libcurl.so.4",
+# What Debian 12, Debian 13 and Ubuntu 24.04 all have. Their C++ libraries are older than the compiler's.
+EVERYWHERE = {"libc.so.6", "libm.so.6", "ld-linux-x86-64.so.2", "libcurl.so.4",
               "libcrypto.so.3", "libssl.so.3", "libz.so.1", "ld-linux-aarch64.so.1"}
 
 
@@ -30,7 +30,7 @@ class Programs(unittest.TestCase):
         for program in PROGRAMS:
             with self.subTest(program):
                 files = licences.loaded(program)
-                self.assertIn("libstdc++", files)
+                self.assertEqual("libcurl" in files, os.path.basename(program) != "shoal-sim")
                 self.assertEqual([], self.complaints(files))
 
     def test_need_only_libraries_that_every_distribution_has(self):

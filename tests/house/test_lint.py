@@ -7,8 +7,9 @@ from checkout import Checkout
 
 # A project of one folder, which CMake is soon done with.
 PROJECT = {
-    "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(planted LANGUAGES CXX)\n"
-                      "set(CMAKE_CXX_STANDARD 20)\nset(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
+    "CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(planted LANGUAGES CXX)\n"
+                      "set(CMAKE_CXX_STANDARD 23)\nset(CMAKE_CXX_SCAN_FOR_MODULES OFF)\n"
+                      "set(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
                       "include_directories(${PROJECT_SOURCE_DIR})\n"
                       "file(GLOB sources CONFIGURE_DEPENDS node/*.cpp)\nadd_library(node STATIC ${sources})\n"
                       "set_source_files_properties(node/bugs.cpp PROPERTIES COMPILE_DEFINITIONS SHOAL_MUTANTS)\n"
@@ -128,6 +129,26 @@ class Lint(Checkout):
         self.git("mv", "node/old.cpp", "node/moved.cpp")
         self.write("node/two.cpp", '#include "node/one.h"\n\n' + PROJECT["node/two.cpp"])
         self.assertIn("clang-tidy: 0 files changed", self.lint(0))
+
+    def test_only_changed_lines_and_new_files_are_formatted(self):
+        self.write(".clang-format", "BasedOnStyle: Google\n")
+        old = "int  first() { return 1; }\n\n"
+        self.write("node/old.cpp", old)
+        self.land()
+        self.write("node/old.cpp", old + "int  second() { return 2; }\n")
+        self.write("node/young.h", "int  third();\n")
+        said = self.dev("ci", "style", code=1)
+        for line in ("node/old.cpp:3:4: error", "node/young.h:1:4: error", "run: ./dev fmt"):
+            self.assertIn(line, said)
+        self.dev("fmt")
+        self.assertEqual(self.command("cat", "node/old.cpp", "node/young.h"),
+                         old + "int second() { return 2; }\nint third();")
+        self.git("rm", "-f", "node/two.cpp")
+        self.dev("ci", "style", DEV_TIDY_SECONDS="0")
+
+    def test_clang_tidy_reads_the_library_of_the_compiler(self):
+        self.write("node/two.cpp", "#include <flat_set>\nint second() { return *std::flat_set{2}.begin(); }\n")
+        self.lint(0)
 
     def test_a_fault_counts_until_it_has_landed(self):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int Wrong() { return 3; }\n")

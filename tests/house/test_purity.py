@@ -50,7 +50,7 @@ class Planted(unittest.TestCase):
             source, thing, archive = (os.path.join(folder, n) for n in ("a.cpp", "a.o", "a.a"))
             with open(source, "w", encoding="utf-8") as out:
                 out.write(code)
-            subprocess.run([COMPILER, "-std=c++20", "-O1", "-c", source, "-o", thing], check=True)
+            subprocess.run([COMPILER, "-std=c++23", "-O1", "-c", source, "-o", thing], check=True)
             subprocess.run(["ar", "rcs", archive, thing], check=True)
             return purity.outside(archive, may_use)
 

@@ -39,6 +39,13 @@ id -u >>build/built-by""")
         self.sudo("demo", code=1)
         self.assertEqual(set(self.files_of_root()), {"tree/build/fresh", "cache/shoal/machine-12/root"})
 
+    def test_it_finds_the_tools_in_the_path_that_sudo_has_replaced(self):
+        # Like the real one, this process is called sudo, and starts the command with another PATH.
+        self.programs(sudo=f"PATH={os.environ['PATH']} \"$@\"; exit")
+        self.command("chown", "-R", f"{NOBODY}:{NOBODY}", self.root)
+        self.command("bin/sudo", "./dev", "build", PATH=self.path, SUDO_UID=str(NOBODY), SUDO_GID=str(NOBODY))
+        self.assertEqual(self.command("cat", "build/built-by").split(), [str(NOBODY)] * 2)
+
     def test_it_repairs_a_build_directory_that_belongs_to_root(self):
         self.command("chown", "-R", "0:0", "build")
         self.sudo("build")

@@ -1,5 +1,4 @@
 # Real binaries. One CTest test per file; each starts and kills its own agents.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(NOT TARGET shoal OR NOT TARGET shoal-sim)
     return()
 endif()

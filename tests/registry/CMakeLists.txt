@@ -1,5 +1,4 @@
 # What only computes, and the client against real and false registries on loopback.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 shoal_tests(registry EXTERN json DEPENDS shoal::registry)
 
 # The client, one command a line: the tests in Python have it pull from servers of theirs.

@@ -158,7 +158,7 @@ OperationResult<std::string> permitted_key(const Caller& caller, std::string_vie
                                            std::to_string(values::kKeyMax) + " bytes");
     }
     if (caller.grant.covers_key(key)) return key;
-    return allow(caller, api::kShowValue, key).map([&key] { return key; });
+    return allow(caller, api::kShowValue, key).transform([&key] { return key; });
 }
 
 std::optional<std::string> content_of(const ClusterView& cluster, const std::string& key) {

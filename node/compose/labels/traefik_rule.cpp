@@ -8,7 +8,7 @@ namespace {
 
 using Matches = std::vector<Json>;  // alternatives
 
-tl::unexpected<Error> unreadable_rule() {
+std::unexpected<Error> unreadable_rule() {
     return fail(Errc::Malformed,
                 "only Host, Path and PathPrefix with &&, || and parentheses are translated");
 }

@@ -10,6 +10,20 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
+// In C++23, the adapter asks whether these two classes convert to JSON while their iterators are
+// still incomplete, which is an error. The empty serializers answer that they do not.
+namespace valijson::adapters {
+class NlohmannJsonArray;
+class NlohmannJsonObject;
+}  // namespace valijson::adapters
+
+template <>
+struct nlohmann::adl_serializer<valijson::adapters::NlohmannJsonArray> {};
+
+template <>
+struct nlohmann::adl_serializer<valijson::adapters::NlohmannJsonObject> {};
+
 #include <valijson/adapters/nlohmann_json_adapter.hpp>
 #include <valijson/schema.hpp>
 #include <valijson/schema_parser.hpp>

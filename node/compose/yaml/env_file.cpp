@@ -40,7 +40,7 @@ public:
         while (!text_.empty()) {
             ++line_;
             if (auto done = read_line(take_line()); !done) {
-                return tl::unexpected<Problem>{done.error()};
+                return std::unexpected<Problem>{done.error()};
             }
         }
         return std::move(out_);
@@ -75,7 +75,7 @@ private:
         }
         auto value = format_ == EnvFormat::Raw ? Checked<std::string>{line.substr(equals + 1)}
                                                : value_of(line.substr(equals + 1));
-        if (!value) return tl::unexpected<Problem>{value.error()};
+        if (!value) return std::unexpected<Problem>{value.error()};
         // What is set where the command runs comes first.
         if (!outer_.contains(std::string{name})) known_[std::string{name}] = *value;
         out_[std::string{name}] = std::move(*value);

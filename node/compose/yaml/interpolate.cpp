@@ -153,7 +153,7 @@ Checked<void> Interpolation::apply(Value& value) {
     if (value.kind != Value::Kind::Text || value.text.find('$') == std::string::npos) return {};
     at_ = value.mark;
     auto text = expand(value.text, 0);
-    if (!text) return tl::unexpected<Problem>{text.error()};
+    if (!text) return std::unexpected<Problem>{text.error()};
     value.text = std::move(*text);
     return {};
 }

@@ -28,10 +28,10 @@ struct Problem {
 };
 
 template <class T>
-using Checked = tl::expected<T, Problem>;
+using Checked = std::expected<T, Problem>;
 
-[[nodiscard]] inline tl::unexpected<Problem> refuse(Mark mark, std::string what) {
-    return tl::unexpected<Problem>{Problem{mark, std::move(what)}};
+[[nodiscard]] inline std::unexpected<Problem> refuse(Mark mark, std::string what) {
+    return std::unexpected<Problem>{Problem{mark, std::move(what)}};
 }
 
 // "compose.yaml:3:7"

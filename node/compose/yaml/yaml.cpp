@@ -332,7 +332,7 @@ Checked<std::vector<Value>> parse_yaml_stream(const std::string& file, std::size
     try {
         return parse(text, documents_max);
     } catch (const Stop& stopped) {
-        return tl::unexpected<Problem>{stopped.problem};
+        return std::unexpected<Problem>{stopped.problem};
     } catch (const YAML::Exception& error) {
         const auto mark = mark_of(error.mark);
         return refuse(mark, api::yaml_cause(text, mark.line, mark.column, error.msg));
@@ -341,7 +341,7 @@ Checked<std::vector<Value>> parse_yaml_stream(const std::string& file, std::size
 
 Checked<Value> parse_yaml(const std::string& file) {
     auto documents = parse_yaml_documents(file);
-    if (!documents) return tl::unexpected<Problem>{documents.error()};
+    if (!documents) return std::unexpected<Problem>{documents.error()};
     if (documents->size() > 1)
         return refuse(documents->at(1).mark, "unexpected second YAML document");
     return std::move(documents->front());

@@ -78,7 +78,9 @@ Result<void> make_own_files(const std::string& folder) {
 
 Result<std::string> make_shared_memory(const std::string& hosts_file) {
     const auto folder = (fs::path{hosts_file}.parent_path() / "shm").string();
-    return mount_own_memory(folder, "mode=1777,size=64m").map([&] { return std::string{folder}; });
+    return mount_own_memory(folder, "mode=1777,size=64m").transform([&] {
+        return std::string{folder};
+    });
 }
 
 void remove_own_files(const std::string& folder) {

@@ -100,7 +100,7 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
     if (!names_.is_open(name) || has_loopback(wished.dns)) {
         resolver.servers = network::direct_servers(sources, wished.dns);
     }
-    return write_text(out.resolver_file, network::resolv_conf(sources, resolver)).map([&] {
+    return write_text(out.resolver_file, network::resolv_conf(sources, resolver)).transform([&] {
         return out;
     });
 }

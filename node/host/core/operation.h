@@ -24,18 +24,18 @@ struct OperationError {
 };
 
 template <class T>
-using OperationResult = tl::expected<T, OperationError>;
+using OperationResult = std::expected<T, OperationError>;
 
-[[nodiscard]] inline tl::unexpected<OperationError> reject(OperationError why) {
-    return tl::unexpected<OperationError>{std::move(why)};
+[[nodiscard]] inline std::unexpected<OperationError> reject(OperationError why) {
+    return std::unexpected<OperationError>{std::move(why)};
 }
 
-[[nodiscard]] inline tl::unexpected<OperationError> reject(Errc code, std::string detail,
-                                                           std::string hint = {}) {
+[[nodiscard]] inline std::unexpected<OperationError> reject(Errc code, std::string detail,
+                                                            std::string hint = {}) {
     return reject(OperationError{code, std::move(detail), std::move(hint)});
 }
 
-[[nodiscard]] inline tl::unexpected<OperationError> reject(const Error& why) {
+[[nodiscard]] inline std::unexpected<OperationError> reject(const Error& why) {
     return reject(OperationError{why.code, why.detail, {}, why.cause});
 }
 

@@ -24,7 +24,7 @@ std::string name_of(const Place& image) {
     return image.repository + ":" + image.tag;
 }
 
-tl::unexpected<Trouble> too_old(const Answer& answer, const std::string& name) {
+std::unexpected<Trouble> too_old(const Answer& answer, const std::string& name) {
     return trouble(
         Why::Wrong,
         answer.server + ": " + name +

@@ -41,7 +41,7 @@ private:
         return file_ + ":" + std::to_string(node.source().begin.line) + ": ";
     }
 
-    tl::unexpected<Error> wrong(const toml::node& node, const std::string& why) const {
+    std::unexpected<Error> wrong(const toml::node& node, const std::string& why) const {
         return fail(Errc::Malformed, where(node) + why);
     }
 

@@ -37,19 +37,19 @@ struct Trouble {
 };
 
 template <class T>
-using Outcome = tl::expected<T, Trouble>;
+using Outcome = std::expected<T, Trouble>;
 
-[[nodiscard]] inline tl::unexpected<Trouble> trouble(Why why, std::string detail) {
-    return tl::unexpected<Trouble>{Trouble{why, std::move(detail), {}, {}}};
+[[nodiscard]] inline std::unexpected<Trouble> trouble(Why why, std::string detail) {
+    return std::unexpected<Trouble>{Trouble{why, std::move(detail), {}, {}}};
 }
 
-[[nodiscard]] inline tl::unexpected<Trouble> trouble(Trouble known) {
-    return tl::unexpected<Trouble>{std::move(known)};
+[[nodiscard]] inline std::unexpected<Trouble> trouble(Trouble known) {
+    return std::unexpected<Trouble>{std::move(known)};
 }
 
 // What went wrong on this node and not at a server.
-[[nodiscard]] inline tl::unexpected<Trouble> trouble_here(Error error) {
-    return tl::unexpected<Trouble>{Trouble{Why::Here, std::move(error.detail), {}, error.code}};
+[[nodiscard]] inline std::unexpected<Trouble> trouble_here(Error error) {
+    return std::unexpected<Trouble>{Trouble{Why::Here, std::move(error.detail), {}, error.code}};
 }
 
 // May asking again help, without anybody changing anything?

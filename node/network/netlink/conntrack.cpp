@@ -342,7 +342,7 @@ Result<void> untie_from_bridge(const Subnet& subnet) {
             tied.emplace_back(*flow, seen);
         return true;
     });
-    Result<void> out = done.map([](std::size_t /*count*/) {});
+    Result<void> out = done.transform([](std::size_t /*count*/) {});
     for (const auto& [flow, seen] : tied) {
         if (auto made = make_connection(*kernel, flow, seen); !made) out = made;
     }

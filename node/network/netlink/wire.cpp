@@ -82,15 +82,15 @@ Result<std::string> repair_one(Netlink& kernel, const BridgePlan& plan, const Wi
             return fail(Errc::NotFound, "the namespace of container " + wire.container +
                                             " is gone; it needs a restart");
         }
-        return connect(kernel, plan, wire).map([&] { return subject + " was missing"; });
+        return connect(kernel, plan, wire).transform([&] { return subject + " was missing"; });
     }
     if (link->master != 0 || std::ranges::count(ways, route_of(plan, wire, link->index)) == 0) {
-        return configure(kernel, plan, wire).map([&] {
+        return configure(kernel, plan, wire).transform([&] {
             return subject +
                    (link->master == 0 ? " had no route" : " was on a bridge, not on a route");
         });
     }
-    return ensure_switches(wire.link).map(
+    return ensure_switches(wire.link).transform(
         [](const auto& were) { return were.empty() ? std::string{} : were.front(); });
 }
 
@@ -130,7 +130,8 @@ std::vector<Result<std::string>> repair(Netlink& kernel, const BridgePlan& plan,
     const auto ways = routes(kernel);
     if (!ways) return {fail(ways.error())};
     std::vector<Result<std::string>> out;
-    out.push_back(leave_bridge(kernel, plan, wires, *there).map([] { return std::string{}; }));
+    out.push_back(
+        leave_bridge(kernel, plan, wires, *there).transform([] { return std::string{}; }));
     for (const Wire& wire : wires) {
         out.push_back(repair_one(kernel, plan, wire, *there, *ways));
     }

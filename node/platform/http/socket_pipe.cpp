@@ -16,7 +16,7 @@ bool would_block(const asio::error_code& error) {
     return error == asio::error::would_block || error == asio::error::try_again;
 }
 
-tl::unexpected<Error> gone(const std::string& why) {
+std::unexpected<Error> gone(const std::string& why) {
     return fail(Errc::Unavailable, "the connection was lost: " + why);
 }
 

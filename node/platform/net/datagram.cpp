@@ -47,26 +47,26 @@ Result<Bytes> seal_datagram(const Datagram& datagram, ProtoRange own, const KeyR
     return out;
 }
 
-tl::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
-                                               const KeyRing& keys) {
+std::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
+                                                const KeyRing& keys) {
     if (bytes.size() < kOverhead || bytes.size() > kDatagramBytes) {
-        return tl::unexpected{Stranger::Noise};
+        return std::unexpected{Stranger::Noise};
     }
     OctetReader head{bytes};
-    if (head.array<4>() != kDatagramMagic) return tl::unexpected{Stranger::Noise};
+    if (head.array<4>() != kDatagramMagic) return std::unexpected{Stranger::Noise};
     const auto proto_min = head.u8();
     const auto proto_max = head.u8();
     const auto* key = head.u32() == kClusterKeyId ? keys.find(kClusterKeyId) : nullptr;
-    if (key == nullptr) return tl::unexpected{Stranger::WrongKey};
+    if (key == nullptr) return std::unexpected{Stranger::WrongKey};
     const auto nonce = bytes.subspan(kHead, kDatagramNonce);
     const auto sealed = bytes.subspan(kHead + kDatagramNonce);
     Bytes inside(sealed.size() - kDatagramTag);
     const bool opened = crypto_aead_xchacha20poly1305_ietf_decrypt(
                             inside.data(), nullptr, nullptr, sealed.data(), sealed.size(),
                             bytes.data(), kHead, nonce.data(), key->datagram.data()) == 0;
-    if (!opened) return tl::unexpected{Stranger::WrongKey};
+    if (!opened) return std::unexpected{Stranger::WrongKey};
     if (proto_min > proto_max || !overlap(own, {proto_min, proto_max})) {
-        return tl::unexpected{Stranger::OtherProto};
+        return std::unexpected{Stranger::OtherProto};
     }
     OctetReader reader{inside};
     Datagram out{};

@@ -11,7 +11,7 @@
 #include "node/platform/net/keyring.h"
 #include "node/platform/net/transport_types.h"
 
-#include <tl/expected.hpp>
+#include <expected>
 
 namespace shoal::host {
 
@@ -29,8 +29,8 @@ struct Datagram {
 [[nodiscard]] Result<Bytes> seal_datagram(const Datagram& datagram, ProtoRange own,
                                           const KeyRing& keys);
 
-[[nodiscard]] tl::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
-                                                             const KeyRing& keys);
+[[nodiscard]] std::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
+                                                              const KeyRing& keys);
 
 // The newest protocol of the sender. `bytes` is a datagram of either protocol that has been opened.
 [[nodiscard]] inline std::uint8_t newest_protocol_of(ByteView bytes) {

@@ -69,14 +69,14 @@ std::optional<Bytes> DatagramSocket::seal(const NodeId& to, const Endpoint& at, 
     return std::move(*shared);
 }
 
-tl::expected<Datagram, Stranger> DatagramSocket::open(ByteView bytes) {
+std::expected<Datagram, Stranger> DatagramSocket::open(ByteView bytes) {
     if (is_pair_datagram(bytes)) return pairs_.open(bytes);
     auto opened = open_datagram(bytes, config_.proto, keys_);
     if (!opened) return opened;
     if (config_.proto.min >= kProtocol2 && std::chrono::steady_clock::now() >= shared_until_) {
-        return tl::unexpected{Stranger::SharedKey};
+        return std::unexpected{Stranger::SharedKey};
     }
-    if (!config_.trust.allows(opened->from)) return tl::unexpected{Stranger::NotMember};
+    if (!config_.trust.allows(opened->from)) return std::unexpected{Stranger::NotMember};
     return opened;
 }
 

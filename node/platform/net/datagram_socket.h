@@ -56,7 +56,7 @@ private:
     };
 
     [[nodiscard]] std::optional<Bytes> seal(const NodeId& to, const Endpoint& at, ByteView payload);
-    [[nodiscard]] tl::expected<Datagram, Stranger> open(ByteView bytes);
+    [[nodiscard]] std::expected<Datagram, Stranger> open(ByteView bytes);
     void receive(const std::shared_ptr<Listener>& listener);
     void take_waiting(Listener& listener);
     void take(ByteView bytes, const Endpoint& source);

@@ -110,9 +110,9 @@ std::optional<Bytes> PairCipher::seal(const Datagram& datagram) {
     return out;
 }
 
-tl::expected<Datagram, Stranger> PairCipher::open(ByteView bytes) {
+std::expected<Datagram, Stranger> PairCipher::open(ByteView bytes) {
     if (bytes.size() < kPairOverhead || bytes.size() > kDatagramBytes || !is_pair_datagram(bytes)) {
-        return tl::unexpected{Stranger::Noise};
+        return std::unexpected{Stranger::Noise};
     }
     OctetReader header{bytes.subspan(kPairMagic.size())};
     const auto proto_min = header.u8();
@@ -122,21 +122,21 @@ tl::expected<Datagram, Stranger> PairCipher::open(ByteView bytes) {
     const auto* cluster_key = keys_.find(kClusterKeyId);
     if (cluster_key == nullptr ||
         sodium_memcmp(check.data(), key_check(*cluster_key, sender).data(), check.size()) != 0) {
-        return tl::unexpected{Stranger::WrongKey};
+        return std::unexpected{Stranger::WrongKey};
     }
     Datagram out{config_.self, signer_.id_of(sender)};
-    if (!config_.trust.allows(out.from)) return tl::unexpected{Stranger::NotMember};
+    if (!config_.trust.allows(out.from)) return std::unexpected{Stranger::NotMember};
     const SessionKey* key = pair_key(*cluster_key, out.from, sender);
-    if (key == nullptr) return tl::unexpected{Stranger::Noise};
+    if (key == nullptr) return std::unexpected{Stranger::Noise};
     const auto nonce = header.bytes(kPairNonce);
     const auto ciphertext = header.rest();
     Bytes plaintext(ciphertext.size() - kPairTag);
     const int status = crypto_aead_xchacha20poly1305_ietf_decrypt(
         plaintext.data(), nullptr, nullptr, ciphertext.data(), ciphertext.size(), bytes.data(),
         kPairHeader, nonce.data(), key->data());
-    if (status != 0) return tl::unexpected{Stranger::Misaddressed};
+    if (status != 0) return std::unexpected{Stranger::Misaddressed};
     if (proto_min > proto_max || !overlap(config_.proto, {proto_min, proto_max})) {
-        return tl::unexpected{Stranger::OtherProto};
+        return std::unexpected{Stranger::OtherProto};
     }
     OctetReader reader{plaintext};
     out.boot = reader.u64();

@@ -36,7 +36,7 @@ public:
     // the recipient may need protocol 1 and this node still allows that.
     [[nodiscard]] std::optional<Bytes> seal(const Datagram& datagram);
 
-    [[nodiscard]] tl::expected<Datagram, Stranger> open(ByteView bytes);
+    [[nodiscard]] std::expected<Datagram, Stranger> open(ByteView bytes);
 
 private:
     struct Peer {

@@ -75,7 +75,7 @@ Pause::Pause(std::vector<std::string> cgroups, std::chrono::milliseconds limit,
                             ended.wait_until(start_ + limit);
                             over_ = true;
                             const std::lock_guard lock{freezer_lock};
-                            return thaw_all().map(thawed);
+                            return thaw_all().transform(thawed);
                         });
 }
 

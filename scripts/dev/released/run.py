@@ -25,6 +25,8 @@ for suite in unittest.defaultTestLoader.loadTestsFromModule(__import__(sys.argv[
     for case in suite:
         print(f"{sys.argv[1]}.{type(case).__name__}.{case.id().rpartition('.')[2]}")
 """
+# The released tests unpack data directories, whose modes Python's default filter would drop.
+KEEP_MODES_IN_ARCHIVES = "import tarfile\ntarfile.TarFile.extraction_filter = staticmethod(tarfile.tar_filter)\n"
 FAILED_CASE = re.compile(r"^(?:FAIL|ERROR): (test\w+) \(__main__\.(\w+)", re.MULTILINE)
 
 
@@ -55,6 +57,8 @@ class Suite:
         shutil.rmtree(self.tree, ignore_errors=True)
         self.logs.mkdir(parents=True)
         subprocess.run(["tar", "-x", "--no-same-owner", "-C", self.tree], input=archive.stdout, check=True)
+        (self.tree / "tests/registry").mkdir(parents=True, exist_ok=True)
+        (self.tree / "tests/registry/sitecustomize.py").write_text(KEEP_MODES_IN_ARCHIVES, encoding="utf-8")
 
     def cases_of(self, module: str) -> list[str]:
         listed = subprocess.run([sys.executable, "-c", LIST_CASES, module], cwd=self.tests, env=self.environment,

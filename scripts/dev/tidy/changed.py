@@ -24,7 +24,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from changes import Changes
 from tree import CONFIG, TOOL, Compiled, Flags, Lines, Verdicts, closure
 
-COMPILER = "clang++"
+COMPILER = "clang++-22"
 AT_ONCE = 2
 TOGETHER_MAX = 10
 SHALLOW = ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")

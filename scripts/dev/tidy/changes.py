@@ -16,12 +16,14 @@ def git(*words: str) -> list[str]:
 
 
 class Changes:
-    """`lines` has the changed lines of old files; a file that was only moved is old. `new` has the new files."""
+    """`lines` has the changed lines of old files; a file that was only moved is old. `new` has the new files.
+    `touched` is like `lines`, but also has blank lines and includes."""
 
     def __init__(self, since: str) -> None:
         diff = ("diff", "--find-renames", "-l0", "--no-color", "--no-ext-diff", "--no-prefix", since)
         self.new = {*git(*diff, "--name-only", "--diff-filter=A"), *git("ls-files", "--others", "--exclude-standard")}
         self.lines: Lines = {}
+        self.touched: Lines = {}
         path, number = "", 0
         for line in git(*diff, "--unified=0", "--diff-filter=a"):
             if line.startswith("+++ "):
@@ -29,6 +31,7 @@ class Changes:
             elif hunk := HUNK.match(line):
                 number = int(hunk[1])
             elif line.startswith("+"):
+                self.touched.setdefault(path, set()).add(number)
                 if not TRIVIAL.match(line):
                     self.lines.setdefault(path, set()).add(number)
                 number += 1

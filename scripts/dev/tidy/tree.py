@@ -11,14 +11,12 @@ import subprocess
 import time
 from collections.abc import Iterable, Iterator
 
-TOOL = "clang-tidy"
+TOOL = "clang-tidy-22"
 CONFIG = ".clang-tidy"
 REMEMBERED_DAYS = 60
 INCLUDE = re.compile(rb'^\s*#\s*include\s+["<]([^">]+)[">]', re.MULTILINE)
 # Followed by a word of their own.
 WITH_WORD = ("-include", "-isystem")
-# clang 14 has coroutines and does not say so, as node/containerd/CMakeLists.txt knows.
-COROUTINES = ("-D__cpp_impl_coroutine=201902L", "-DASIO_HAS_CO_AWAIT=1", "-DASIO_HAS_STD_COROUTINE=1")
 PLANTED_BUGS = "-DSHOAL_MUTANTS"
 
 Flags = tuple[str, ...]
@@ -104,6 +102,12 @@ def meant_for_clang(command: str) -> Iterator[Flags]:
             yield (word,)
 
 
+def library_of_gcc() -> Flags:
+    """Makes clang read the C++ library of the `g++` in PATH, as cmake/clang.cmake does."""
+    libgcc = subprocess.run(("g++", "-print-libgcc-file-name"), stdout=subprocess.PIPE, text=True, check=True).stdout
+    return (f"--gcc-install-dir={os.path.dirname(libgcc)}",)
+
+
 class Compiled:
     """What CMake's compile_commands.json says of all sources: which there are, and one set of flags that fits
     every one of them, so that any can be read together."""
@@ -111,18 +115,19 @@ class Compiled:
     def __init__(self, build: str) -> None:
         with open(os.path.join(build, "compile_commands.json"), encoding="utf-8") as file:
             entries = json.load(file)
+        library = library_of_gcc()
         # For a source that fits no others.
         self.own: dict[str, Flags] = {}
         flags: dict[str, Flags] = {}
         for entry in entries:
             parts = list(meant_for_clang(entry["command"]))
             self.own.setdefault(os.path.relpath(os.path.realpath(entry["file"])),
-                                tuple(word for flag in parts for word in flag) + COROUTINES)
+                                tuple(word for flag in parts for word in flag) + library)
             for flag in parts:
                 # A macro has the value that was seen first.
                 flags.setdefault(" ".join(flag).partition("=")[0], flag)
         flags.pop(PLANTED_BUGS, None)
-        self.flags = tuple(word for flag in flags.values() for word in flag) + COROUTINES
+        self.flags = tuple(word for flag in flags.values() for word in flag) + library
 
     def user(self, header: str) -> str:
         """A source that includes the header: its own, or one beside it, before others. Or itself."""

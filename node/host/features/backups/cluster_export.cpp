@@ -157,7 +157,7 @@ Result<void> list_volumes(const Task& task, const std::vector<Snapshot>& known,
     tags = fmt::format("run={},cluster={}{}", Clock{}.wall().ms, task.worker->cluster, tags);
     return task.exports()
         .run({"backup", "--host=shoal", "--stdin", "--stdin-filename=tags", "--tag=" + tags}, tags)
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
 }
 
 }  // namespace

@@ -149,7 +149,7 @@ void BackupsFeature::show_task(const Call& call) const {
     if (!grant.is_admin()) {
         const auto denied =
             access::deny(grant, "see this task, or a restart of the agent has ended it");
-        return call.respond(error(denied.value()));
+        return call.respond(error(denied.error()));
     }
     call.respond(
         error(Errc::NotFound, "the node has no such task; a restart of its agent ends them"));

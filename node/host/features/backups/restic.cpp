@@ -340,7 +340,7 @@ Result<void> Repository::create() const {
         if (is_directory) return {};
     }
     if (auto empty = check_empty_repository(fresh); !empty) return empty;
-    return fresh.run({"key", "passwd"}, target.password + "\n").map([](const auto&) {});
+    return fresh.run({"key", "passwd"}, target.password + "\n").transform([](const auto&) {});
 }
 
 Result<std::string> Repository::id() const {
@@ -388,7 +388,7 @@ Result<std::string> Repository::save(const std::string& path, WallTime time,
 // The lock would keep other nodes out, so it is only taken to rule out a concurrent change.
 Result<void> Repository::check() const {
     if (run({"check", "--with-cache", "--no-lock"})) return {};
-    return run({"check"}).map([](const auto&) {});
+    return run({"check"}).transform([](const auto&) {});
 }
 
 Result<void> Repository::restore(const std::string& id, const std::string& path) const {

@@ -82,7 +82,8 @@ void Collector::finish_reading(const Result<network::ConnectionRecord>& record) 
     is_reading_ = false;
     read_at_ = std::chrono::steady_clock::now();
     if (due_) alarm_.set_at(std::max(*due_, read_at_ + kReadingPause), [this] { read(); });
-    Result<const CallLog*> result = record.map([](const auto&) -> const CallLog* { return {}; });
+    Result<const CallLog*> result =
+        record.transform([](const auto&) -> const CallLog* { return {}; });
     if (record) {
         if (!log_) log_ = CallLog::parse(network::read_file(file_).value_or(""));
         AddressBook present{service_sources(member_.cluster())};

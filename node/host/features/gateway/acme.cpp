@@ -101,7 +101,7 @@ public:
         account_url_ = answer->headers.get("location");
         // An account that exists is returned unchanged.
         if (answer->status != 200 || settings_.acme_email.empty()) return {};
-        return post(account_url_, {{"contact", account["contact"]}}).map([](const auto&) {});
+        return post(account_url_, {{"contact", account["contact"]}}).transform([](const auto&) {});
     }
 
     // Returns the TXT values that the order needs.

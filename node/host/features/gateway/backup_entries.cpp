@@ -44,7 +44,7 @@ Result<Settings> merge_settings(const ClusterView& cluster, const Settings& save
             fmt::format("gateway setting {} differs from the backup, and is left as it is{}", name,
                         is_one_line ? "; the backup has '" + value + "'" : ""));
     }
-    return shoal::gateway::admit_settings({cluster.view(), out}).map([&] { return out; });
+    return shoal::gateway::admit_settings({cluster.view(), out}).transform([&] { return out; });
 }
 
 }  // namespace

@@ -242,7 +242,7 @@ void Issuer::run_order(const CertificateOrder& request, const Done& done) {
     const auto thread = request.txt_name.empty() ? "" : " of " + request.host;
     const auto opened = std::make_shared<OpenOrder>();
     auto open = [request, opened] {
-        return open_order(request).map([&](OpenOrder order) {
+        return open_order(request).transform([&](OpenOrder order) {
             *opened = std::move(order);
             return request.host;
         });

@@ -64,13 +64,14 @@ void name_loaded(Member& member, images::Uploads& uploads, const std::string& id
         }
     }
     // Told in the log before the name is, so that nobody looks for a holder in vain.
-    member.images().keeper()->look([&member, &uploads, id, names = std::move(names),
-                                    told = std::move(loaded)]() mutable {
-        write_names(member, member.clock().wall(), std::move(names),
-                    [&uploads, id, told = std::move(told)](const Result<void>& named) {
-                        uploads.loaded(id, named.map([&] { return told; }), steady_clock::now());
-                    });
-    });
+    member.images().keeper()->look(
+        [&member, &uploads, id, names = std::move(names), told = std::move(loaded)]() mutable {
+            write_names(member, member.clock().wall(), std::move(names),
+                        [&uploads, id, told = std::move(told)](const Result<void>& named) {
+                            uploads.loaded(id, named.transform([&] { return told; }),
+                                           steady_clock::now());
+                        });
+        });
 }
 
 // The names in an archive are known only once it is imported, which is too late to refuse them.

@@ -147,7 +147,7 @@ Result<imports::Request> read_import_request(const CallOf<api::kStartImportStep>
     } else if (request.step != "finish" && request.step != "cancel") {
         return fail(Errc::Malformed, "step: expected plan, copy, switch, finish or cancel");
     }
-    return check_import_fields(*body, request).map([&] { return std::move(request); });
+    return check_import_fields(*body, request).transform([&] { return std::move(request); });
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ public:
         } else if (done) {
             done = step == "plan" ? examine() : advance();
         }
-        return done.map([&] { return report(); });
+        return done.transform([&] { return report(); });
     }
 
 private:
@@ -69,7 +69,7 @@ private:
     }
 
     Result<void> look() {
-        return survey(request_, record_.release, self_).map([&](Survey found) {
+        return survey(request_, record_.release, self_).transform([&](Survey found) {
             found_ = std::move(found);
         });
     }

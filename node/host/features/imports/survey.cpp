@@ -284,7 +284,7 @@ Result<DockerClient> connect_to_docker(const std::string& config, std::chrono::s
     if (!is_dockerd_running(*daemon))
         return fail(Errc::Conflict, "dockerd is not running, according to " + daemon->pid_file);
     DockerClient client{daemon->socket, std::chrono::steady_clock::now() + patience};
-    return client.identify().map([&] { return client; });
+    return client.identify().transform([&] { return client; });
 }
 
 Result<Survey> survey(const Request& request, const SubmissionId& release, const NodeId& self) {

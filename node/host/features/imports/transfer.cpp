@@ -51,7 +51,7 @@ Result<images::ImageRecord> load_export(backup::Worker& worker, const DockerClie
         return fail(Errc::NotFound, "Docker's export of " + container.tag +
                                         " is incomplete: " + loaded.error().detail);
     }
-    return loaded.map([](const auto& all) { return images::record_of(all.at(0)); });
+    return loaded.transform([](const auto& all) { return images::record_of(all.at(0)); });
 }
 
 // `shoal pull` can pass on the user's own login, which the agent does not have.
@@ -127,7 +127,7 @@ Result<std::string> load_image(backup::Worker& worker, const DockerClient& docke
         member.images().store()->get_unpacked(
             pinned, [] { return true; }, reply);
     });
-    return unpacked.map([&] { return pinned; });
+    return unpacked.transform([&] { return pinned; });
 }
 
 Result<void> stop_containers(const DockerClient& docker, const std::vector<Container>& containers) {

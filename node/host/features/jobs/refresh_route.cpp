@@ -26,7 +26,7 @@ OperationResult<job::Spec> unpinned_job(const Member& member, const std::string&
         container.image = api::unpinned(container.image);
     }
     job::request_restart(spec, *current);
-    return jobs::inline_stored_files(member.sight(), spec).map([&] { return spec; });
+    return jobs::inline_stored_files(member.sight(), spec).transform([&] { return spec; });
 }
 
 }  // namespace

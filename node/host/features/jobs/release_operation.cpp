@@ -137,7 +137,7 @@ void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
             const bool is_restart = one.spec.template_hash != 0;
             if (stands && !is_restart && run->request.caller.is_trusted()) permit(member, one.spec);
         }
-        run->done(written.map([&](const WriteReceipt& all) {
+        run->done(written.transform([&](const WriteReceipt& all) {
             return ReleaseReceipt{all, prepared.unkept, prepared.room};
         }));
     };
@@ -176,7 +176,7 @@ void release_project(Member& member, ReleaseRequest request, const ReleaseCallba
             if (pinned) {
                 one.spec.container = std::move(*pinned);
             } else {
-                run->failure = about_job(one.spec.name, reject(pinned.error()).value());
+                run->failure = about_job(one.spec.name, reject(pinned.error()).error());
             }
             count_pinned(member, run);
         });

@@ -25,7 +25,7 @@ bool has_detached_itself(const Member* member) {
            list.revoked().empty();
 }
 
-tl::unexpected<OperationError> reject_unreachable(const trust::JoinReply& reply) {
+std::unexpected<OperationError> reject_unreachable(const trust::JoinReply& reply) {
     return reject(Errc::Unavailable,
                   "nothing was changed, because the seed cannot connect to this node: " +
                       in_one_line(reply.refusal),

@@ -20,7 +20,7 @@ namespace {
 
 constexpr api::BodyRules kExecBodyRules{.is_exact = true, .ignores_unknown = true};
 
-tl::unexpected<Error> malformed(const std::string& what) {
+std::unexpected<Error> malformed(const std::string& what) {
     return fail(Errc::Malformed, what);
 }
 

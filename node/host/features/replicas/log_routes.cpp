@@ -163,7 +163,9 @@ private:
 
 Result<milliseconds> log_wait_of(http::Request request, WallTime now) {
     request.query.erase("cursor");
-    return read_question(request, "any", now).map([](const Asked& asked) { return asked.wait; });
+    return read_question(request, "any", now).transform([](const Asked& asked) {
+        return asked.wait;
+    });
 }
 
 void show_logs(const CallOf<api::kShowLogs>& call) {

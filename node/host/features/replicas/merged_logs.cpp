@@ -229,7 +229,7 @@ void show_project_logs(const Call& call) {
     }
     if (!call.caller.grant.covers_project(project->second)) {
         return call.respond(
-            error(access::deny(call.caller.grant, "read the logs of another project").value()));
+            error(access::deny(call.caller.grant, "read the logs of another project").error()));
     }
     merge_logs(call, project->second + "/");
 }

@@ -46,7 +46,7 @@ OperationResult<void> check_owner(const Caller& caller, const catalog::Registrat
     if (caller.grant.is_admin() || registration.owner == caller.grant.name) return {};
     const auto action =
         "change the service '" + registration.client_id() + "', which it did not register";
-    return reject(access::deny(caller.grant, action).value());
+    return reject(access::deny(caller.grant, action).error());
 }
 
 OperationResult<std::string> add(Leases& leases, const Caller& caller,

@@ -65,7 +65,7 @@ Result<TokenRecord> requested_session(const CallOf<api::kCreateSession>& call) {
     }
     const auto token = find_access_token(call.member(), owner.name);
     if (token && token->expires.ms != 0) out.expires = std::min(out.expires, token->expires);
-    return access::validate(out.grant).map([&] { return out; });
+    return access::validate(out.grant).transform([&] { return out; });
 }
 
 // Removes the sessions that have expired, and the owner's oldest ones if it has too many.

@@ -82,7 +82,7 @@ Result<void> check_editable(const ClusterView& cluster, const VolumeId& id) {
 
 void list_original_edits(const CallOf<api::kListOriginalEdits>& call) {
     answer_from_original(call, [](const std::string& root, const VolumeId& id) {
-        return copies::edits_of_original(root, id).map(view_original_edits);
+        return copies::edits_of_original(root, id).transform(view_original_edits);
     });
 }
 
@@ -150,7 +150,7 @@ void dismiss_original_edits(const CallOf<api::kDismissOriginalEdits>& call) {
             [&](const auto& found) { return copies::dismiss_edits(root, id, found.edits); });
     };
     answer_from_original(call, [dismiss](const std::string& root, const VolumeId& id) {
-        return dismiss(root, id).map([&] { return api::EditedVolume{to_string(id)}; });
+        return dismiss(root, id).transform([&] { return api::EditedVolume{to_string(id)}; });
     });
 }
 

@@ -1,0 +1,71 @@
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, owner from sudo.sh
+# The tools that Debian does not have in the required versions. The user provides them, and this file checks them.
+
+# Each entry has a name, the least version, and the program.
+required_tools=('GCC 16 g++' 'CMake 4.4 cmake' 'Python 3.15 python3' 'Node.js 26 node')
+
+# Scripts and CMake call `python3`, which is first in PATH as a link in this directory.
+python_link_directory=$root/build/bin
+
+# use_toolchain: names every tool that is missing or too old, and then fails.
+use_toolchain() {
+    local tool name least program found problems=()
+    restore_caller_path
+    link_python
+    for tool in "${required_tools[@]}"; do
+        read -r name least program <<<"$tool"
+        found=$(version_of "$program") || found=
+        if [ -z "$found" ]; then
+            problems+=("shoal needs $name $least or later, and there is no working $program in PATH.")
+        elif ! is_at_least "$found" "$least"; then
+            problems+=("shoal needs $name $least or later, and $(command -v "$program") is version $found.")
+        fi
+    done
+    [ ${#problems[@]} != 0 ] || return 0
+    printf 'dev: %s\n' "${problems[@]}" >&2
+    die 'install these tools, or get all of them with micromamba:' \
+        'scripts/install-toolchain ~/shoal-tools && export PATH=~/shoal-tools/bin:$PATH'
+}
+
+# version_of PROGRAM
+version_of() {
+    local option=--version output
+    [ "$1" != g++ ] || option=-dumpfullversion
+    output=$("$1" "$option" 2>/dev/null) && [[ $output =~ [0-9]+(\.[0-9]+)+ ]] && echo "${BASH_REMATCH[0]}"
+}
+
+# is_at_least VERSION LEAST
+is_at_least() { printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet; }
+
+# sudo replaces PATH, and would hide tools in the user's home directory. Its own process still has the user's PATH.
+restore_caller_path() {
+    local path
+    [[ -n $owner && $(<"/proc/$PPID/comm") = sudo ]] || return 0
+    path=$(sed -zn 's/^PATH=//p' "/proc/$PPID/environ" 2>/dev/null | tr -d '\0') || true
+    PATH=${path:+$path:}$PATH
+}
+
+# Debian's own `python3` must stay as it is, so a newer one is often installed only under its versioned name.
+link_python() {
+    local program interpreter link=$python_link_directory/python3
+    for program in python3 python3.15; do
+        interpreter=$(as_owner "$program" -I -c \
+            'import os, sys; assert sys.version_info >= (3, 15); print(os.path.realpath(sys.executable))' 2>/dev/null) || continue
+        if [ "$(readlink "$link")" != "$interpreter" ]; then
+            return_files_to_owner
+            as_owner mkdir -p "$python_link_directory"
+            as_owner ln -sfn "$interpreter" "$link"
+        fi
+        [[ $PATH = "$python_link_directory":* ]] || PATH=$python_link_directory:$PATH
+        return
+    done
+}
+
+# conda_environment DIRECTORY PACKAGE..: installs packages of conda-forge there, unless it has exactly these.
+conda_environment() {
+    [ "$(cat "$1/packages" 2>/dev/null)" != "${*:2}" ] || return 0
+    command -v micromamba >/dev/null || die "${*:2} come from conda-forge: install micromamba first"
+    rm -rf "$1"
+    micromamba create -y -q -p "$1" --override-channels -c conda-forge "${@:2}" || die "micromamba could not install: ${*:2}"
+    echo "${*:2}" >"$1/packages"
+}

@@ -1,0 +1,46 @@
+"""`./dev` names the tools that are missing or too old before it builds anything, and finds a versioned Python."""
+import os
+import sys
+import unittest
+
+from checkout import Checkout
+
+OLD_PYTHON = '[ "$1" = --version ] && echo Python 3.11.2'
+
+
+class Toolchain(Checkout):
+    def setUp(self):
+        super().setUp()
+        self.replace("need() { touch began; }; build() { need; python3 -c 'import sys; print(sys.version)'; }")
+
+    def refusal(self, **programs):
+        output = self.dev("build", PATH=self.programs(**programs), CMAKE_VERSION="3.25.1", code=1)
+        self.assertFalse(os.path.exists(os.path.join(self.tree, "began")))
+        return output
+
+    def test_every_old_tool_is_named_with_its_path_and_both_versions(self):
+        output = self.refusal(cmake="", node="echo v20.19.1", python3=OLD_PYTHON,
+                              **{"g++": "echo 12.2.0", "python3.15": "exit 127"})
+        for wanted, program, found in (("GCC 16", "g++", "12.2.0"), ("CMake 4.4", "cmake", "3.25.1"),
+                                       ("Python 3.15", "python3", "3.11.2"), ("Node.js 26", "node", "20.19.1")):
+            self.assertIn(f"shoal needs {wanted} or later, and {self.tree}/bin/{program} is version {found}.", output)
+        self.assertIn("scripts/install-toolchain", output)
+
+    def test_a_tool_that_does_not_start_is_named_alone(self):
+        output = self.refusal(node="exit 127")
+        self.assertIn("shoal needs Node.js 26 or later, and there is no working node in PATH.", output)
+        self.assertEqual(output.count("shoal needs"), 1)
+
+    def test_later_versions_are_compared_as_numbers(self):
+        self.dev("build", PATH=self.programs(cmake="", node="echo v100.0.0"), CMAKE_VERSION="4.10.0-rc1")
+
+    def test_python_is_found_under_its_versioned_name(self):
+        path = self.programs(python3=OLD_PYTHON, **{"python3.15": f'exec {sys.executable} "$@"'})
+        self.assertEqual(self.dev("build", PATH=path), sys.version)
+
+    def test_the_help_needs_no_tool(self):
+        self.assertIn("./dev VERB", self.dev("help", PATH=self.programs(node="exit 127")))
+
+
+if __name__ == "__main__":
+    unittest.main()
