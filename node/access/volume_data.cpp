@@ -16,9 +16,10 @@ bool controls_volume(const Grant& grant, const Inventory& inventory, const std::
     const auto may_manage = [&](const job::Spec* spec) {
         return check_job_name(grant, view, spec->name).has_value();
     };
+    const auto jobs = placement::jobs_mounting(view, {{volume, 0}});
     return grant.role == Role::Deploy && (owner.empty() || grant.covers_project(owner)) &&
            may_write_volume(grant, inventory, volume) && !is_host_directory(view, volume) &&
-           std::ranges::all_of(placement::jobs_mounting(view, {{volume, 0}}), may_manage);
+           std::ranges::all_of(jobs, may_manage);
 }
 
 bool controls_copy(const Grant& grant, const Inventory& inventory,
