@@ -14,7 +14,9 @@ endif()
 
 # On arm64 only the GNU linker works around erratum 843419 of the Cortex-A53, which many small boards have.
 find_program(SHOAL_MOLD mold)
-if(SHOAL_MOLD AND NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    add_link_options(LINKER:--fix-cortex-a53-843419)
+elseif(SHOAL_MOLD)
     add_link_options(-fuse-ld=mold)
 endif()
 
@@ -38,7 +40,5 @@ target_compile_options(shoal_flags INTERFACE -Wall -Wextra -Wpedantic -Wshadow -
 # arm64 computes as amd64 does, so that the nodes of a mixed cluster agree and a seed gives the same trace. By default
 # its `char` is unsigned, and it rounds a multiplication and an addition once instead of twice.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-    target_compile_options(shoal_flags INTERFACE -fsigned-char -ffp-contract=off
-        # These notes are about code that older versions of g++ have compiled.
-        $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
+    target_compile_options(shoal_flags INTERFACE -fsigned-char -ffp-contract=off)
 endif()
