@@ -106,7 +106,7 @@ class Spring(Calls):
         self.wait("all have the setting", lambda: self.all_answer("USD,", f"billing {self.edition} USD"))
 
 
-class EurekaBoot4(Spring):
+class EurekaBoot3(Spring):
     instances = staticmethod(shop.eureka_instances)
 
     def refresh(self):
@@ -120,22 +120,26 @@ class EurekaBoot4(Spring):
         self.assertFalse("does not allow the delta" in self.first.shoal("logs", "shop").out)
 
 
-class ConsulBoot4(Spring):
+class ConsulBoot3(Spring):
     instances = staticmethod(shop.consul_instances)
 
 
-class Eureka(Operations, EurekaBoot4):
+class Eureka(Operations, EurekaBoot3):
     pass
 
 
-class Consul(Operations, ConsulBoot4):
+class Consul(Operations, ConsulBoot3):
     # This client has no list to fall back on if its cache expires during the restart.
     calls_need_the_agent = True
 
 
-class Alibaba(Operations, Spring):
+class AlibabaBoot3(Spring):
     instances = staticmethod(shop.nacos_instances)
     setting = ("nacos/public/DEFAULT_GROUP/shop.properties", "currency=USD")
+
+
+class Alibaba(Operations, AlibabaBoot3):
+    pass
 
 
 class Dubbo2(Calls):

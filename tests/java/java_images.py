@@ -17,23 +17,27 @@ import real_images
 EXAMPLES = Path(__file__).resolve().parents[2] / "docs/examples"
 CACHE = Path(real_images.folder()).with_name("java")
 SERVICES = ("gateway", "orders", "billing")
-BOOT4 = "-Dboot.version=4.2.0 -Dcloud.version=2026.0.0"
-# The example of each combination, and its arguments for Maven.
+BOOT3 = "-Dboot.version=3.5.16 -Dcloud.version=2025.0.0"
+# Spring Boot 2 cannot read the class files of Java 25.
+BOOT2 = "-Dboot.version=2.7.18 -Dmaven.compiler.release=17"
+# The example of each combination, and its arguments for Maven. Those that name versions try older clients.
 COMBINATIONS = {
     "eureka": ("spring-cloud", "-Peureka"),
     "consul": ("spring-cloud", "-Pconsul"),
     "alibaba": ("spring-cloud", "-Palibaba"),
     "dubbo3": ("dubbo", ""),
-    "eureka_boot4": ("spring-cloud", f"-Peureka {BOOT4}"),
-    "consul_boot4": ("spring-cloud", f"-Pconsul {BOOT4}"),
-    "dubbo3_nacos2": ("dubbo", "-Dnacos.version=2.5.1"),
-    "dubbo2": ("dubbo", "-Dboot.version=2.7.18 -Ddubbo.version=2.7.23 -Dnacos.version=1.4.2"),
+    "eureka_boot3": ("spring-cloud", f"-Peureka {BOOT3}"),
+    "consul_boot3": ("spring-cloud", f"-Pconsul {BOOT3}"),
+    "alibaba_boot3": ("spring-cloud", f"-Palibaba {BOOT3} -Dalibaba.version=2025.0.0.0"),
+    "dubbo3_nacos2": ("dubbo", "-Dboot.version=3.5.16 -Dnacos.version=2.5.1"),
+    "dubbo2": ("dubbo", f"{BOOT2} -Ddubbo.version=2.7.23 -Dnacos.version=1.4.2"),
 }
-# Starting JVMs takes most of the tests' CPU time.
-QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xverify:none"
-# Dubbo 2.7 needs these on Java 17.
+# Starting JVMs takes most of the tests' CPU time. Bytecode verification must stay on, as it is for users: it loads
+# classes, so a library can fail with it and work without it.
+QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
+# Dubbo 2.7 needs these from Java 17 on.
 OPENS = " ".join(f"--add-opens=java.base/java.{name}=ALL-UNNAMED" for name in ("lang", "math", "util"))
-MODULES = "java.se,jdk.unsupported,jdk.management,jdk.crypto.ec,jdk.naming.dns,jdk.net,jdk.charsets,jdk.security.auth"
+MODULES = "java.se,jdk.unsupported,jdk.management,jdk.naming.dns,jdk.net,jdk.charsets,jdk.security.auth"
 
 
 def runtime_layer():

@@ -1,4 +1,4 @@
-FROM eclipse-temurin:17-jre-jammy
+FROM eclipse-temurin:25-jre-noble
 COPY target/app /app
 WORKDIR /app
 CMD ["java", "-cp", "*", "example.Application"]

@@ -2,11 +2,10 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId><artifactId>shop</artifactId><version>1</version>
   <properties>
-    <boot.version>3.5.16</boot.version>
-    <dubbo.version>3.3.6</dubbo.version>
-    <nacos.version>3.0.3</nacos.version>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <boot.version>4.2.1</boot.version>
+    <dubbo.version>3.3.7</dubbo.version>
+    <nacos.version>3.2.1</nacos.version>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencyManagement>
@@ -31,14 +30,24 @@
   <build>
     <sourceDirectory>src</sourceDirectory>
     <resources><resource><directory>src</directory><includes><include>*.yml</include></includes></resource></resources>
-    <!-- target/app gets the program and its libraries. -->
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <configuration>
+          <rules>
+            <requireJavaVersion><version>25</version></requireJavaVersion>
+            <requireMavenVersion><version>3.10</version></requireMavenVersion>
+          </rules>
+        </configuration>
+        <executions><execution><goals><goal>enforce</goal></goals></execution></executions>
+      </plugin>
+      <!-- target/app gets the program and its libraries. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
         <configuration><outputDirectory>target/app</outputDirectory></configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+        <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         <configuration><outputDirectory>target/app</outputDirectory></configuration>
         <executions><execution><phase>package</phase><goals><goal>copy-dependencies</goal></goals></execution></executions>
       </plugin>

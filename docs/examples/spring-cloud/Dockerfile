@@ -1,4 +1,6 @@
-FROM eclipse-temurin:17-jre-jammy
+FROM eclipse-temurin:25-jre-noble
+# The health check needs wget, which this image lacks.
+RUN apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/*
 ARG SERVICE
 COPY $SERVICE/target/app /app
 WORKDIR /app

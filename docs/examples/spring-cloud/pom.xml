@@ -4,11 +4,10 @@
   <packaging>pom</packaging>
   <modules><module>gateway</module><module>orders</module><module>billing</module></modules>
   <properties>
-    <boot.version>3.5.16</boot.version>
-    <cloud.version>2025.0.0</cloud.version>
-    <alibaba.version>2025.0.0.0</alibaba.version>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <boot.version>4.2.1</boot.version>
+    <cloud.version>2026.0.1</cloud.version>
+    <alibaba.version>2025.1.0.0</alibaba.version>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencyManagement>
@@ -66,14 +65,24 @@
       <resource><directory>src</directory><includes><include>*.properties</include></includes></resource>
       <resource><directory>../config/${registry}</directory></resource>
     </resources>
-    <!-- target/app gets the program and its libraries. -->
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <configuration>
+          <rules>
+            <requireJavaVersion><version>25</version></requireJavaVersion>
+            <requireMavenVersion><version>3.10</version></requireMavenVersion>
+          </rules>
+        </configuration>
+        <executions><execution><goals><goal>enforce</goal></goals></execution></executions>
+      </plugin>
+      <!-- target/app gets the program and its libraries. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
         <configuration><outputDirectory>target/app</outputDirectory></configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+        <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         <configuration><outputDirectory>target/app</outputDirectory></configuration>
         <executions><execution><phase>package</phase><goals><goal>copy-dependencies</goal></goals></execution></executions>
       </plugin>
