@@ -45,8 +45,8 @@ def add_shell(root: Path) -> None:
 def add_hadoop(root: Path) -> None:
     home = root / HOME[1:]
     libraries = home / "share/hadoop/common/lib"
-    subprocess.run(["mvn", "--batch-mode", "--quiet", "--file", SOURCES / "pom.xml", "dependency:copy-dependencies",
-                    "-DincludeScope=runtime", f"-DoutputDirectory={libraries}",
+    subprocess.run(["mvn", "--batch-mode", "--quiet", "--file", SOURCES / "pom.xml", "validate",
+                    "dependency:copy-dependencies", "-DincludeScope=runtime", f"-DoutputDirectory={libraries}",
                     f"-DmarkersDirectory={root.parent}/markers"],
                    check=True, env={"MAVEN_OPTS": java_images.QUICK_START, **os.environ})
     (examples,) = libraries.glob("hadoop-mapreduce-examples-*.jar")

@@ -8,7 +8,7 @@ name: hadoop
 x-shoal: {priority: -10}
 
 x-hadoop: &hadoop
-  image: ${IMAGE:-apache/hadoop:3.4.2}
+  image: ${IMAGE:-apache/hadoop:3.5.0}
   env_file: [./config]
   restart: always
   mem_reservation: 512m
