@@ -7,6 +7,8 @@ shoal_library(containerd EXTERN fmt json FOLDERS client common images mounts exe
     UNITS "(common|images|mounts)/" "(exec|names)/|[^/]*$"
     DEPENDS shoal::host shoal::network
     PRECOMPILE <asio/io_context.hpp> <asio/post.hpp> <filesystem> <nlohmann/json.hpp>)
+# g++ inlines the `operator delete` of asio's coroutine frames but not their `operator new`, and takes that for a mismatch.
+target_compile_options(shoal_containerd PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 # Debian 12's asio does not detect the standard coroutines of clang.
 target_compile_definitions(shoal_containerd PUBLIC ASIO_HAS_CO_AWAIT=1)
 target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive CURL::libcurl)
