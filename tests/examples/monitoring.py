@@ -12,7 +12,6 @@ import urllib.parse
 import urllib.request
 
 import make_image
-import yaml
 from forwarding import forward
 from harness import main
 from wired import Wired, compose, server
@@ -33,7 +32,7 @@ def image_of(service):
             make_image.add(tar, library[1:], pathlib.Path(library).read_bytes(), 0o755)
 
     layers = [make_image.layer(fill)]
-    name = yaml.safe_load(EXAMPLE.read_text())["services"][service]["image"]
+    name = re.search(rf"^  {service}:\n(?:    .*\n)*?    image: (\S+)", EXAMPLE.read_text(), re.MULTILINE)[1]
     path = os.path.join(os.environ["TMPDIR"], service + ".tar")
     config = make_image.config(layers, "", Entrypoint=["/program"], Cmd=[], ExposedPorts={})
     make_image.oci(path, [(name, config)], layers)

@@ -29,7 +29,7 @@ services:
 
   # The Docker socket of a global service shows the containers of its own node.
   collector:
-    image: telegraf:1.37.2
+    image: telegraf:1.41.0
     restart: always
     deploy: {mode: global}
     configs: [{source: collector, target: /etc/telegraf/telegraf.conf}]
