@@ -30,7 +30,8 @@ def operations(document: Json) -> Iterator[tuple[str, str, Json]]:
 def route_table(document: Json) -> str:
     table = "| Route | What it does | Availability |\n| --- | --- | --- |\n"
     for method, path, operation in operations(document):
-        callers = [CALLERS.get(operation["x-who"], operation["x-who"])]
+        who: str = operation["x-who"]
+        callers = [CALLERS.get(who, who)]
         callers += [f"`{one['name']}`: nodes only" for one in operation["parameters"]
                     if "other nodes" in one.get("description", "")]
         summary = operation["summary"].replace("|", r"\|")

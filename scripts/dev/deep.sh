@@ -372,20 +372,9 @@ deep_compose() {
         PYTHONPATH=$root/tests/containerd python3 -B tests/process/compose_differential.py
 }
 
-# need_version PURPOSE NAME LEAST COMMAND..: the command prints the version of a tool that only a deep part needs.
-need_version() {
-    local output
-    output=$("${@:4}" 2>/dev/null) || output=
-    [[ $output =~ [0-9]+(\.[0-9]+)+|^[0-9]+ ]] ||
-        die "building $1 needs $2 $3 or later, and there is no working $4 in PATH"
-    is_at_least "${BASH_REMATCH[0]}" "$3" ||
-        die "building $1 needs $2 $3 or later, and $(command -v "$4") is version ${BASH_REMATCH[0]}"
-}
-
-# need_java PURPOSE
 need_java() {
-    need_version "$1" Java 25 jlink --version
-    need_version "$1" Maven 3.10 mvn --batch-mode --version
+    check_tool Java 25 jlink --version
+    check_tool Maven 3.10 mvn --batch-mode --version
 }
 
 # Spring Cloud, Dubbo and Nacos' Python SDK. They come from Maven Central and PyPI, so only by hand.
@@ -393,7 +382,7 @@ need_java() {
 deep_java() {
     local program=${SHOAL:-$root/build/release/cli/shoal} cases command
     [[ $program == /* ]] || program=${OLDPWD:-$root}/$program
-    need_java 'the examples'
+    need_java
     read -ra cases <<<"${java_cases:-}"
     command=(env SHOAL="$program" XDG_CACHE_HOME="${kept%/*}" PYTHONPATH="$root/tests/images"
         python3 -B "$root/tests/java/run_cases.py" "${cases[@]}")
@@ -406,7 +395,7 @@ deep_java() {
 # A MapReduce job beside a web service, during a power cut.
 deep_hadoop() {
     local command
-    need_java 'the image of Hadoop'
+    need_java
     command=(env SHOAL="$root/build/release/cli/shoal" XDG_CACHE_HOME="${kept%/*}"
         PYTHONPATH="$root/tests/process:$root/tests/containerd:$root/tests/images:$root/tests/java:$root/scripts/lab:$root/scripts/demo"
         python3 -B)
@@ -431,7 +420,7 @@ deep_monitoring() {
     local logs=v1.52.5 telegraf=v1.41.0
     local programs=$kept/monitoring-$logs-$telegraf
     if [ ! -x "$programs/victoria-logs" ] || [ ! -x "$programs/telegraf" ]; then
-        need_version 'VictoriaLogs and Telegraf' Go 1.27 go version
+        check_tool Go 1.27 go version
         CGO_ENABLED=0 GOBIN=$programs go install github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@$logs
         CGO_ENABLED=0 GOBIN=$programs go install -tags custom,inputs.docker_log,outputs.http,serializers.template \
             github.com/influxdata/telegraf/cmd/telegraf@$telegraf

@@ -1,41 +1,32 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev, owner from sudo.sh
 # The tools that Debian does not have in the required versions. The user provides them, and this file checks them.
 
-# Each entry has a name, the least version, and the program.
-required_tools=('GCC 16 g++' 'CMake 4.4 cmake' 'Python 3.15 python3' 'Node.js 26 node')
-
 # Scripts and CMake call `python3`, which is first in PATH as a link in this directory.
 python_link_directory=$root/build/bin
 
 # use_toolchain: names every tool that is missing or too old, and then fails.
 use_toolchain() {
-    local tool name least program found problems=()
+    local complete=yes
     restore_caller_path
     link_python
-    for tool in "${required_tools[@]}"; do
-        read -r name least program <<<"$tool"
-        found=$(version_of "$program") || found=
-        if [ -z "$found" ]; then
-            problems+=("shoal needs $name $least or later, and there is no working $program in PATH.")
-        elif ! is_at_least "$found" "$least"; then
-            problems+=("shoal needs $name $least or later, and $(command -v "$program") is version $found.")
-        fi
-    done
-    [ ${#problems[@]} != 0 ] || return 0
-    printf 'dev: %s\n' "${problems[@]}" >&2
-    die 'install these tools, or get all of them with micromamba:' \
-        'scripts/install-toolchain ~/shoal-tools && export PATH=~/shoal-tools/bin:$PATH'
+    check_tool GCC 16 g++ -dumpfullversion || complete=
+    check_tool CMake 4.4 cmake --version || complete=
+    check_tool Python 3.15 python3 --version || complete=
+    check_tool Node.js 26 node --version || complete=
+    [ -n "$complete" ] || die 'install these tools, or get all of them with micromamba:' \
+        "scripts/install-toolchain ~/shoal-tools && export PATH=~/shoal-tools/bin:\$PATH"
 }
 
-# version_of PROGRAM
-version_of() {
-    local option=--version output
-    [ "$1" != g++ ] || option=-dumpfullversion
-    output=$("$1" "$option" 2>/dev/null) && [[ $output =~ [0-9]+(\.[0-9]+)+ ]] && echo "${BASH_REMATCH[0]}"
+# check_tool NAME LEAST PROGRAM ARGUMENT..: the command prints a version. If it is below LEAST, this says so and fails.
+check_tool() {
+    local output problem="there is no working $3 in PATH"
+    if output=$("${@:3}" 2>/dev/null) && [[ $output =~ [0-9]+(\.[0-9]+)+|^[0-9]+ ]]; then
+        ! printf '%s\n' "$2" "${BASH_REMATCH[0]}" | sort --version-sort --check=quiet || return 0
+        problem="$(command -v "$3") is version ${BASH_REMATCH[0]}"
+    fi
+    say "dev: this needs $1 $2 or later, and $problem." >&2
+    return 1
 }
-
-# is_at_least VERSION LEAST
-is_at_least() { printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet; }
 
 # sudo replaces PATH, and would hide tools in the user's home directory. Its own process still has the user's PATH.
 restore_caller_path() {

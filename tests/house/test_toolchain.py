@@ -23,13 +23,13 @@ class Toolchain(Checkout):
                               **{"g++": "echo 12.2.0", "python3.15": "exit 127"})
         for wanted, program, found in (("GCC 16", "g++", "12.2.0"), ("CMake 4.4", "cmake", "3.25.1"),
                                        ("Python 3.15", "python3", "3.11.2"), ("Node.js 26", "node", "20.19.1")):
-            self.assertIn(f"shoal needs {wanted} or later, and {self.tree}/bin/{program} is version {found}.", output)
+            self.assertIn(f"this needs {wanted} or later, and {self.tree}/bin/{program} is version {found}.", output)
         self.assertIn("scripts/install-toolchain", output)
 
     def test_a_tool_that_does_not_start_is_named_alone(self):
         output = self.refusal(node="exit 127")
-        self.assertIn("shoal needs Node.js 26 or later, and there is no working node in PATH.", output)
-        self.assertEqual(output.count("shoal needs"), 1)
+        self.assertIn("this needs Node.js 26 or later, and there is no working node in PATH.", output)
+        self.assertEqual(output.count("this needs"), 1)
 
     def test_later_versions_are_compared_as_numbers(self):
         self.dev("build", PATH=self.programs(cmake="", node="echo v100.0.0"), CMAKE_VERSION="4.10.0-rc1")
