@@ -10,6 +10,10 @@ find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 
+# A GCC that was built for an old C library, as conda-forge's was, measures the timeouts of condition variables on the
+# wall clock. Setting that clock back would then prolong them.
+target_compile_definitions(Threads::Threads INTERFACE _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+
 # shoal_external(NAME LIBRARY.. [SHARED TARGET..]): the archives of one target may refer to one another.
 function(shoal_external name)
     cmake_parse_arguments(ARG "" "" SHARED ${ARGN})

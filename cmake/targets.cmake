@@ -91,7 +91,7 @@ function(shoal_tests name)
     shoal_units(${name}_tests SOURCES ${sources} UNITS ${ARG_UNITS} EXTERN ${ARG_EXTERN}
         PRECOMPILE <gmock/gmock.h> <gtest/gtest.h>)
     if(ARG_RUNNER)
-        set_target_properties(${name}_tests PROPERTIES CROSSCOMPILING_EMULATOR "${ARG_RUNNER}")
+        set_target_properties(${name}_tests PROPERTIES TEST_LAUNCHER "${ARG_RUNNER}")
     endif()
     if(ARG_RUNNER OR NOT ARG_LABEL STREQUAL "unit")
         gtest_discover_tests(${name}_tests TEST_PREFIX ${name}. DISCOVERY_TIMEOUT 60

@@ -54,9 +54,11 @@ link_python() {
 
 # conda_environment DIRECTORY PACKAGE..: installs packages of conda-forge there, unless it has exactly these.
 conda_environment() {
+    local output
     [ "$(cat "$1/packages" 2>/dev/null)" != "${*:2}" ] || return 0
     command -v micromamba >/dev/null || die "${*:2} come from conda-forge: install micromamba first"
     rm -rf "$1"
-    micromamba create -y -q -p "$1" --override-channels -c conda-forge "${@:2}" || die "micromamba could not install: ${*:2}"
+    output=$(micromamba create -y -p "$1" --override-channels -c conda-forge "${@:2}" 2>&1) ||
+        die "micromamba could not install ${*:2}:"$'\n'"$output"
     echo "${*:2}" >"$1/packages"
 }

@@ -15,7 +15,7 @@ SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 22
+    HOSTS = 24
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()

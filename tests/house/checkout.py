@@ -6,7 +6,8 @@ import tempfile
 import unittest
 
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
-ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "ruff.toml",
+ITSELF = ("dev", "scripts/dev", "scripts/install-toolchain",
+          ".clang-tidy", "setup.cfg", "ruff.toml",
           "CMakePresets.json", "tests/process/npm", ".gitignore",
           ".gitattributes", "cmake/version.cmake", "ui/package.json", "ui/package-lock.json", "ui/tsconfig.json",
           "ui/biome.json")

@@ -58,7 +58,7 @@ class Lint(Checkout):
                      "node/one.cpp:9:12: error: Dereference of null pointer (loaded from variable 'at')",
                      "node/one.h:3:12: error: invalid case style for function 'Wrong_Too'",
                      "node/bugs.cpp:4:5: error: invalid case style for function 'Bug'",
-                     "scripts/planted:2:4: note: Double quote", "tests/planted.py:1:1: F401",
+                     "scripts/planted:2:4: note: Double quote", "tests/planted.py:1:8: unused-import",
                      "scripts/lab/planted.py:1: error: Function is missing a type annotation",
                      "src/planted.ts(1,14): error TS2322", "noDebugger", "to rerun: ./dev lint"):
             self.assertIn(line, said)
@@ -102,7 +102,7 @@ class Lint(Checkout):
         self.write("tests/planted.py", "import os\n")
         said = self.lint(1)
         self.assertIn("clang-tidy: NOT RUN", said)
-        self.assertIn("tests/planted.py:1:1: F401", said)
+        self.assertIn("tests/planted.py:1:8: unused-import", said)
 
     def test_a_commit_that_is_none_is_refused(self):
         self.assertIn("not 'nowhere'", self.lint(2, DEV_BASE="nowhere"))

@@ -42,5 +42,25 @@ class Toolchain(Checkout):
         self.assertIn("./dev VERB", self.dev("help", PATH=self.programs(node="exit 127")))
 
 
+class Installation(Checkout):
+    def install(self, prefix, micromamba, code):
+        return self.command("scripts/install-toolchain", prefix, PATH=self.programs(micromamba=micromamba), code=code)
+
+    def test_a_failed_update_gives_the_reason_and_keeps_the_tools(self):
+        self.install("tools", 'mkdir -p "$4/conda-meta" "$4/bin" && echo installed >"$4/bin/cmake"', code=0)
+        self.assertIn("no network", self.install("tools", "echo no network; exit 1", code=1))
+        self.assertEqual(self.command("cat", "tools/bin/cmake"), "installed")
+        self.install("tools", '[ "$1" = install ]', code=0)
+
+    def test_other_programs_in_the_prefix_are_not_replaced(self):
+        self.write("tools/bin/node", "mine")
+        self.assertIn("tools/bin/node exists already", self.install("tools", "", code=1))
+        self.assertEqual(self.command("cat", "tools/bin/node"), "mine")
+
+    def test_an_unusable_prefix_is_refused(self):
+        self.assertIn("cannot write to", self.install("dev/tools", "", code=1))
+        self.assertIn("colon", self.install("a:b", "", code=1))
+
+
 if __name__ == "__main__":
     unittest.main()
