@@ -43,13 +43,12 @@ LAYERS = {
 PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "trust/", "node/agent/", "node/catalog/",
         "node/gateway/", "node/access/")
 PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
-    cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
+    cstddef cstdint cstdio cstdlib cstring deque expected functional initializer_list iterator limits list map
     memory numeric optional queue set span stdexcept string string_view tuple type_traits utility
     variant vector""".split())
 # A library, and the only places that may include it.
 THIRD_PARTY = {
     "msgpack": ("node/base/wire.", "tests/"),
-    "tl/": ("node/base/result.h", *DAEMON_PARTS),
     "rocksdb/": ("store/rocks_", "tests/rocks/"),
     "asio": (*DAEMON_PARTS, "tests/"),
     "sodium": (*DAEMON_PARTS, "tests/"),

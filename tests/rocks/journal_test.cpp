@@ -168,8 +168,8 @@ TEST(RocksJournal, WhatGathersWhileADiskHangsIsKeptOnceForEachKey) {
     const Folder folder;
     const auto before = written("wchar:");
     {
+        std::promise<void> go_on;  // It must outlive the journal's thread.
         const auto journal = open(folder);
-        std::promise<void> go_on;
         journal->write_synced({row(Table::Meta, "first", "")},
                               [&](const auto&) { go_on.get_future().wait(); });
         std::string large;

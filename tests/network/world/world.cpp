@@ -179,15 +179,18 @@ std::string fetch(const std::string& space, const std::string& address, std::uin
     const os::Descriptor socket = open_socket(space, SOCK_STREAM);
     set_patience(socket, seconds);
     const auto where = socket_address(address, port);
-    if (::connect(socket.get(), generic(where), sizeof where) != 0) {
+    // The end of a child process can interrupt a call that has a timeout.
+    if (TEMP_FAILURE_RETRY(::connect(socket.get(), generic(where), sizeof where)) != 0) {
         if (errno == ECONNREFUSED) return "refused";
-        if (errno == EINPROGRESS || errno == EAGAIN || errno == ETIMEDOUT) return "no answer";
+        if (errno == EINPROGRESS || errno == EALREADY || errno == EAGAIN || errno == ETIMEDOUT) {
+            return "no answer";
+        }
         return std::generic_category().message(errno);
     }
     std::string out;
     std::array<char, 256> piece{};
     for (;;) {
-        const auto got = ::recv(socket.get(), piece.data(), piece.size(), 0);
+        const auto got = TEMP_FAILURE_RETRY(::recv(socket.get(), piece.data(), piece.size(), 0));
         if (got == 0) return out;
         if (got < 0 && errno != EAGAIN) return std::generic_category().message(errno);
         if (got < 0) return "no answer";
