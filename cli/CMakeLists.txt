@@ -6,7 +6,7 @@ shoal_library(cli EXTERN fmt json COLD FOLDERS text client frame data jobs copy 
     DEPENDS shoal::base shoal::os shoal::job shoal::api shoal::compose shoal::manifests shoal::version CLI11::CLI11
     CURL::libcurl
     external::fmt nlohmann_json::nlohmann_json external::yaml
-    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "(input|manifests|deploy|one_off)/|[^/]*$"
+    UNITS "(text|client|frame|data|copy|images|gateway|nodes)/" "(input|manifests|deploy|one_off|jobs)/|[^/]*$"
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
 
 # The program contains the scripts that it runs on other machines.

@@ -15,8 +15,8 @@ using std::chrono::milliseconds;
 
 // Long enough to be quiet, short enough that a dead connection is noticed.
 constexpr milliseconds kWait{20'000};
-constexpr milliseconds kGrace{10'000};
-constexpr milliseconds kRetryEvery{2'000};
+constexpr milliseconds kWatchGrace{10'000};
+constexpr milliseconds kWatchRetryEvery{2'000};
 constexpr const char* kWatch = "watch the values";
 constexpr std::string_view kOfValues = "kv/";
 
@@ -81,7 +81,7 @@ Outcome<void> go_on(Context& context, ShownKeys& shown, const std::string& prefi
                                           .query = {.prefix = std::string{kOfValues} + prefix,
                                                     .since = since,
                                                     .wait_ms = kWait.count()},
-                                          .timeout = kWait + kGrace});
+                                          .timeout = kWait + kWatchGrace});
     if (!answer) return failed(answer.error());
     if (answer->reset) {
         if (auto done = show_values(context, shown, prefix); !done) return done;
@@ -112,7 +112,7 @@ Outcome<Exit> watch_values(Context& context, const std::string& prefix) {
             const bool may_pass = why.exit == Exit::Unreachable || why.exit == Exit::TimedOut;
             if (since.empty() || !may_pass) return failed(why);
             print(why, context.world.err);
-            pause = kRetryEvery;
+            pause = kWatchRetryEvery;
         }
         if (!context.world.pause(pause)) return Exit::Ok;
     }

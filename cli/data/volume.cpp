@@ -79,7 +79,7 @@ Outcome<std::vector<Volume>> volumes_named(Context& context, const std::string& 
     return volumes;
 }
 
-Outcome<View> inspect_view(Context& context, const std::string& name) {
+Outcome<View> inspect_volume(Context& context, const std::string& name) {
     auto volumes = volumes_named(context, "inspect volume '" + name + "'", name);
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
@@ -330,7 +330,7 @@ void add_volume_commands(Program& program) {
     auto name = std::make_shared<std::string>();
     auto inspection = program.command(
         group, "inspect", "show detailed information about a volume", [name](Context& context) {
-            return show(context, [&](Context& c) { return inspect_view(c, *name); });
+            return show(context, [&](Context& c) { return inspect_volume(c, *name); });
         });
     inspection.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0")
         .required();

@@ -19,7 +19,7 @@ constexpr std::size_t kNameMax = 40;  // of an image's part in a name
 // A job that nobody waits for and that removes itself leaves its logs for a moment.
 constexpr int kLogsKeptMs = 60'000;
 
-Failure usage(std::string happened, std::string hint) {
+Failure invalid_flag(std::string happened, std::string hint) {
     return {Exit::Usage, "run the job", std::move(happened), std::move(hint)};
 }
 
@@ -29,7 +29,8 @@ Outcome<void> set_variable(Json& environment, const std::string& text, const std
     const auto equals = text.find('=');
     const auto key = text.substr(0, equals);
     if (key.empty()) {
-        return failed(usage(where + ": '" + text + "' has no name before its '='", "KEY=VALUE"));
+        return failed(
+            invalid_flag(where + ": '" + text + "' has no name before its '='", "KEY=VALUE"));
     }
     if (equals != std::string::npos) {
         environment[key] = text.substr(equals + 1);
@@ -38,8 +39,8 @@ Outcome<void> set_variable(Json& environment, const std::string& text, const std
     const auto found = world.environment.find(key);
     if (found == world.environment.end()) {
         // A container that silently lacks a variable is found out late.
-        return failed(
-            usage(where + ": " + key + " is not set in the current environment", key + "=VALUE"));
+        return failed(invalid_flag(where + ": " + key + " is not set in the current environment",
+                                   key + "=VALUE"));
     }
     environment[key] = found->second;
     return {};
@@ -81,8 +82,8 @@ Outcome<void> read_variables(Json& environment, const std::string& path, const W
         const auto name = variable.substr(0, variable.find('='));
         if (const auto blank = name.find_first_of(" \t"); blank != std::string::npos) {
             // As "export A=b" and "A = b", which other readers of such files take.
-            return failed(usage(fmt::format("{}: '{}' is not a valid variable name", where, name),
-                                "KEY=VALUE"));
+            return failed(invalid_flag(
+                fmt::format("{}: '{}' is not a valid variable name", where, name), "KEY=VALUE"));
         }
         warn_if_compose_differs(variable, where, world);
         if (auto done = set_variable(environment, variable, where, world); !done) return done;
@@ -110,7 +111,7 @@ Outcome<void> check_memory(const JobFlags& flags, const std::string& name,
     for (const auto& memory : flags.given(name)) {
         const auto bytes = api::parse_memory(memory).value_or(0);
         if (bytes == 0 || bytes >= api::kLeastMemory) continue;
-        return failed(usage(
+        return failed(invalid_flag(
             fmt::format("{0} {1}: {1} bytes is too little memory for a container", flag, memory),
             fmt::format("{} {}MiB", flag, memory)));
     }
@@ -130,7 +131,8 @@ std::string_view default_restart(const RunWords& words) {
 Outcome<Json> job_of(const RunWords& words, const World& world) {
     const auto replicas = parse_number(words.replicas.empty() ? "1" : words.replicas);
     if (!replicas) {
-        return failed(usage("--replicas " + words.replicas + ": not a number", "--replicas 3"));
+        return failed(
+            invalid_flag("--replicas " + words.replicas + ": not a number", "--replicas 3"));
     }
     auto environment = environment_of(words, world);
     if (!environment) return failed(environment.error());

@@ -9,6 +9,7 @@
 #include "cli/jobs/log_nodes.h"
 #include "cli/jobs/reasons.h"
 #include "cli/jobs/settling.h"
+#include "cli/jobs/wait.h"
 #include "cli/text/text.h"
 
 #include <fmt/format.h>
@@ -29,8 +30,6 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kRunPoll{300};
-constexpr milliseconds kExplainAfter{2'000};
-constexpr milliseconds kHopeless{10'000};       // waiting that long while no node bids
 constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is back by then
 constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
 

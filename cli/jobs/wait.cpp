@@ -31,9 +31,7 @@ using Stage = Settling::Stage;
 
 constexpr milliseconds kWait{300'000};  // an image may have to come first
 constexpr milliseconds kPollEvery{300};
-constexpr milliseconds kExplainAfter{2'000};  // placing takes a moment, and that is no news
-constexpr milliseconds kHopeless{10'000};     // waiting that long while no node bids
-constexpr milliseconds kSilenceMax{10'000};   // an agent that restarts is back by then
+constexpr milliseconds kSilenceMax{10'000};  // an agent that restarts is back by then
 
 // A first version gets no verdict, so only its replicas show this.
 bool is_on_probation(const Job& job) {

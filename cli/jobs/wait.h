@@ -10,10 +10,16 @@
 #include "cli/jobs/rollout.h"
 #include "cli/jobs/settling.h"
 
+#include <chrono>
 #include <cstdint>
 #include <vector>
 
 namespace shoal::cli {
+
+// Placing a replica takes a moment, so a command explains only a longer wait.
+inline constexpr std::chrono::milliseconds kExplainAfter{2'000};
+// A command stops waiting after this time if no node bids.
+inline constexpr std::chrono::milliseconds kHopeless{10'000};
 
 enum class Ending : std::uint8_t {
     One,       // the job as it is at the end is the command's answer

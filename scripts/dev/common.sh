@@ -12,11 +12,11 @@ is_among() {
     return 1
 }
 
-# One compiler of this code can take 1.5 GiB; more of them than memory swap instead of building.
+# One compiler of this code can take 2.5 GiB; more of them than memory swap instead of building.
 jobs_count() {
     local cores memory
     cores=$(nproc)
-    memory=$(awk '/^MemAvailable:/ { print int($2 / 1572864) }' /proc/meminfo)
+    memory=$(awk '/^MemAvailable:/ { print int($2 / 2621440) }' /proc/meminfo)
     [ "$memory" -lt "$cores" ] && cores=$memory
     [ "$cores" -ge 1 ] || cores=1
     echo "$cores"

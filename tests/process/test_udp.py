@@ -47,7 +47,8 @@ def is_entrance(found):
 def sockets_of(node, kind):
     """Copies of the sockets at the node's port."""
     libc = ctypes.CDLL(None, use_errno=True)
-    process = os.pidfd_open(node.process.pid)
+    process = libc.pidfd_open(node.process.pid, 0)  # Not every build of Python has os.pidfd_open.
+    assert process >= 0, os.strerror(ctypes.get_errno())
     at_port = []
     try:
         for number in map(int, os.listdir(f"/proc/{node.process.pid}/fd")):
