@@ -19,3 +19,6 @@ target_link_libraries(shoal-mutants PRIVATE shoal::chaos)
 target_compile_definitions(shoal-mutants PRIVATE SHOAL_MUTANTS)
 
 add_subdirectory(year)
+
+# libstdc++ asks for a loop of std::find_if to be unrolled, and clang warns where a sanitizer's checks prevent that.
+target_compile_options(shoal_chaos PRIVATE $<$<BOOL:${SHOAL_FUZZ}>:-Wno-pass-failed>)
