@@ -93,14 +93,8 @@ public:
         for (const auto& file : files()) {
             const auto roots = documents_.parse(file.name, file.text);
             if (roots.empty()) return failed();
-            // Only `name` is read: the rest of the file may need variables that nobody has set for
-            // this command.
             for (const auto& root : roots) {
-                auto name = at(root, "name");
-                if (name.earlier == Value::Earlier::Removed) out_.root.members.clear();
-                if (!is_said(name) || name.earlier == Value::Earlier::Removed) continue;
-                if (!documents_.interpolate(name, variables_)) return failed();
-                out_.root.members = {{"name", name.mark, name}};
+                if (!read_name(root)) return failed();
             }
         }
         if (!resolve_name()) return failed();
@@ -108,6 +102,17 @@ public:
     }
 
 private:
+    // Only `name` is read: the rest of the file may need variables that nobody has set for this
+    // command.
+    bool read_name(const Value& root) {
+        auto name = at(root, "name");
+        if (name.earlier == Value::Earlier::Removed) out_.root.members.clear();
+        if (!is_said(name) || name.earlier == Value::Earlier::Removed) return true;
+        if (!documents_.interpolate(name, variables_)) return false;
+        out_.root.members = {{"name", name.mark, name}};
+        return true;
+    }
+
     std::unexpected<std::vector<Problem>> failed() {
         auto problems = problems_.take();
         name_job_entries(job_entries_, problems);

@@ -25,8 +25,13 @@ for suite in unittest.defaultTestLoader.loadTestsFromModule(__import__(sys.argv[
     for case in suite:
         print(f"{sys.argv[1]}.{type(case).__name__}.{case.id().rpartition('.')[2]}")
 """
-# The released tests unpack data directories, whose modes Python's default filter would drop.
-KEEP_MODES_IN_ARCHIVES = "import tarfile\ntarfile.TarFile.extraction_filter = staticmethod(tarfile.tar_filter)\n"
+# The released tests were written for Debian's Python. They unpack data directories with their modes, and call
+# os.pidfd_open, which not every build of Python has.
+SITE_CUSTOMIZATION = """
+import ctypes, os, tarfile
+tarfile.TarFile.extraction_filter = staticmethod(tarfile.tar_filter)
+os.pidfd_open = lambda pid: ctypes.CDLL(None).pidfd_open(pid, 0)
+"""
 FAILED_CASE = re.compile(r"^(?:FAIL|ERROR): (test\w+) \(__main__\.(\w+)", re.MULTILINE)
 
 
@@ -58,7 +63,7 @@ class Suite:
         self.logs.mkdir(parents=True)
         subprocess.run(["tar", "-x", "--no-same-owner", "-C", self.tree], input=archive.stdout, check=True)
         (self.tree / "tests/registry").mkdir(parents=True, exist_ok=True)
-        (self.tree / "tests/registry/sitecustomize.py").write_text(KEEP_MODES_IN_ARCHIVES, encoding="utf-8")
+        (self.tree / "tests/registry/sitecustomize.py").write_text(SITE_CUSTOMIZATION, encoding="utf-8")
 
     def cases_of(self, module: str) -> list[str]:
         listed = subprocess.run([sys.executable, "-c", LIST_CASES, module], cwd=self.tests, env=self.environment,
