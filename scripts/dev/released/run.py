@@ -26,11 +26,11 @@ for suite in unittest.defaultTestLoader.loadTestsFromModule(__import__(sys.argv[
         print(f"{sys.argv[1]}.{type(case).__name__}.{case.id().rpartition('.')[2]}")
 """
 # The released tests were written for Debian's Python. They unpack data directories with their modes, and call
-# os.pidfd_open, which not every build of Python has.
+# os.pidfd_open, which not every build of Python has. subprocess is imported first, so it does not use the substitute.
 SITE_CUSTOMIZATION = """
-import ctypes, os, tarfile
+import ctypes, os, subprocess, tarfile
 tarfile.TarFile.extraction_filter = staticmethod(tarfile.tar_filter)
-os.pidfd_open = lambda pid: ctypes.CDLL(None).pidfd_open(pid, 0)
+vars(os).setdefault("pidfd_open", lambda pid: ctypes.CDLL(None).pidfd_open(pid, 0))
 """
 FAILED_CASE = re.compile(r"^(?:FAIL|ERROR): (test\w+) \(__main__\.(\w+)", re.MULTILINE)
 
