@@ -12,7 +12,8 @@ find_package(ZLIB REQUIRED)
 
 # A GCC that was built for an old C library, as conda-forge's was, measures the timeouts of condition variables on the
 # wall clock. Setting that clock back would then prolong them.
-target_compile_definitions(Threads::Threads INTERFACE _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+set(SHOAL_MONOTONIC_WAITS _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+target_compile_definitions(Threads::Threads INTERFACE ${SHOAL_MONOTONIC_WAITS})
 
 # shoal_external(NAME LIBRARY.. [SHARED TARGET..]): the archives of one target may refer to one another.
 function(shoal_external name)

@@ -1,3 +1,4 @@
+include(${CMAKE_CURRENT_LIST_DIR}/precompiled.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/units.cmake)
 
 # The libraries that the simulator runs. Only these have planted bugs.

@@ -31,11 +31,14 @@ function(shoal_units target)
         target_link_libraries(${target} PRIVATE external::${library})
     endforeach()
     list(REMOVE_DUPLICATES units)
-    # Optimising instrumented code is slow, and the sanitized tests spend little time in these units.
     foreach(unit IN LISTS units)
+        set(source ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${unit}_cxx.cxx)
+        # Optimising instrumented code is slow, and the sanitized tests spend little time in these units.
         if(SHOAL_FUZZ AND unit MATCHES "catalog|choices|job|recording|scenarios")
-            set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${unit}_cxx.cxx
-                PROPERTIES COMPILE_OPTIONS -O0)
+            set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -O0)
+        endif()
+        if(SHOAL_SHARED_HEADERS)
+            shoal_use_shared_headers(${target} ${source})
         endif()
     endforeach()
     if(SHOAL_FUZZ AND target MATCHES "chaos|crowd|_tests")
@@ -44,23 +47,5 @@ function(shoal_units target)
     list(LENGTH units count)
     if(count GREATER 2)
         shoal_precompile(${target} ${ARG_PRECOMPILE})
-    endif()
-endfunction()
-
-# Only g++ gets precompiled headers. Those of clang contain absolute paths, so clones could not share the cache.
-function(shoal_precompile target)
-    if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        return()
-    endif()
-    target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional>
-        <set> <sstream> <string> <tuple> <variant> <vector> ${ARGN})
-    # Without it the compiler cache does not see what a source came from.
-    target_compile_options(${target} PRIVATE -fpch-preprocess)
-    # After a change of a comment, ccache's preprocessor mode would return the old precompiled header,
-    # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
-    # cached_compile.sh uses that mode for the header alone, because it finds no unit of another clone.
-    if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
-        set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
-            "env;SHOAL_OWN_HEADERS=1;${CMAKE_CXX_COMPILER_LAUNCHER}")
     endif()
 endfunction()
