@@ -17,10 +17,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <filesystem>
 #include <iterator>
 #include <sys/stat.h>
 #include <system_error>
+#include <unistd.h>
 #include <utility>
 
 namespace shoal::cli {
@@ -78,6 +81,10 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     }
     auto env_files = words.env_files;  // of the command line, not of the Compose file's folder
     for (auto& file : env_files) {
+        // The loader reads the file, which may be a pipe.
+        if (::access(file.c_str(), R_OK) != 0) {
+            return failed({Exit::Failed, "read --env-file " + file, std::strerror(errno), {}});
+        }
         file = full_path(file).string();
     }
     const auto locate = [folder, home = context.world.variable("HOME")](const std::string& path) {

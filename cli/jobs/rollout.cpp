@@ -31,12 +31,20 @@ Cause cause_of_failure(const api::Rollout& rollout) {
 
 Outcome<Exit> abort_command(Context& context, const std::string& project) {
     const auto wanted = "abort the release of '" + project + "'";
-    if (!job::is_name(project) || project.find('/') != std::string::npos) {
+    if (!job::is_name(project)) {
         return failed({Exit::Usage, wanted, "expected the name of a project", "shoal ls"});
+    }
+    if (const auto slash = project.find('/'); slash != std::string::npos) {
+        return failed({Exit::Usage, wanted, "a release belongs to a project, not to one service",
+                       "shoal abort " + project.substr(0, slash)});
     }
     const Failure too_late{Exit::Conflict, wanted, "no release is under way",
                            "to undo the last one: shoal rollback " + project};
     const auto found = fetch_rollout(context, {project});
+    if (!found && found.error().code == "not-found") {
+        return failed({Exit::Failed, wanted, "no project of this name has a release",
+                       "for the names of the projects: shoal ls"});
+    }
     if (!found) return failed(found.error());
     if (!is_under_way(*found)) return failed(too_late);
     const auto ended = end_rollout(context, {project, found->id});

@@ -130,6 +130,10 @@ void ContainerdImages::load(const std::string& archive, const LoadOptions& optio
                           options.combine_with};
     asio::post(loader_, [site = site_, wish, done = std::move(done)]() mutable {
         auto imported = contained("loading an image", [&] { return import_images(wish); });
+        // The path is that of a temporary copy, which the user does not know.
+        if (!imported && imported.error().detail.starts_with(wish.archive)) {
+            imported.error().detail.replace(0, wish.archive.size(), "the archive");
+        }
         asio::post(site->executor,
                    [site, imported = std::move(imported), done = std::move(done)]() mutable {
                        if (site->closed) return;

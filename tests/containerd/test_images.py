@@ -170,7 +170,7 @@ class Images(ProcessTest):
     def test_what_is_no_image_is_said(self):
         a = self.with_containerd("a").start()
         self.assertEqual(a.cli("init").code, 0)
-        for text, word in ((b"", "the archive is empty"), (b"not a tar file" * 100, "")):
+        for text, word in ((b"", "the archive is empty"), (b"not a tar file" * 100, "the archive: Unrecognized")):
             ran = a.cli("image", "load", "-", stdin=text)
             self.assertEqual(ran.code, 1, ran)
             self.assertIn(word, ran.err)

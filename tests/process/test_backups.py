@@ -134,7 +134,8 @@ class Backups(BackupTest):
         a, = self.joined(self.shifted_node("a", day))
         ready = Path(self.root, "ready")
         ready.touch()
-        self.refused(a, ["init", ready], "the target is not a directory")
+        self.assertNotIn("used before", self.refused(a, ["init", ready], "the target is not a directory"))
+        self.refused(a, ["init", ready / "backups"], f"{ready} is not a directory")
         self.refused(a, ["init", self.target / "backups"], "target does not exist; mount its disk")
         self.backup(a, "init", self.target, "--password-file", "-")
         model = {"x-shoal": {"backup": {"schedule": f"0 {(time.gmtime().tm_hour + 12) % 24} * * *"}},

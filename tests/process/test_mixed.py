@@ -372,24 +372,27 @@ class BesideTheFifthRelease(BesideTheFourthRelease):
             self.assertEqual(self.replicas(reader), before)
 
     def test_status_names_it_as_older_and_no_feature_waits_for_its_upgrade(self):
-        nodes = a, b = self.mixed(AGENT, self.released)
+        nodes = a, b, c = self.mixed(AGENT, self.released, self.released)
 
         def warnings(node):
             details = node.api("GET", "/v1/status")[1]["warning_details"]
             return [one["text"] for one in details if one["kind"] == "older-node"]
 
         for node in nodes:
-            until(lambda: self.levels(node) == {"a": 7, "b": 6}, f"{node.name} knows both levels", *nodes)
+            until(lambda: self.levels(node) == {"a": 7, "b": 6, "c": 6}, f"{node.name} knows all levels", *nodes)
         for words in (("run", "-d", "--name", "offline", "--network", "none", "--priority", "5", "example/web"),
                       ("access", "add", "ci", "--role", "deploy", "--project", "shop", "--max-priority", "5"),
                       ("rebalance", "--auto", "on"), ("events", "--cluster"), ("node", "cordon", "b")):
             ran = self.succeeds(a, *words)
             self.assertNotIn("older", ran.out + ran.err)
+        self.assertEqual(warnings(a), ["b, c run an older shoal: until they are upgraded, jobs cannot use newer features"])
+        self.upgrade(c)
+        until(lambda: self.levels(a)["c"] == 7, "a knows of the upgrade", *nodes)
         self.assertEqual(warnings(a), ["b runs an older shoal: until it is upgraded, jobs cannot use newer features"])
         self.assertEqual(warnings(b), [])
         self.upgrade(b)
         for node in nodes:
-            until(lambda: self.levels(node) == {"a": 7, "b": 7}, f"{node.name} knows of the upgrade", *nodes)
+            until(lambda: self.levels(node) == {"a": 7, "b": 7, "c": 7}, f"{node.name} knows of the upgrade", *nodes)
             self.assertEqual(warnings(node), [])
 
     def test_all_versions_share_a_cluster(self):

@@ -71,6 +71,8 @@ class Removals(Project):
         self.assertEqual(self.versions(), {"web": 1, "api": 2, "db": 1})
         self.run_cli("abort", "shop")
         self.run_cli("abort", "shop", code=6)
+        self.assertIn("try: shoal abort shop\n", self.run_cli("abort", "shop/api", code=2).err)
+        self.assertIn("no project of this name", self.run_cli("abort", "api", code=1).err)
         self.shows(self.a, ["status"], "shop/web was not removed")
         self.deploy(api=service(3), db=service())
         self.a.kill()

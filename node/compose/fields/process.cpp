@@ -221,8 +221,10 @@ private:
 
     std::optional<std::int64_t> limit(const Value& value, std::string_view key) {
         if (value.is_scalar() && value.text == kNoLimit) return -1;
-        const auto number = read_number(value, key, INT64_MAX, problems_);
-        return number ? std::optional{static_cast<std::int64_t>(*number)} : std::nullopt;
+        const auto number = parse_number<std::int64_t>(value.text);
+        if (value.is_scalar() && number && *number >= 0) return number;
+        problems_.unfit(value, key, "a whole number, or -1 for no limit");
+        return std::nullopt;
     }
 
     void read_ulimit(const Member& member) {
@@ -234,17 +236,20 @@ private:
             return;
         }
         const bool both = member.value.kind == Value::Kind::Map;
-        const auto soft = limit(both ? at(member.value, "soft") : member.value, "soft");
-        const auto hard = limit(both ? at(member.value, "hard") : member.value, "hard");
+        const auto key = "ulimits: " + member.key;
+        if (both && !(is_said(at(member.value, "soft")) && is_said(at(member.value, "hard")))) {
+            problems_.add(member.mark, key + ": expected one number, or both 'soft' and 'hard'");
+            return;
+        }
+        const auto soft = both ? limit(at(member.value, "soft"), key) : limit(member.value, key);
+        const auto hard = both ? limit(at(member.value, "hard"), key) : soft;
         if (!soft || !hard) return;
         // -1, none, is the greatest.
         if (static_cast<std::uint64_t>(*soft) > static_cast<std::uint64_t>(*hard)) {
-            problems_.add(member.value.mark,
-                          "ulimits: " + member.key + ": the soft limit exceeds the hard limit");
+            problems_.add(member.value.mark, key + ": the soft limit exceeds the hard limit");
         }
         if (job::jumps_queues(member.key) && *hard != 0) {
-            needs_privilege(member.mark,
-                            "ulimits: " + member.key + " can take CPU time from other containers");
+            needs_privilege(member.mark, key + " can take CPU time from other containers");
         }
         out_.ulimits[member.key] = {*soft, *hard};
     }

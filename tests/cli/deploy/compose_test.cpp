@@ -81,6 +81,12 @@ TEST_F(Config, TheFileIsFoundInAFolder) {
     EXPECT_THAT(ran.err, HasSubstr("gone.yaml: No such file"));
 }
 
+TEST_F(Config, AMissingFileOfVariablesIsNotBlamedOnTheComposeFile) {
+    const auto ran = run({"config", "/dev/null", "--env-file", "gone.env"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("cannot read --env-file gone.env\n       No such file"));
+}
+
 TEST_F(Config, AnOverrideBesideTheFileIsMergedIntoIt) {
     const auto folder = node_.folder() + "/shop";
     const auto file = write("shop/compose.yaml", "services: {web: {image: a, user: fish}}\n");

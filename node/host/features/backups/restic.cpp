@@ -223,6 +223,8 @@ Result<void> check_target_directory(const Repository& repository) {
     std::error_code ignored;
     if (fs::is_regular_file(target, ignored))
         return fail(Errc::Io, "the target is not a directory");
+    if (fs::is_regular_file(target.parent_path(), ignored))
+        return fail(Errc::Io, target.parent_path().string() + " is not a directory");
     const auto root = target / repository.name;
     if (fs::exists(root / "config", ignored) ||
         fs::directory_iterator{root / "snapshots", ignored} == fs::directory_iterator{}) {

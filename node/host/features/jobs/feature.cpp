@@ -67,6 +67,21 @@ api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNo
             shared.job};
 }
 
+api::Warnings older_node_warnings(const ClusterView& cluster, Instant now) {
+    std::vector<std::string> names;
+    for (const auto& [node, facts] : cluster.view().facts) {
+        if (node != cluster.view().self && facts.level < kLevel &&
+            placement::is_counted_on(cluster.view(), node, now)) {
+            names.push_back(display_name(cluster, node));
+        }
+    }
+    if (names.empty()) return {};
+    std::ranges::sort(names);
+    const auto* state = names.size() == 1 ? " runs an older shoal: until it is"
+                                          : " run an older shoal: until they are";
+    return {{"older-node", join(names, ", ") + state + " upgraded, jobs cannot use newer features"}};
+}
+
 }  // namespace
 
 JobsFeature::JobsFeature() : Feature(kJobRoutes) {}
@@ -79,13 +94,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     append(out, release_warnings(sight.cluster.view()));
     append(out, reverted_secret_warnings(sight.cluster));
     append(out, jobs::conflict_warnings(sight.cluster));
-    const auto level = placement::common_level(sight.cluster.view(), sight.now);
-    if (level.held_by) {
-        out.push_back(
-            {"older-node",
-             display_name(sight.cluster, *level.held_by) +
-                 " runs an older shoal: until it is upgraded, jobs cannot use newer features"});
-    }
+    append(out, older_node_warnings(sight.cluster, sight.now));
     append(out, volume_warnings(sight.cluster));
     for (auto& shared : placement::shared_nodes(sight.cluster.view())) {
         out.push_back(shared_node_warning(sight.cluster, std::move(shared)));
