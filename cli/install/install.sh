@@ -144,6 +144,7 @@ install_file() {
 }
 
 keep_release() {
+    sync $incoming/*
     if [ -e $cache/SHA256SUMS ] && [ "$(digest "$cache/$file")" != "$(digest "$incoming/$file")" ]; then
         rm -rf $cache/previous
         mkdir $cache/previous
@@ -151,6 +152,7 @@ keep_release() {
     fi
     mv $incoming/* $cache
     rm -rf $incoming
+    sync $cache
 }
 
 # apt reports success even if the agent has not started.

@@ -51,7 +51,9 @@ step_configure() {
     printf '%s\n' "$@" >>$config.new
     wanted=$(shoal agent --config $config.new --print-config) || fail '--name, --advertise or --label is not valid' 2
     if [ "$state" = idle ]; then
+        sync $config.new
         mv $config.new $config
+        sync /etc/shoal
         systemctl restart shoal.service || fail "$(journalctl -u shoal -n 5 --no-pager -o cat)" 4
     elif [ "$wanted" != "$(shoal agent --print-config)" ]; then
         fail "it is in the cluster already, with other settings; change them in its $config" 6
@@ -77,7 +79,7 @@ step_diagnose() {
     if [ ! -d "$incoming" ]; then
         kept=$cache/previous
         # A repeated command would not know which replicas were healthy before, and could go on to the next node.
-        [ -z "$1" ] || cp "$cache/SHA256SUMS" "$cache/failed"
+        [ -z "$1" ] || { cp "$cache/SHA256SUMS" "$cache/failed" && sync "$cache/failed" "$cache"; }
     fi
     if grep -qsF -- "$1-" "$kept/SHA256SUMS"; then
         echo "  sudo sh $kept/install.sh --allow-downgrade"

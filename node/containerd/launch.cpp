@@ -7,6 +7,7 @@
 #include "node/containerd/common/replica_address.h"
 #include "node/containerd/images/blob_files.h"
 #include "node/containerd/images/image_store.h"
+#include "node/containerd/images/unpack.h"
 #include "node/containerd/mounts/mounting.h"
 #include "node/containerd/mounts/own_files.h"
 #include "node/containerd/mounts/root_files.h"
@@ -340,12 +341,13 @@ std::vector<std::string> cgroups_paths_of(const Settings& settings, const std::s
 Awaitable<Result<Image>> unpacked_image(Site& site, std::string name) {
     auto image = co_await find_image(site.client, std::move(name));
     if (!image || image->top.empty()) co_return image;
-    const auto present = co_await site.client.has_snapshot(image->top);
-    if (!present) co_return fail(present.error());
-    if (*present) co_return image;
-    const auto place = co_await site.unpacks.enter();
-    const auto done = co_await unpack_image(site.client, image->manifest);
-    if (!done) co_return fail(done.error());
+    auto top = co_await durable_snapshot(site.client, image->top);
+    if (top && top->empty()) {
+        const auto place = co_await site.unpacks.enter();
+        top = co_await unpack_image(site.client, site.disks, image->manifest);
+    }
+    if (!top) co_return fail(top.error());
+    image->top = std::move(*top);
     co_return image;
 }
 

@@ -111,14 +111,18 @@ Result<void> make(const std::string& root, const VolumeId& id, const Fill& fill)
     const auto half = half_of(root, id);
     std::error_code error;
     fs::remove_all(half, error);
-    fs::create_directories(folder_of(root, id), error);
-    if (error) return fail(failure("creating", folder_of(root, id), error));
+    if (auto made = make_directories(folder_of(root, id), kMode); !made) return made;
     // Whatever the umask: the container's users have to get in.
     if (::mkdir(half.c_str(), kMode) != 0 || ::chmod(half.c_str(), kMode) != 0) {
         return fail(io_error("creating", half));
     }
     if (fill) {
         if (auto filled = fill(half); !filled) return filled;
+    }
+    // Once it has its name, it is never filled again.
+    const bool is_empty = fs::is_empty(half, error);
+    if (auto synced = is_empty ? sync_directory(half) : sync_file_system(half); !synced) {
+        return synced;
     }
     fs::rename(half, path_of(root, id), error);
     if (error) return fail(failure("creating", path_of(root, id), error));
@@ -130,13 +134,10 @@ Result<void> link(const std::string& root, const VolumeId& id, const std::string
     const bool is_linked = linked_to(root, id) == path;
     if (!is_linked && is_there(root, id))
         return fail(Errc::Conflict, to_string(id) + " already refers to a different directory");
+    if (auto made = make_directories(path, kMode); !made || is_linked) return made;
+    if (auto made = make_directories(folder_of(root, id), kMode); !made) return made;
     std::error_code error;
-    const bool there = fs::exists(path, error);
-    if (!there && !error) fs::create_directories(path, error);
-    if (error) return fail(failure("creating", path, error));
-    if (is_linked) return {};
-    fs::create_directories(folder_of(root, id), error);
-    if (!error) fs::create_symlink(path, place, error);
+    fs::create_symlink(path, place, error);
     if (error) return fail(failure("creating", place, error));
     return sync_directory(folder_of(root, id));
 }
@@ -151,6 +152,8 @@ Result<void> discard(const std::string& root, const std::string& path) {
 Result<void> remove(const std::string& root, const VolumeId& id) {
     if (is_there(root, id)) {
         if (auto gone = discard(root, path_of(root, id)); !gone) return gone;
+        // After a power cut, a directory without a record would count as a volume that was found.
+        if (auto synced = sync_directory(folder_of(root, id)); !synced) return synced;
     }
     std::error_code ignored;
     fs::remove(record_path_of(root, id), ignored);

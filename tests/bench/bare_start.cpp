@@ -63,7 +63,8 @@ public:
                     "the network");
         await(client_.ensure_namespace(), "the namespace");
         image_ = await(host::ctrd::find_image(client_, "test/busybox:1"), "the image");
-        await(host::ctrd::unpack_image(client_, image_.manifest), "unpacking");
+        const auto disks = std::make_shared<host::Disks>(loop_.get_executor());
+        image_.top = await(host::ctrd::unpack_image(client_, disks, image_.manifest), "unpacking");
     }
 
     ~Bare() { client_.close(); }

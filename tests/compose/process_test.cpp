@@ -136,8 +136,9 @@ TEST(Process, HasLimitsOfOneNumberOrTwo) {
         HasSubstr("f:4:15: ulimits: 'files' is not a known limit; valid names are as, core"));
     EXPECT_THAT(process_complaint("    ulimits: {nofile: {soft: 5, hard: 4}}\n"),
                 HasSubstr("the soft limit exceeds the hard limit"));
-    EXPECT_THAT(process_complaint("    ulimits: {nofile: {soft: 5}}\n"),
-                HasSubstr("f:4:15: ulimits: nofile: expected one number, or both 'soft' and 'hard'"));
+    EXPECT_THAT(
+        process_complaint("    ulimits: {nofile: {soft: 5}}\n"),
+        HasSubstr("f:4:15: ulimits: nofile: expected one number, or both 'soft' and 'hard'"));
     EXPECT_EQ(process_complaint("    ulimits: {nofile: lots}\n"),
               "f:4:23: ulimits: nofile: 'lots' is not valid; expected a whole number, or -1 for no "
               "limit\n");

@@ -33,7 +33,7 @@ protected:
             ASSERT_TRUE(removed ||
                         (layer != chain.front() && removed.error().code == Errc::NotFound))
                 << removed.error().detail;
-            ASSERT_FALSE(ask(client_->has_snapshot(layer)).value_or(true));
+            ASSERT_EQ(ask(client_->snapshot(layer)).error_or(Error{}).code, Errc::NotFound);
         }
     }
 
@@ -271,10 +271,13 @@ TEST_F(ImagesTest, PiecesEndWhereTheBlobDoes) {
 TEST_F(ImagesTest, AreUnpackedByTwoAtOnceAndBothSucceed) {
     const auto busybox = image();
     forget_layers(busybox);
-    std::vector<Result<void>> ends;
+    const auto disks = std::make_shared<host::Disks>(loop_.get_executor());
+    std::vector<Result<std::string>> ends;
     for (int i = 0; i < 2; ++i) {
-        asio::co_spawn(loop_, host::ctrd::unpack_image(*client_, busybox.manifest),
-                       [&](const std::exception_ptr&, Result<void> end) { ends.push_back(end); });
+        asio::co_spawn(loop_, host::ctrd::unpack_image(*client_, disks, busybox.manifest),
+                       [&](const std::exception_ptr&, const Result<std::string>& end) {
+                           ends.push_back(end);
+                       });
     }
     run_until("both ends", [&] { return ends.size() == 2; });
     for (const auto& end : ends) {

@@ -1,5 +1,5 @@
 // What of an image is seen over its layers, and what a new volume takes from it.
-#include "node/containerd/mounts/root_paths.h"
+#include "node/containerd/common/root_paths.h"
 
 #include "node/containerd/mounts/root_files.h"
 #include "node/containerd/mounts/root_folder.h"

@@ -32,8 +32,9 @@ DETERMINISM = {
 # (node/platform/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
     containerd/common/gateway_connections.cpp containerd/common/log_files.cpp
-    containerd/images/blob_files.cpp containerd/images/image_archive.cpp containerd/images/image_fetch.cpp
-    containerd/mounts/root_files.cpp containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp
+    containerd/common/root_paths.cpp containerd/images/blob_files.cpp containerd/images/image_archive.cpp
+    containerd/images/image_fetch.cpp containerd/images/layer_check.cpp
+    containerd/mounts/root_files.cpp containerd/mounts/root_folder.cpp
     containerd/names/name_files.cpp host/copies/copy_files.cpp host/copies/file_edits.cpp
     host/copies/originals.cpp host/core/audit_files.cpp host/core/member_images.cpp host/core/space_watch.cpp
     host/features/backups/backup.cpp host/features/backups/image_export.cpp host/features/backups/install.cpp
@@ -77,7 +78,7 @@ _FILE_WORK = re.compile(
     r"std::(filesystem|[io]?fstream)\b|\bfs::\w+\(|(?<!\w)::(access|chmod|chown|fdatasync|fstatat|fsync|ftruncate|link"
     r"|lstat|mkdir|mkfifo|mount|open|openat|opendir|pread|pwrite|readlink|rename|rmdir|stat|statfs|statvfs|symlink"
     r"|truncate|umount2|unlink|utimensat)\(|\b(read_private|write_private|read_small)_file\(|\bsync_directory\("
-    r"|\b(read|write)_encrypted_file\(")
+    r"|\b((read|write)_encrypted_file|sync_file_system|make_directories)\(")
 
 _NO_REGISTRY = "no host name of a registry"
 _WORDS = {  # Spelt in halves, so that this file keeps its own rules.

@@ -91,12 +91,15 @@ public:
 
     // ---- snapshots, all of overlayfs
 
-    [[nodiscard]] Awaitable<Result<bool>> has_snapshot(std::string key) const;
+    // NotFound: there is none with this key.
+    [[nodiscard]] Awaitable<Result<Snapshot>> snapshot(std::string key) const;
+    [[nodiscard]] Awaitable<Result<void>> label_snapshot(std::string key, Labels labels) const;
     [[nodiscard]] Awaitable<Result<Mounts>> prepare_snapshot(std::string key,
                                                              std::string parent) const;
     // Of one that is in use.
     [[nodiscard]] Awaitable<Result<Mounts>> snapshot_mounts(std::string key) const;
-    [[nodiscard]] Awaitable<Result<void>> commit_snapshot(std::string key, std::string name) const;
+    [[nodiscard]] Awaitable<Result<void>> commit_snapshot(std::string key, std::string name,
+                                                          Labels labels) const;
     [[nodiscard]] Awaitable<Result<void>> remove_snapshot(std::string key) const;
     // Unpacks a layer into `mounts`; returns the digest of what was unpacked. `goes_on` is asked in
     // between: Unavailable once it says no.

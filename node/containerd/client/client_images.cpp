@@ -246,16 +246,31 @@ Awaitable<Result<void>> Client::end_leases(std::string purpose) const {
     co_return Result<void>{};
 }
 
-Awaitable<Result<bool>> Client::has_snapshot(std::string key) const {
+Awaitable<Result<Snapshot>> Client::snapshot(std::string key) const {
     snapshots::StatSnapshotRequest request;
     request.set_snapshotter(kSnapshotter);
     request.set_key(key);
     auto found = co_await call<snapshots::StatSnapshotResponse>(
         "looking for a snapshot", scope(), kSoon, std::move(request),
         [&](auto... rest) { stubs_->snapshots->async()->Stat(rest...); });
-    if (found) co_return true;
-    if (found.error().code == Errc::NotFound) co_return false;
-    co_return fail(found.error());
+    if (!found) co_return fail(found.error());
+    const auto& info = found->info();
+    co_return Snapshot{info.parent(), {info.labels().begin(), info.labels().end()}};
+}
+
+Awaitable<Result<void>> Client::label_snapshot(std::string key, Labels labels) const {
+    snapshots::UpdateSnapshotRequest request;
+    request.set_snapshotter(kSnapshotter);
+    request.mutable_info()->set_name(key);
+    for (const auto& [name, value] : labels) {
+        (*request.mutable_info()->mutable_labels())[name] = value;
+        request.mutable_update_mask()->add_paths("labels." + name);
+    }
+    auto done = co_await call<snapshots::UpdateSnapshotResponse>(
+        "labelling a snapshot", scope(), kSoon, std::move(request),
+        [&](auto... rest) { stubs_->snapshots->async()->Update(rest...); });
+    if (!done) co_return fail(done.error());
+    co_return Result<void>{};
 }
 
 Awaitable<Result<Mounts>> Client::prepare_snapshot(std::string key, std::string parent) const {
@@ -281,11 +296,13 @@ Awaitable<Result<Mounts>> Client::snapshot_mounts(std::string key) const {
     co_return mounts_of(found->mounts());
 }
 
-Awaitable<Result<void>> Client::commit_snapshot(std::string key, std::string name) const {
+Awaitable<Result<void>> Client::commit_snapshot(std::string key, std::string name,
+                                                Labels labels) const {
     snapshots::CommitSnapshotRequest request;
     request.set_snapshotter(kSnapshotter);
     request.set_key(key);
     request.set_name(name);
+    request.mutable_labels()->insert(labels.begin(), labels.end());
     // It looks at each file of the layer, to know how much there is.
     auto done =
         co_await call<Empty>("committing a snapshot", scope(), kBulk, std::move(request),

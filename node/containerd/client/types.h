@@ -29,6 +29,11 @@ struct Mount {
 
 using Mounts = std::vector<Mount>;
 
+struct Snapshot {
+    std::string parent{};
+    Labels labels{};
+};
+
 struct ImageName {
     std::string name{};
     oci::Descriptor target{};

@@ -13,6 +13,7 @@ Awaitable<void> unpack_arriving(Site& site, Client client, std::string digest,
     const auto config = oci::parse_config(configuration);
     if (!config || config->diff_ids.size() != manifest.layers.size()) co_return;
     const auto chain = oci::chain_ids(config->diff_ids);
+    std::string below;
     for (std::size_t i = 0; i < chain.size(); ++i) {
         const auto& layer = manifest.layers[i];
         while (arrival->under_way > 0 &&
@@ -23,12 +24,12 @@ Awaitable<void> unpack_arriving(Site& site, Client client, std::string digest,
         }
         if (arrival->under_way == 0 || !arrival->done || !arrival->wanted()) co_return;
         const auto place = co_await site.unpacks.enter();
-        LayerToUnpack next{layer, config->diff_ids[i], chain[i],
-                           i == 0 ? std::string{} : chain[i - 1]};
-        const auto unpacked = co_await unpack_layer(client, std::move(next));
+        LayerToUnpack next{layer, config->diff_ids[i], chain[i], below};
+        const auto unpacked = co_await unpack_layer(client, site.disks, std::move(next));
         if (!unpacked) co_return;
+        below = *unpacked;
         // Before the lease ends that holds it until now.
-        const auto kept = co_await keep_snapshot(client, manifest.config.digest, chain[i]);
+        const auto kept = co_await keep_snapshot(client, manifest.config.digest, below);
         if (!kept) co_return;
     }
 }

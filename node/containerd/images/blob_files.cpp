@@ -39,14 +39,6 @@ Result<std::string> piece_of(const std::string& path, std::uint64_t offset, std:
     return out;
 }
 
-// The path of a blob in the content store; empty if it is unknown.
-std::string path_in_store(const Site& site, const std::string& digest) {
-    if (site.storage.empty() || !oci::is_digest(digest)) return {};
-    const auto colon = digest.find(':');
-    return fmt::format("{}{}{}/{}", site.storage, kBlobs, digest.substr(0, colon),
-                       digest.substr(colon + 1));
-}
-
 // Takes the steps of containerd's own commit, so that a power cut leaves the whole blob or nothing.
 Result<void> move_file(const std::string& from, const std::string& to) {
     const auto error = [&] { return fail(Errc::Io, to + ": " + std::strerror(errno)); };
@@ -86,6 +78,13 @@ std::string storage_of(const Mounts& mounts) {
     return {};
 }
 
+std::string path_in_store(const std::string& storage, const std::string& digest) {
+    if (storage.empty() || !oci::is_digest(digest)) return {};
+    const auto colon = digest.find(':');
+    return fmt::format("{}{}{}/{}", storage, kBlobs, digest.substr(0, colon),
+                       digest.substr(colon + 1));
+}
+
 Awaitable<void> learn_storage(Site& site) {
     if (!site.storage.empty()) co_return;
     const auto key = fmt::format("shoal-look-{:016x}", random_u64());
@@ -97,7 +96,7 @@ Awaitable<void> learn_storage(Site& site) {
 
 Awaitable<Result<std::string>> read_piece(Site& site, std::string digest, std::uint64_t offset,
                                           std::size_t size) {
-    if (const auto path = path_in_store(site, digest); !path.empty()) {
+    if (const auto path = path_in_store(site.storage, digest); !path.empty()) {
         const auto read = [path, offset, size] { return piece_of(path, offset, size); };
         Disks::Errand errand{site.storage, "reading a blob"};
         auto piece = co_await on_disk(site.disks, std::move(errand), read);
@@ -109,7 +108,7 @@ Awaitable<Result<std::string>> read_piece(Site& site, std::string digest, std::u
 
 Awaitable<Result<void>> move_into_store(Site& site, const Client& client, oci::Descriptor blob,
                                         std::string file) {
-    const auto path = path_in_store(site, blob.digest);
+    const auto path = path_in_store(site.storage, blob.digest);
     // containerd takes a size of 0 for an unknown size.
     if (path.empty() || blob.size == 0) co_return fail(Errc::NotFound, "no place in the store");
     const auto move = [file, path] { return move_file(file, path); };

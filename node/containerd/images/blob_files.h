@@ -13,6 +13,9 @@ namespace shoal::host::ctrd {
 // Finds containerd's root folder in the paths of its mounts; empty if it is in none of them.
 [[nodiscard]] std::string storage_of(const Mounts& mounts);
 
+// The path of a blob in the content store below that root; empty if it is unknown.
+[[nodiscard]] std::string path_in_store(const std::string& storage, const std::string& digest);
+
 // Makes `site.storage` known, if it can be.
 [[nodiscard]] Awaitable<void> learn_storage(Site& site);
 

@@ -30,26 +30,19 @@ Awaitable<Result<oci::Descriptor>> lookup(const Client& client, std::string name
     co_return again;
 }
 
-Awaitable<Result<void>> unpack_layers(const Client& client, const ImageDocuments& image) {
+Awaitable<Result<std::string>> unpack_layers(const Client& client, std::shared_ptr<Disks> disks,
+                                             const ImageDocuments& image) {
     const auto chain = oci::chain_ids(image.config.diff_ids);
+    std::string top;
     for (std::size_t i = 0; i < chain.size(); ++i) {
-        LayerToUnpack layer{image.manifest.layers[i], image.config.diff_ids[i], chain[i],
-                            i == 0 ? std::string{} : chain[i - 1]};
-        const auto done = co_await unpack_layer(client, std::move(layer));
-        if (!done) co_return fail(done.error());
+        LayerToUnpack layer{image.manifest.layers[i], image.config.diff_ids[i], chain[i], top};
+        auto snapshot = co_await unpack_layer(client, disks, std::move(layer));
+        if (!snapshot) co_return snapshot;
+        top = std::move(*snapshot);
     }
-    if (chain.empty()) co_return Result<void>{};
-    const auto kept = co_await keep_snapshot(client, image.manifest.config.digest, chain.back());
-    co_return kept;
-}
-
-Awaitable<Result<void>> unpack(const Client& client, const ImageDocuments& image) {
-    const auto lease = co_await client.make_lease("shoal-unpack", kLeaseLife);
-    if (!lease) co_return fail(lease.error());
-    const auto held = client.with_lease(*lease);
-    const auto done = co_await unpack_layers(held, image);
-    (void)co_await client.end_lease(*lease);  // It ends by itself otherwise.
-    co_return done;
+    const auto kept = co_await keep_snapshot(client, image.manifest.config.digest, top);
+    if (!kept) co_return fail(kept.error());
+    co_return top;
 }
 
 }  // namespace
@@ -73,17 +66,20 @@ Awaitable<Result<Image>> find_image(Client client, std::string name) {
                     .top = chain.empty() ? std::string{} : chain.back()};
 }
 
-Awaitable<Result<void>> unpack_image(Client client, std::string manifest_digest) {
+Awaitable<Result<std::string>> unpack_image(Client client, std::shared_ptr<Disks> disks,
+                                            std::string manifest_digest) {
     const auto found = co_await read_documents(client, std::move(manifest_digest));
     if (!found) co_return fail(found.error());
     const auto chain = oci::chain_ids(found->config.diff_ids);
-    if (!chain.empty()) {
-        const auto present = co_await client.has_snapshot(chain.back());
-        if (!present) co_return fail(present.error());
-        if (*present) co_return Result<void>{};
-    }
-    const auto done = co_await unpack(client, *found);
-    co_return done;
+    if (chain.empty()) co_return std::string{};
+    auto top = co_await durable_snapshot(client, chain.back());
+    if (!top || !top->empty()) co_return top;
+    const auto lease = co_await client.make_lease("shoal-unpack", kLeaseLife);
+    if (!lease) co_return fail(lease.error());
+    const auto held = client.with_lease(*lease);
+    top = co_await unpack_layers(held, std::move(disks), *found);
+    (void)co_await client.end_lease(*lease);  // It ends by itself otherwise.
+    co_return top;
 }
 
 }  // namespace shoal::host::ctrd

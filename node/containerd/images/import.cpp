@@ -11,6 +11,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
+#include <asio/this_coro.hpp>
 #include <sodium.h>
 
 #include <algorithm>
@@ -67,6 +68,8 @@ Awaitable<Result<void>> write_made(const Client& client, const ImageArchive& sur
 
 Awaitable<Result<std::vector<Imported>>> name_all(const Client& client,
                                                   const ImageArchive& survey) {
+    const auto executor = co_await asio::this_coro::executor;
+    const auto disks = std::make_shared<Disks>(executor);
     std::vector<Imported> out;
     for (const ArchivedImage& image : survey.images) {
         for (const auto& name : image.names) {
@@ -85,7 +88,7 @@ Awaitable<Result<std::vector<Imported>>> name_all(const Client& client,
         const auto variants = co_await read_variants(client, image.target.digest);
         if (!variants) co_return fail(variants.error());
         if (!job::has_architecture(variants->architectures, os::architecture())) continue;
-        const auto unpacked = co_await unpack_image(client, image.target.digest);
+        const auto unpacked = co_await unpack_image(client, disks, image.target.digest);
         if (!unpacked) co_return fail(unpacked.error());
     }
     co_return out;

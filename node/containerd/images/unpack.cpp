@@ -1,10 +1,17 @@
 #include "node/containerd/images/unpack.h"
 
+#include "node/containerd/client/on_disk.h"
+#include "node/containerd/common/root_paths.h"
+#include "node/containerd/images/blob_files.h"
+#include "node/containerd/images/layer_check.h"
+#include "node/platform/sys/files.h"
 #include "node/platform/sys/secret.h"
 
 #include <fmt/format.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <sys/statvfs.h>
 #include <utility>
@@ -13,6 +20,12 @@ namespace shoal::host::ctrd {
 namespace {
 
 constexpr std::uint64_t kLeastShare = 20;  // a twentieth of the disk stays free
+
+constexpr const char* kDurableLabel = "shoal.durable";
+
+// A damaged snapshot cannot be removed while containers or other layers use it. Its replacement has
+// this suffix, and containerd collects the damaged one later.
+constexpr const char* kReplacementSuffix = "-replacement";
 
 struct Room {
     std::uint64_t free = 0;
@@ -58,20 +71,54 @@ Awaitable<Result<void>> apply(const Client& client, const LayerToUnpack& layer, 
     co_return Result<void>{};
 }
 
-}  // namespace
+Labels durable_labels() {
+    return {{kDurableLabel, "true"}};
+}
+
+std::string temporary_key(const LayerToUnpack& layer) {
+    return fmt::format("shoal-unpack-{:016x} {}", random_u64(), layer.chain);
+}
+
+Awaitable<Result<void>> sync_layer(std::shared_ptr<Disks> disks, std::string directory) {
+    Disks::Errand errand{directory, "syncing a layer"};
+    const auto sync = [directory] { return sync_file_system(directory); };
+    auto synced = co_await on_disk(std::move(disks), std::move(errand), sync);
+    co_return synced;
+}
+
+// Labels the snapshot `layer.chain` if it is intact, and returns whether it is.
+Awaitable<Result<bool>> adopt_snapshot(const Client& client, std::shared_ptr<Disks> disks,
+                                       const LayerToUnpack& layer) {
+    // Only the mounts of a snapshot above it show where its files are.
+    const auto key = temporary_key(layer);
+    const auto mounts = co_await client.prepare_snapshot(key, layer.chain);
+    if (!mounts) co_return fail(mounts.error());
+    const auto directory = layers_of(*mounts).at(0);
+    const auto blob = path_in_store(storage_of(*mounts), layer.blob.digest);
+    const auto check = [blob, directory] { return check_layer(blob, directory); };
+    Disks::Errand errand{directory, "checking a layer"};
+    const auto checked = co_await on_disk(disks, std::move(errand), check);
+    (void)co_await client.remove_snapshot(key);  // If that fails, it goes with the lease.
+    if (!checked) {
+        spdlog::warn("layer {} is unpacked again: {}", layer.blob.digest, checked.error().detail);
+        co_return false;
+    }
+    auto done = co_await sync_layer(std::move(disks), directory);
+    if (done) done = co_await client.label_snapshot(layer.chain, durable_labels());
+    co_return done.transform([] { return true; });
+}
 
 // Two that unpack the same layer at once, each into a snapshot of its own, both succeed: the second
 // finds it committed.
-Awaitable<Result<void>> unpack_layer(Client client, LayerToUnpack layer) {
-    const auto present = co_await client.has_snapshot(layer.chain);
-    if (!present) co_return fail(present.error());
-    if (*present) co_return Result<void>{};
-    const auto key = fmt::format("shoal-unpack-{:016x} {}", random_u64(), layer.chain);
-    auto mounts = co_await client.prepare_snapshot(key, layer.parent);
+Awaitable<Result<void>> make_snapshot(const Client& client, std::shared_ptr<Disks> disks,
+                                      const LayerToUnpack& layer, std::string name) {
+    const auto key = temporary_key(layer);
+    const auto mounts = co_await client.prepare_snapshot(key, layer.parent);
     if (!mounts) co_return fail(mounts.error());
-    auto done = co_await apply(client, layer, std::move(*mounts));
+    auto done = co_await apply(client, layer, *mounts);
+    if (done) done = co_await sync_layer(std::move(disks), folder_of(*mounts));
     if (done) {
-        done = co_await client.commit_snapshot(key, layer.chain);
+        done = co_await client.commit_snapshot(key, std::move(name), durable_labels());
         if (done) co_return done;
         if (done.error().code == Errc::Conflict) done = {};
     }
@@ -80,8 +127,40 @@ Awaitable<Result<void>> unpack_layer(Client client, LayerToUnpack layer) {
     co_return done;
 }
 
-Awaitable<Result<void>> keep_snapshot(Client client, std::string configuration, std::string chain) {
-    Labels labels{{"containerd.io/gc.ref.snapshot.overlayfs", std::move(chain)}};
+}  // namespace
+
+Awaitable<Result<std::string>> durable_snapshot(Client client, std::string chain) {
+    const std::array names{chain, chain + kReplacementSuffix};
+    for (const auto& name : names) {
+        const auto found = co_await client.snapshot(name);
+        if (found && found->labels.contains(kDurableLabel)) co_return name;
+        if (!found && found.error().code != Errc::NotFound) co_return fail(found.error());
+    }
+    co_return std::string{};
+}
+
+Awaitable<Result<std::string>> unpack_layer(Client client, std::shared_ptr<Disks> disks,
+                                            LayerToUnpack layer) {
+    auto durable = co_await durable_snapshot(client, layer.chain);
+    if (!durable || !durable->empty()) co_return durable;
+    const auto unlabelled = co_await client.snapshot(layer.chain);
+    if (!unlabelled && unlabelled.error().code != Errc::NotFound)
+        co_return fail(unlabelled.error());
+    // With another parent, it lies on a layer that was replaced.
+    if (unlabelled && unlabelled->parent == layer.parent) {
+        const auto is_intact = co_await adopt_snapshot(client, disks, layer);
+        if (!is_intact) co_return fail(is_intact.error());
+        if (*is_intact) co_return layer.chain;
+    }
+    auto name = unlabelled ? layer.chain + kReplacementSuffix : layer.chain;
+    const auto made = co_await make_snapshot(client, std::move(disks), layer, name);
+    if (!made) co_return fail(made.error());
+    co_return name;
+}
+
+Awaitable<Result<void>> keep_snapshot(Client client, std::string configuration,
+                                      std::string snapshot) {
+    Labels labels{{"containerd.io/gc.ref.snapshot.overlayfs", std::move(snapshot)}};
     const auto labelled = co_await client.label_blob(std::move(configuration), std::move(labels));
     co_return labelled;
 }

@@ -1,6 +1,6 @@
 #include "node/containerd/mounts/root_files.h"
 
-#include "node/containerd/mounts/root_paths.h"
+#include "node/containerd/common/root_paths.h"
 
 #include <cerrno>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 #include "node/containerd/mounts/share_content.h"
 
-#include "node/containerd/mounts/root_paths.h"
+#include "node/containerd/common/root_paths.h"
 #include "node/os/descriptor.h"
 #include "node/platform/sys/files.h"
 

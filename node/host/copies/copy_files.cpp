@@ -39,16 +39,7 @@ std::vector<fs::path> entries_of(const fs::path& directory) {
 }
 
 Result<void> make_durably(const fs::path& directory) {
-    fs::path path;
-    for (const auto& part : fs::absolute(directory)) {
-        path /= part;
-        if (is_occupied(path)) continue;
-        if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
-            return fail(io_error("creating", path));
-        }
-        if (auto synced = sync_directory(path.parent_path()); !synced) return synced;
-    }
-    return {};
+    return make_directories(directory, S_IRWXU);
 }
 
 Result<void> rename_durably(const fs::path& from, const fs::path& to) {

@@ -60,12 +60,7 @@ Result<void> copy_belongings(const std::string& from, const std::string& to) {
                  fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
         if (error) return fail(failed_at("copying " + from + "/" + name + " to " + to, error));
     }
-    // All of it, however many files: one call for their file system.
-    const int folder = ::open(to.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (folder < 0) return fail(io_error("opening", to));
-    const bool synced = ::syncfs(folder) == 0;
-    (void)::close(folder);
-    if (!synced) return fail(io_error("syncing", to));
+    if (auto synced = sync_file_system(to); !synced) return synced;
     return write_private_file(to + "/" + kClusterFile, to_bytes(*format_text));
 }
 

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
+#include <filesystem>
 #include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
@@ -133,7 +134,30 @@ Result<void> write_private_file(const std::string& path, ByteView content) {
 Result<void> sync_directory(const std::string& path) {
     const os::Descriptor directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!directory.open()) return fail(io_error("opening", path));
-    if (::fsync(directory.get()) != 0) return fail(io_error("syncing", path));
+    // Some network file systems cannot sync a directory.
+    if (::fsync(directory.get()) != 0 && errno != EINVAL) return fail(io_error("syncing", path));
+    return {};
+}
+
+Result<void> sync_file_system(const std::string& directory) {
+    const os::Descriptor opened{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    if (!opened.open()) return fail(io_error("opening", directory));
+    if (::syncfs(opened.get()) != 0) return fail(io_error("syncing", directory));
+    return {};
+}
+
+Result<void> make_directories(const std::string& path, mode_t mode) {
+    std::filesystem::path reached;
+    for (const auto& part : std::filesystem::absolute(path)) {
+        reached /= part;
+        if (::access(reached.c_str(), F_OK) == 0) continue;
+        // Another thread may have created it. A link to nothing exists too, but is of no use.
+        if (::mkdir(reached.c_str(), mode) != 0 &&
+            (errno != EEXIST || ::access(reached.c_str(), F_OK) != 0)) {
+            return fail(io_error("creating", reached));
+        }
+        if (auto synced = sync_directory(reached.parent_path()); !synced) return synced;
+    }
     return {};
 }
 

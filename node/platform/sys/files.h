@@ -40,6 +40,13 @@ struct SmallFile {
 
 [[nodiscard]] Result<void> sync_directory(const std::string& path);
 
+// Writes out everything on the file system of this directory. For a tree, that takes one commit of
+// the journal instead of one for each file.
+[[nodiscard]] Result<void> sync_file_system(const std::string& directory);
+
+// Creates the directory and its missing parents with this mode, and syncs their entries.
+[[nodiscard]] Result<void> make_directories(const std::string& path, mode_t mode);
+
 [[nodiscard]] bool exists(const std::string& path);
 
 // "0644".

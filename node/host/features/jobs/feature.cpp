@@ -79,7 +79,8 @@ api::Warnings older_node_warnings(const ClusterView& cluster, Instant now) {
     std::ranges::sort(names);
     const auto* state = names.size() == 1 ? " runs an older shoal: until it is"
                                           : " run an older shoal: until they are";
-    return {{"older-node", join(names, ", ") + state + " upgraded, jobs cannot use newer features"}};
+    return {
+        {"older-node", join(names, ", ") + state + " upgraded, jobs cannot use newer features"}};
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "node/containerd/mounts/root_paths.h"
+#include "node/containerd/common/root_paths.h"
 
 #include <algorithm>
 #include <array>
