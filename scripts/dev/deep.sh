@@ -280,7 +280,7 @@ deep_soak() {
 }
 
 # The guarantees under random operations and faults: half of chaos_minutes on five nodes, and half on one to three.
-# Short runs with two teams, pauses, an address, releases, takeovers and dependencies follow.
+# Short runs with two teams, pauses, an address, releases, takeovers, dependencies and images follow.
 deep_chaos() {
     local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
     compile release shoal >&2
@@ -292,6 +292,7 @@ deep_chaos() {
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --releases --actions $((3 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --failover --actions "$half"
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --dependencies --actions "$half"
+    SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --images --actions "$half"
 }
 
 # Three power cuts on two and on three full nodes, which mostly wait, so both run at once.

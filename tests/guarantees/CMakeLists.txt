@@ -17,6 +17,7 @@ add_chaos_test(two_nodes --seed 7 --play rename,move,lose-disk,restore)
 add_chaos_test(three_nodes --seed 17 --play label,blackout,empty-mount-point,power-cut-in-move)
 add_chaos_test(full_nodes --seed 7 --play fill-nodes,move,change-priorities,drain,empty-nodes)
 add_chaos_test(teams --seed 1 --teams --play take-alias,take-host,take-port,take-image)
+add_chaos_test(images --seed 1 --images --play release,pull)
 set_tests_properties(guarantees.disk guarantees.two_nodes guarantees.three_nodes guarantees.full_nodes guarantees.teams
-    PROPERTIES LABELS containerd TIMEOUT 900
+    guarantees.images PROPERTIES LABELS containerd TIMEOUT 900
     ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;PYTHONPATH=${lab}")

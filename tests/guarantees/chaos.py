@@ -18,7 +18,8 @@ from collections import Counter
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-HELPERS = [str(ROOT / folder) for folder in ("tests/process", "tests/containerd", "scripts/lab", "scripts/demo")]
+HELPERS = [str(ROOT / folder)
+           for folder in ("tests/process", "tests/containerd", "tests/registry", "scripts/lab", "scripts/demo")]
 
 
 def positive(text):
@@ -44,9 +45,11 @@ def action_names():
     from members import ACTIONS as MEMBER_ACTIONS
     from project_releases.actions import ACTIONS as RELEASE_ACTIONS
     from teams.actions import ACTIONS as TEAM_ACTIONS
+    from unpacking import ACTIONS as IMAGE_ACTIONS
     return sorted(ACTIONS), {"teams": sorted(TEAM_ACTIONS), "releases": sorted(RELEASE_ACTIONS),
                              "address": ADDRESS_ACTIONS, "callers": CALLER_ACTIONS, "members": MEMBER_ACTIONS,
-                             "failover": sorted(FAILOVER_ACTIONS), "dependencies": DEPENDENCY_ACTIONS}
+                             "failover": sorted(FAILOVER_ACTIONS), "dependencies": DEPENDENCY_ACTIONS,
+                             "images": IMAGE_ACTIONS}
 
 
 def complete_night_options(parser, options):
@@ -80,6 +83,7 @@ def parse_options():
     kind.add_argument("--nodes", type=int, choices=(1, 2, 3, 5),
                       help="the seed chooses 1 to 3; 5 tests releases, routes, scheduled jobs and a revocation")
     kind.add_argument("--teams", action="store_true", help="a second team tries to take the names of the first")
+    kind.add_argument("--images", action="store_true", help="power cuts in loads, pulls, releases and takeovers")
     parser.add_argument("--releases", action="store_true", help="good and bad releases of a project, and rollbacks")
     parser.add_argument("--address", action="store_true", help="faults and handovers of a floating address")
     parser.add_argument("--callers", action="store_true", help="replicas that register themselves, and their callers")
@@ -143,7 +147,7 @@ def play(options, seed):
 def describe_failure(options, result):
     flags = f"--seed {result['seed']}" + (f" --nodes {options.nodes}" if options.nodes else "")
     kinds = ("teams", "releases", "address", "callers", "members", "failover", "dependencies", "full", "night",
-             "flapping")
+             "flapping", "images")
     flags += "".join(f" --{kind}" for kind in kinds if getattr(options, kind))
     if options.pauses:
         flags += f" --pauses {options.pauses}"

@@ -15,21 +15,21 @@ FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH = 0x8004587D, 2
 
 
-def new_file():
+def new_file(size=SIZE):
     with tempfile.NamedTemporaryFile(suffix=".img", delete=False) as file:
-        file.truncate(SIZE)
+        file.truncate(size)
         return file.name
 
 
-def empty_image():
-    image = new_file()
-    subprocess.run(["mkfs.ext4", "-q", "-m", "0", "-N", "8192", "-J", "size=4", image], check=True)
+def empty_image(size=SIZE, files=8192):
+    image = new_file(size)
+    subprocess.run(["mkfs.ext4", "-q", "-m", "0", "-N", str(files), "-J", "size=4", image], check=True)
     return image
 
 
 class Disk:
-    def __init__(self, path):
-        self.path, self.image = path, empty_image()
+    def __init__(self, path, **capacity):
+        self.path, self.image = path, empty_image(**capacity)
 
     def mount(self):
         self.path.mkdir(mode=0o700, parents=True, exist_ok=True)

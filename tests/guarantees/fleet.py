@@ -201,8 +201,7 @@ def reboot(_, node):
 def reboot_with_link_down(_, node):
     """After a clean shutdown, the other nodes hear as little of the machine as after a power cut."""
     node.shut_down()
-    for disk in node.disks:
-        disk.sync()
+    node.sync()
     node.cut_power()
     yield
     node.power_on()

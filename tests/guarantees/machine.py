@@ -1,4 +1,4 @@
-"""A node with its own containerd, one disk for its data directory, and another for its volumes."""
+"""A node with its own containerd, and a disk each for its data directory, its volumes and its images."""
 import contextlib
 import os
 import pathlib
@@ -20,6 +20,8 @@ class Machine(Member):
         super().__init__(host, Containerd(), folder, run_id)
         self.data = pathlib.Path(self.agent.data)
         self.system_disk, self.volume_disk = self.disks = Disk(self.data), Disk(self.data / "volumes")
+        self.image_disk = Disk(pathlib.Path(self.containerd.root, "root"), size=8 << 30, files=100_000)
+        self.host_disks = list  # It returns the disks of the host directories that this machine writes now.
         self.mount()
 
     def attempt(self, *words, stdin=b"", token=""):
@@ -51,9 +53,16 @@ class Machine(Member):
         self.containerd.kill()
         super().cut_power()
         until(lambda: not self.kill_tree(), f"the processes of {self.name} have ended")
-        for disk in reversed(self.disks):
+        for disk in (self.image_disk, *reversed(self.disks)):
             disk.cut_power()
+        for disk in self.host_disks():
+            disk.cut_power()
+            disk.mount()  # The other machines see it too.
         self._clear_runtime_state()
+
+    def sync(self):
+        for disk in (*self.disks, self.image_disk, *self.host_disks()):
+            disk.sync()
 
     def _clear_runtime_state(self):
         """A real machine boots without firewall rules and cgroups, and has these directories in /run."""
@@ -74,7 +83,7 @@ class Machine(Member):
         return True
 
     def mount(self):
-        for disk in self.disks:
+        for disk in (*self.disks, self.image_disk):
             if not disk.path.is_mount():
                 disk.mount()
 

@@ -20,10 +20,12 @@ from pauses import Pauses
 from project_releases.scenario import Releases
 from services.scenario import Services
 from teams.scenario import Teams
+from unpacking import Unpacking
 from violations import known_fault
 
 SCENARIOS = {"address": Floating, "callers": Callers, "dependencies": Dependencies, "failover": Failover,
-             "members": Members, "night": Night, "pauses": Pauses, "releases": Releases, "teams": Teams}
+             "images": Unpacking, "members": Members, "night": Night, "pauses": Pauses, "releases": Releases,
+             "teams": Teams}
 
 
 def play(options):

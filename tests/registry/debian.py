@@ -50,10 +50,10 @@ class Certificates:
 class Registry:
     """docker-registry. `more` goes into its configuration, which is YAML and so takes JSON."""
 
-    def __init__(self, folder, inside=(), **more):
+    def __init__(self, folder, inside=(), address="127.0.0.1", **more):
         if not os.access(PROGRAM, os.X_OK):
             raise FileNotFoundError(f"{PROGRAM}: unpacked by: ./dev setup ci")
-        http_part = {"addr": "127.0.0.1:0", "secret": "of one process", **more.pop("http", {})}
+        http_part = {"addr": f"{address}:0", "secret": "of one process", **more.pop("http", {})}
         configuration = os.path.join(folder, f"registry-{time.monotonic_ns()}.yml")
         with open(configuration, "w", encoding="utf-8") as file:
             json.dump({"version": "0.1", "storage": {"filesystem": {"rootdirectory": os.path.join(folder, "storage")}},
@@ -61,13 +61,13 @@ class Registry:
         self.log = configuration + ".log"
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen([*inside, PROGRAM, "serve", configuration], stdout=log, stderr=log)
-        self.host = f"127.0.0.1:{self._port()}"
+        self.host = f"{address}:{self._port()}"
 
     def _port(self):
         deadline = time.monotonic() + 60
         while time.monotonic() < deadline and self.process.poll() is None:
             with open(self.log, encoding="utf-8") as log:
-                found = re.search(r"listening on 127\.0\.0\.1:(\d+)", log.read())
+                found = re.search(r"listening on [\d.]+:(\d+)", log.read())
             if found:
                 return int(found.group(1))
             time.sleep(0.02)

@@ -2,7 +2,6 @@
 import contextlib
 import http.client
 import json
-import os
 import pathlib
 import tempfile
 import threading
@@ -11,6 +10,7 @@ from typing import NamedTuple
 
 import make_image
 from data.checker import Checker, records_in
+from disk import Disk
 from fleet import IMAGE_WITH_VOLUME
 from scarcity.load import DATABASE_MIB
 
@@ -51,8 +51,9 @@ class Project:
         self.fleet, self.settings = fleet, settings
         self.name, self.port = f"p{number}", 8000 + number
         self.service, self.revision, self.priority = "db", 0, 0
-        # The default place is a tmpfs, and the guarantees do not cover a host directory there.
-        self.directory = pathlib.Path(tempfile.mkdtemp(dir=os.environ["TMPDIR"]))
+        self.directory = pathlib.Path(tempfile.mkdtemp())
+        self.disk = Disk(self.directory)
+        self.disk.mount()
         self.volume = self.holder = self.standby = None  # as listed after the last action
         self.former_holder = None
         self.copied, self.backed_up = set(), set()  # the records that shoal has said its standby and backup have
@@ -73,6 +74,9 @@ class Project:
     def writes_in_host_directory(self):
         found = [path.stat() for path in self.directory.glob("data")]
         return any(self.checker().current.directory == f"{one.st_dev}:{one.st_ino}" for one in found)
+
+    def has_host_directory_on(self, node):
+        return self.checker().current.node == node.name and self.writes_in_host_directory()
 
     def checker(self):
         """Returns the checker, after it has judged all that the containers have logged."""

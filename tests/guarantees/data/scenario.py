@@ -1,5 +1,6 @@
 """Two random projects on one to three nodes, and the steps that the actions have in common."""
 import contextlib
+import functools
 import itertools
 import pathlib
 import random
@@ -42,6 +43,8 @@ class Data:
         self.target = pathlib.Path(tempfile.mkdtemp())
         self.numbers = itertools.count(1)
         self.projects, self.keys = [], set()
+        for node in self.fleet.nodes:
+            node.host_disks = functools.partial(self.host_disks, node)
         for _ in range(2):
             self.add_project(Settings.drawn(draw))
         self.through = self.fleet.members[0]  # the node at which the operator works
@@ -102,6 +105,9 @@ class Data:
 
     def held_by(self, node):
         return [project for project in self.projects if project.holder is node]
+
+    def host_disks(self, node):
+        return [project.disk for project in self.projects if project.has_host_directory_on(node)]
 
     def add_project(self, settings):
         self.projects.append(project := Project(self.fleet, next(self.numbers), settings))
