@@ -22,15 +22,18 @@ function(shoal_precompile target)
     endif()
 endfunction()
 
-# shoal_shared_headers(NAME HEADER..): a precompiled header of clang for any target. It reads no file of the clone, so all
-# clones can use the one in the compiler cache. They must, because its bytes differ each time that it is compiled.
+# shoal_shared_headers(NAME HEADER.. DEFINE MACRO..): a precompiled header of clang for any target. It reads no file of
+# the clone, so all clones can use the one in the compiler cache. They must, because its bytes differ each time that it is
+# compiled. A target's own macros have no effect on these headers, so DEFINE must list all that they read.
 function(shoal_shared_headers name)
+    cmake_parse_arguments(ARG "" "" DEFINE ${ARGN})
     set(file ${PROJECT_BINARY_DIR}/${name}.pch)
-    list(TRANSFORM ARGN PREPEND "-include;" OUTPUT_VARIABLE includes)
+    list(TRANSFORM ARG_UNPARSED_ARGUMENTS PREPEND "-include;" OUTPUT_VARIABLE includes)
+    list(TRANSFORM ARG_DEFINE PREPEND -D)
     separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_COMPILER_ARG1} ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_DEBUG}")
     add_custom_command(OUTPUT ${file} DEPFILE ${name}.d DEPENDS ${CMAKE_CXX_COMPILER} VERBATIM
         COMMAND ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} ${flags} -std=c++${CMAKE_CXX_STANDARD}
-            -D${SHOAL_MONOTONIC_WAITS} ${includes} -fpch-instantiate-templates -Xclang -fno-pch-timestamp
+            ${ARG_DEFINE} ${includes} -fpch-instantiate-templates -Xclang -fno-pch-timestamp
             -MD -MF ${name}.d -x c++-header -c /dev/null -o ${name}.pch)
     add_custom_target(${name}_headers DEPENDS ${file})
 endfunction()
@@ -50,6 +53,6 @@ endfunction()
 if(SHOAL_SHARED_HEADERS)
     set(headers ${SHOAL_STANDARD_HEADERS} deque expected filesystem fstream future ranges span
         fmt/format.h nlohmann/json.hpp)
-    shoal_shared_headers(library ${headers})
-    shoal_shared_headers(test ${headers} gmock/gmock.h gtest/gtest.h)
+    shoal_shared_headers(library ${headers} DEFINE ${SHOAL_MONOTONIC_WAITS})
+    shoal_shared_headers(test ${headers} gmock/gmock.h gtest/gtest.h DEFINE ${SHOAL_MONOTONIC_WAITS} GTEST_HAS_PTHREAD=1)
 endif()
