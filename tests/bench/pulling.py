@@ -6,7 +6,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import make_image
 from containerd_process import Containerd
@@ -25,6 +27,18 @@ def make(path: str, mebibytes: int) -> None:
 
     plain = [make_image.layer(make_image.programs), *(make_image.layer(fill) for _ in range(LAYERS))]
     make_image.oci(path, [(NAME, make_image.config(plain, ""))], plain)
+
+
+def longest_commit(folder: str, done: threading.Event) -> float:
+    """Appends and syncs a page every 10 ms, as a database does, and returns the longest time that this took."""
+    longest = 0.0
+    with tempfile.TemporaryFile(dir=folder, buffering=0) as file:
+        while not done.wait(0.01):
+            since = time.monotonic()
+            file.write(bytes(8192))
+            os.fdatasync(file.fileno())
+            longest = max(longest, time.monotonic() - since)
+    return longest
 
 
 class Bench:
@@ -61,7 +75,8 @@ class Bench:
     def running(node: Node) -> int:
         return sum(slot["state"] == "healthy" for slot in node.api("GET", "/v1/jobs/web")[1]["slots"])
 
-    def shoal(self, count: int) -> float:
+    def shoal(self, count: int) -> tuple[float, float]:
+        """Returns the time until the image runs, and the longest commit of a database on the same disk meanwhile."""
         root = tempfile.mkdtemp(dir=self.folder)
         stores = self.stores(count)
         nodes = [Node(root, f"n{i}", flags=[*store.flags(), "--network", "host"]).start()
@@ -73,32 +88,40 @@ class Bench:
         for node in nodes:
             until(lambda node=node: list(node.standings().values()) == ["alive"] * count, "all see all", node)
             until(lambda node=node: node.api("GET", "/v1/status")[1]["settled"], "all bid", node)
-        since = time.monotonic()
-        ran = first.cli("run", "-d", "--name", "web", "--global", self.name, timeout=600)
-        if ran.code != 0:
-            raise AssertionError(ran)
-        until(lambda: self.running(first) == count, "it runs on all", *nodes, deadline=600)
-        took = time.monotonic() - since
+        with ThreadPoolExecutor() as pool:
+            done, since = threading.Event(), time.monotonic()
+            stall = pool.submit(longest_commit, root, done)
+            try:
+                ran = first.cli("run", "-d", "--name", "web", "--global", self.name, timeout=600)
+                if ran.code != 0:
+                    raise AssertionError(ran)
+                until(lambda: self.running(first) == count, "it runs on all", *nodes, deadline=600)
+                took = time.monotonic() - since
+            finally:
+                done.set()
         for node in nodes:
             node.kill()
         for store in stores:
             store.remove()
         shutil.rmtree(root)
-        return took
+        return took, stall.result()
 
     def compare(self, count: int, samples: int) -> None:
         """Who goes first changes, so that neither always finds the caches warm."""
-        shoal, bare = [], []
+        shoal, bare, stalls = [], [], []
         asked = 0
         for sample in range(samples):
             for ours in (sample % 2 == 0, sample % 2 == 1):
                 before = self.registry.gets("/blobs/")
                 if ours:
-                    shoal.append(self.shoal(count))
+                    took, stall = self.shoal(count)
+                    shoal.append(took)
+                    stalls.append(stall)
                     asked += self.registry.gets("/blobs/") - before
                 else:
                     bare.append(self.bare(count))
         say(row(f"runs on {count}, shoal", shoal, "s"))
+        say(row("longest commit of a database meanwhile", stalls, "s"))
         say(row(f"{count} x ctr images pull", bare, "s"))
         ratio = pick(sorted(shoal), 0.5) / pick(sorted(bare), 0.5)
         say(f"{'':38} shoal / ctr {ratio:.2f} (medians); the registry gave each blob "
