@@ -15,13 +15,13 @@ FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH = 0x8004587D, 2
 
 
-def new_file(size=SIZE):
+def new_file(size=None):
     with tempfile.NamedTemporaryFile(suffix=".img", delete=False) as file:
-        file.truncate(size)
+        file.truncate(size or SIZE)
         return file.name
 
 
-def empty_image(size=SIZE, files=8192):
+def empty_image(size=None, files=8192):
     image = new_file(size)
     subprocess.run(["mkfs.ext4", "-q", "-m", "0", "-N", str(files), "-J", "size=4", image], check=True)
     return image
