@@ -89,16 +89,15 @@ Awaitable<Result<void>> sync_layer(std::shared_ptr<Disks> disks, std::string dir
 // Labels the snapshot `layer.chain` if it is intact, and returns whether it is.
 Awaitable<Result<bool>> adopt_snapshot(const Client& client, std::shared_ptr<Disks> disks,
                                        const LayerToUnpack& layer) {
-    // Only the mounts of a snapshot above it show where its files are.
-    const auto key = temporary_key(layer);
-    const auto mounts = co_await client.prepare_snapshot(key, layer.chain);
+    // Only the mounts of a snapshot above it show where its files are. That one ends with the
+    // lease.
+    const auto mounts = co_await client.prepare_snapshot(temporary_key(layer), layer.chain);
     if (!mounts) co_return fail(mounts.error());
     const auto directory = layers_of(*mounts).at(0);
     const auto blob = path_in_store(storage_of(*mounts), layer.blob.digest);
     const auto check = [blob, directory] { return check_layer(blob, directory); };
     Disks::Errand errand{directory, "checking a layer"};
     const auto checked = co_await on_disk(disks, std::move(errand), check);
-    (void)co_await client.remove_snapshot(key);  // If that fails, it goes with the lease.
     if (!checked) {
         spdlog::warn("layer {} is unpacked again: {}", layer.blob.digest, checked.error().detail);
         co_return false;

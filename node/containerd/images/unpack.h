@@ -23,7 +23,7 @@ struct LayerToUnpack {
 [[nodiscard]] Awaitable<Result<std::string>> durable_snapshot(Client client, std::string chain);
 
 // Returns the name of the layer's durable snapshot, and makes it if necessary. A snapshot without
-// the label is compared with the layer's blob, and replaced if they differ.
+// the label is compared with the layer's blob, and replaced if they differ. `client` needs a lease.
 // Full: it unpacks to more than the disk has room for, which ends it while others on that disk can
 // still write.
 [[nodiscard]] Awaitable<Result<std::string>> unpack_layer(Client client,
