@@ -21,7 +21,7 @@ namespace leases = services::leases::v1;
 
 // A document, or a piece of a layer.
 constexpr std::chrono::seconds kBlob{30};
-constexpr std::chrono::milliseconds kAskEvery{200};  // whether a call goes on
+constexpr std::chrono::milliseconds kAskEvery{100};  // whether a call goes on
 
 std::string rfc3339(std::time_t at) {
     std::tm parts{};

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <sys/statvfs.h>
 #include <utility>
 
@@ -51,13 +52,56 @@ std::string folder_of(const Mounts& mounts) {
     return {};
 }
 
-Awaitable<Result<void>> apply(const Client& client, const LayerToUnpack& layer, Mounts mounts) {
+// Writes a layer to its disk. Copies of it share their state.
+class LayerSync {
+public:
+    LayerSync(std::shared_ptr<Disks> disks, std::string directory)
+        : disks_(std::move(disks)), directory_(std::move(directory)) {}
+
+    // Begins a sync unless one is under way. Doing so while the layer is unpacked keeps the last
+    // sync short, for which the container and other writers on that disk wait.
+    void begin() const {
+        if (std::exchange(early_->is_under_way, true)) return;
+        disks_->run(errand(), std::bind_front(sync_file_system, directory_),
+                    [early = early_](const Result<void>& synced) {
+                        early->is_under_way = false;
+                        if (!synced) early->result = synced;
+                    });
+    }
+
+    // The kernel reports a failed write only once, so this includes the errors of earlier syncs.
+    [[nodiscard]] Awaitable<Result<void>> finish() const {
+        const auto sync = std::bind_front(sync_file_system, directory_);
+        const auto synced = co_await on_disk(disks_, errand(), sync);
+        co_return synced ? early_->result : synced;
+    }
+
+private:
+    struct Early {
+        bool is_under_way = false;
+        Result<void> result{};
+    };
+
+    [[nodiscard]] Disks::Errand errand() const { return {directory_, "syncing a layer"}; }
+
+    std::shared_ptr<Disks> disks_;
+    std::string directory_;
+    std::shared_ptr<Early> early_ = std::make_shared<Early>();
+};
+
+Awaitable<Result<void>> apply(const Client& client, std::shared_ptr<Disks> disks,
+                              const LayerToUnpack& layer, Mounts mounts) {
     const auto folder = folder_of(mounts);
     const auto before = room_at(folder);
     // On a disk that is nearly full, half of what is left stays free.
     const auto least = std::min(before.all / kLeastShare, before.free / 2);
-    std::function<bool()> fits = [folder, least] { return room_at(folder).free >= least; };
-    const auto applied = co_await client.apply(layer.blob, std::move(mounts), fits);
+    const auto fits = [folder, least] { return room_at(folder).free >= least; };
+    const LayerSync sync{std::move(disks), folder};
+    std::function<bool()> goes_on = [fits, sync] {
+        sync.begin();
+        return fits();
+    };
+    const auto applied = co_await client.apply(layer.blob, std::move(mounts), goes_on);
     if (!applied && !fits()) {
         co_return fail(Errc::Full,
                        fmt::format("layer {} is too large to unpack: {} MiB were free at {}",
@@ -68,7 +112,8 @@ Awaitable<Result<void>> apply(const Client& client, const LayerToUnpack& layer, 
         co_return fail(Errc::Malformed, "layer " + layer.blob.digest + " unpacks to " + *applied +
                                             ", not to " + layer.diff_id);
     }
-    co_return Result<void>{};
+    auto synced = co_await sync.finish();
+    co_return synced;
 }
 
 Labels durable_labels() {
@@ -77,13 +122,6 @@ Labels durable_labels() {
 
 std::string temporary_key(const LayerToUnpack& layer) {
     return fmt::format("shoal-unpack-{:016x} {}", random_u64(), layer.chain);
-}
-
-Awaitable<Result<void>> sync_layer(std::shared_ptr<Disks> disks, std::string directory) {
-    Disks::Errand errand{directory, "syncing a layer"};
-    const auto sync = [directory] { return sync_file_system(directory); };
-    auto synced = co_await on_disk(std::move(disks), std::move(errand), sync);
-    co_return synced;
 }
 
 // Labels the snapshot `layer.chain` if it is intact, and returns whether it is.
@@ -102,7 +140,8 @@ Awaitable<Result<bool>> adopt_snapshot(const Client& client, std::shared_ptr<Dis
         spdlog::warn("layer {} is unpacked again: {}", layer.blob.digest, checked.error().detail);
         co_return false;
     }
-    auto done = co_await sync_layer(std::move(disks), directory);
+    const LayerSync sync{std::move(disks), directory};
+    auto done = co_await sync.finish();
     if (done) done = co_await client.label_snapshot(layer.chain, durable_labels());
     co_return done.transform([] { return true; });
 }
@@ -114,8 +153,7 @@ Awaitable<Result<void>> make_snapshot(const Client& client, std::shared_ptr<Disk
     const auto key = temporary_key(layer);
     const auto mounts = co_await client.prepare_snapshot(key, layer.parent);
     if (!mounts) co_return fail(mounts.error());
-    auto done = co_await apply(client, layer, *mounts);
-    if (done) done = co_await sync_layer(std::move(disks), folder_of(*mounts));
+    auto done = co_await apply(client, std::move(disks), layer, *mounts);
     if (done) {
         done = co_await client.commit_snapshot(key, std::move(name), durable_labels());
         if (done) co_return done;
