@@ -41,7 +41,7 @@ class Unpacking:
     REPORTED = ("explain shop/web", "explain shop/db", "image ls")
 
     def __init__(self, options, counts):
-        self.fleet, self.counts, self.minimum_actions = Fleet(2, machines=2), counts, 0
+        self.fleet, self.counts, self.minimum_actions = Fleet(3, machines=3), counts, 0
         self.fleet.invariants.append(self.check_undamaged)
         self.script, self.directory = options.play, pathlib.Path(tempfile.mkdtemp())
         self.registry = Registry(str(self.directory), address=lab.OUTSIDE)
@@ -119,22 +119,23 @@ class Unpacking:
             self.deploy(through, delivery)
 
     def takeover(self, draw):
-        """The standby's node loses its power too, while it takes over with an image that it has never run."""
+        """The standby's node loses its power too, while it takes over with a new image."""
         first = self.fleet.members[0]
         self.deploy(first, self.new_image("db", "load"))
         self.finish()
         self.fleet.eventually(first.shoal, "volume", "sync", "shop_rows.0")
         holder = self.fleet.node(job(first, "shop/db")["slots"][0]["node"])
-        standby, = set(self.fleet.members) - {holder}
         with self.fleet.suffering("power cut", holder):
-            self.fleet.eventually(self.check_takeover_began, standby, every=0.05)
+            standby = self.fleet.eventually(self.successor_of, holder, every=0.1)
             time.sleep(draw.uniform(0, draw.choice([0.5, 3])))
             with self.fleet.suffering("power cut", standby):
                 pass
 
-    @staticmethod
-    def check_takeover_began(standby):
-        assert job(standby, "shop/db")["slots"][0].get("node") == standby.name, "Recovery: the standby does not take over"
+    def successor_of(self, holder):
+        other = next(member for member in self.fleet.members if member is not holder)
+        node = job(other, "shop/db")["slots"][0].get("node")
+        assert node and node != holder.name, "Recovery: the standby does not take over"
+        return self.fleet.node(node)
 
     def alive(self):
         """Returns the image of each replica that has run since the last call of await_replicas."""
