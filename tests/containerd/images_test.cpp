@@ -104,12 +104,14 @@ protected:
         return out;
     }
 
+    std::string stored(const std::string& digest) const {
+        return daemon_.folder() + "/root/io.containerd.content.v1.content/blobs/sha256/" +
+               digest.substr(digest.find(':') + 1);
+    }
+
     // Whether containerd's file of the layer is the downloaded file itself, and not a copy.
     bool was_moved() const {
-        const auto stored = daemon_.folder() +
-                            "/root/io.containerd.content.v1.content/blobs/sha256/" +
-                            layer_.substr(layer_.find(':') + 1);
-        return std::filesystem::equivalent(stored, downloads_.at(layer_));
+        return std::filesystem::equivalent(stored(layer_), downloads_.at(layer_));
     }
 
     std::string pinned_;
@@ -120,6 +122,26 @@ protected:
     std::vector<std::string> asked_;
     std::string missing_;
 };
+
+TEST_F(FetchedImages, ComeAgainIfAPowerCutHasLostTheFileOfABlob) {
+    forget_layers(image());
+    ASSERT_TRUE(std::filesystem::remove(stored(layer_)));
+    agent_starts(with_holder());
+    runtime_->start(sleeper());
+    EXPECT_EQ(next_report().state, ContainerState::Pulling);
+    EXPECT_EQ(next_report().state, ContainerState::Running);
+    EXPECT_THAT(asked_, ElementsAre(layer_));
+}
+
+TEST_F(FetchedImages, CanBeLoadedAgainIfAPowerCutHasLostTheFilesOfAllBlobs) {
+    forget_layers(image());
+    for (const auto& [digest, bytes] : blobs_) {
+        ASSERT_TRUE(std::filesystem::remove(stored(digest)));
+    }
+    import(SHOAL_TEST_IMAGE);
+    agent_starts();
+    runs(sleeper());
+}
 
 TEST_F(FetchedImages, RemovedBehindTheAgentsBackComeAgain) {
     agent_starts(with_holder());

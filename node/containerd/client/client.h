@@ -63,6 +63,9 @@ public:
                                                             std::size_t size) const;
     // How many bytes it has.
     [[nodiscard]] Awaitable<Result<std::int64_t>> blob_size(std::string digest) const;
+    // Like blob_size, and also opens its file. If a power cut has left only containerd's record of
+    // the blob, this removes that record, so that the blob can be written again.
+    [[nodiscard]] Awaitable<Result<std::int64_t>> check_blob(std::string digest) const;
 
     // What a blob is written in, and a source asked for at once at most.
     static constexpr std::size_t kPieceMax = std::size_t{1} << 20U;

@@ -134,6 +134,20 @@ Awaitable<Result<std::int64_t>> Client::blob_size(std::string digest) const {
     co_return answer->info().size();
 }
 
+Awaitable<Result<std::int64_t>> Client::check_blob(std::string digest) const {
+    auto size = co_await blob_size(digest);
+    if (!size || *size == 0) co_return size;
+    const auto read = co_await read_range(digest, 0, 1, 1);
+    if (read) co_return size;
+    if (read.error().code != Errc::NotFound) co_return fail(read.error());
+    content::DeleteContentRequest request;
+    request.set_digest(digest);
+    const auto removed =
+        co_await call<Empty>("removing a lost blob", scope(), kSoon, std::move(request),
+                             [&](auto... rest) { stubs_->content->async()->Delete(rest...); });
+    co_return fail(removed ? read.error() : removed.error());
+}
+
 // `size` 0: to the end.
 Awaitable<Result<std::string>> Client::read_range(std::string digest, std::uint64_t offset,
                                                   std::size_t size, std::size_t limit) const {
@@ -216,7 +230,7 @@ Awaitable<Result<bool>> Client::hold_blob(std::string digest) const {
         co_await call<Empty>("holding a blob", scope(), kSoon, std::move(request),
                              [&](auto... rest) { stubs_->leases->async()->AddResource(rest...); });
     if (!held) co_return fail(held.error());
-    const auto size = co_await blob_size(std::move(digest));
+    const auto size = co_await check_blob(std::move(digest));
     if (size) co_return true;
     if (size.error().code == Errc::NotFound) co_return false;
     co_return fail(size.error());

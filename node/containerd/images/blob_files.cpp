@@ -85,13 +85,27 @@ std::string path_in_store(const std::string& storage, const std::string& digest)
                        digest.substr(colon + 1));
 }
 
+Awaitable<std::string> find_storage(Client client) {
+    const auto key = fmt::format("shoal-look-{:016x}", random_u64());
+    const auto mounts = co_await client.prepare_snapshot(key, "");
+    if (!mounts) co_return std::string{};
+    (void)co_await client.remove_snapshot(key);
+    co_return storage_of(*mounts);
+}
+
 Awaitable<void> learn_storage(Site& site) {
     if (!site.storage.empty()) co_return;
-    const auto key = fmt::format("shoal-look-{:016x}", random_u64());
-    const auto mounts = co_await site.client.prepare_snapshot(key, "");
-    if (!mounts) co_return;
-    site.storage = storage_of(*mounts);
-    (void)co_await site.client.remove_snapshot(key);
+    auto found = co_await find_storage(site.client);
+    if (!found.empty()) site.storage = std::move(found);
+}
+
+Awaitable<Result<void>> sync_blobs(std::shared_ptr<Disks> disks, std::string storage) {
+    if (storage.empty()) co_return Result<void>{};
+    const auto directory = fmt::format("{}{}sha256", storage, kBlobs);
+    const auto sync = [directory] { return sync_directory(directory); };
+    Disks::Errand errand{directory, "syncing blobs"};
+    auto synced = co_await on_disk(std::move(disks), std::move(errand), sync);
+    co_return synced;
 }
 
 Awaitable<Result<std::string>> read_piece(Site& site, std::string digest, std::uint64_t offset,

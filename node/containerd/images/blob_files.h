@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 
 namespace shoal::host::ctrd {
@@ -16,8 +17,14 @@ namespace shoal::host::ctrd {
 // The path of a blob in the content store below that root; empty if it is unknown.
 [[nodiscard]] std::string path_in_store(const std::string& storage, const std::string& digest);
 
+// Asks containerd for its root folder; empty if that cannot be found.
+[[nodiscard]] Awaitable<std::string> find_storage(Client client);
+
 // Makes `site.storage` known, if it can be.
 [[nodiscard]] Awaitable<void> learn_storage(Site& site);
+
+// Call this before an image gets a name. containerd 1.6 syncs a new blob, but not its directory.
+[[nodiscard]] Awaitable<Result<void>> sync_blobs(std::shared_ptr<Disks> disks, std::string storage);
 
 // Reads up to `size` bytes; fewer at the blob's end, none behind it.
 [[nodiscard]] Awaitable<Result<std::string>> read_piece(Site& site, std::string digest,

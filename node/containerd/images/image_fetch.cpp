@@ -111,6 +111,8 @@ private:
         const auto came = co_await blobs(client, *manifest);
         if (!came) co_return fail(came.error());
         if (!wanted_()) co_return fail(Errc::Unavailable, "cancelled");
+        const auto synced = co_await sync_blobs(site_.disks, site_.storage);
+        if (!synced) co_return synced;
         const auto named = co_await client.put_image(name_, search.visited().front());
         co_return named;
     }

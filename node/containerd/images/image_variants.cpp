@@ -31,7 +31,7 @@ Awaitable<Result<HeldImage>> read_variant(const Client& client, std::string dige
     out.volumes = image->config.volumes;
     out.architectures.push_back(image->architecture);
     for (const auto& blob : blobs) {
-        const auto size = co_await client.blob_size(blob.digest);
+        const auto size = co_await client.check_blob(blob.digest);
         if (!size) co_return fail(size.error());
         if (out.blobs.emplace(blob.digest, *size).second) out.total += *size;
     }

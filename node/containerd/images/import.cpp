@@ -3,6 +3,7 @@
 #include "node/api/image_name.h"
 #include "node/containerd/client/client.h"
 #include "node/containerd/images/archive.h"
+#include "node/containerd/images/blob_files.h"
 #include "node/containerd/images/image_archive.h"
 #include "node/containerd/images/image_store.h"
 #include "node/containerd/images/image_variants.h"
@@ -36,6 +37,15 @@ Client::Source from_text(std::string text) {
     };
 }
 
+// Unlike Client::write_blob, this also replaces a blob whose file a power cut has lost.
+Awaitable<Result<void>> store_blob(const Client& client, const ArchivedBlob& one,
+                                   Client::Source source) {
+    const auto held = co_await client.hold_blob(one.blob.digest);
+    if (!held) co_return fail(held.error());
+    auto written = co_await client.write_blob(one.blob, std::move(source), one.labels);
+    co_return written;
+}
+
 Awaitable<Result<void>> write_files(const Client& client, std::string path,
                                     const ImageArchive& survey) {
     auto archive = Archive::open(path);
@@ -51,8 +61,7 @@ Awaitable<Result<void>> write_files(const Client& client, std::string path,
         Client::Source source = [&](char* into, std::size_t size) {
             return archive->read(into, size);
         };
-        const auto done = co_await client.write_blob(wanted->second.blob, std::move(source),
-                                                     wanted->second.labels);
+        const auto done = co_await store_blob(client, wanted->second, std::move(source));
         if (!done) co_return fail(done.error());
     }
 }
@@ -60,7 +69,7 @@ Awaitable<Result<void>> write_files(const Client& client, std::string path,
 Awaitable<Result<void>> write_made(const Client& client, const ImageArchive& survey) {
     for (const ArchivedBlob& one : survey.made) {
         auto source = from_text(survey.documents.at(one.blob.digest));
-        const auto done = co_await client.write_blob(one.blob, std::move(source), one.labels);
+        const auto done = co_await store_blob(client, one, std::move(source));
         if (!done) co_return fail(done.error());
     }
     co_return Result<void>{};
@@ -70,6 +79,9 @@ Awaitable<Result<std::vector<Imported>>> name_all(const Client& client,
                                                   const ImageArchive& survey) {
     const auto executor = co_await asio::this_coro::executor;
     const auto disks = std::make_shared<Disks>(executor);
+    auto storage = co_await find_storage(client);
+    const auto synced = co_await sync_blobs(disks, std::move(storage));
+    if (!synced) co_return fail(synced.error());
     std::vector<Imported> out;
     for (const ArchivedImage& image : survey.images) {
         for (const auto& name : image.names) {
