@@ -1,11 +1,15 @@
 // Layers that an earlier release or `ctr` has unpacked, and that a power cut may have damaged.
 #include "node/containerd/common/root_paths.h"
 #include "node/containerd/images/image_store.h"
+#include "node/containerd/images/layer_check.h"
 #include "node/containerd/images/unpack.h"
+#include "node/os/process.h"
 #include "tests/containerd/containerd_fixture.h"
+#include "tests/support/folder.h"
 
 #include <filesystem>
 #include <fstream>
+#include <sys/xattr.h>
 
 namespace shoal::tests {
 namespace {
@@ -74,6 +78,32 @@ TEST_F(UnsyncedLayers, AreUnpackedAgainIfALinkIsMissing) {
     remove_labels();
     std::filesystem::remove(base_ / "bin/cat");
     expect_intact_image(1);
+}
+
+// Each kind of entry is damaged in turn, in a layer that tar has packed.
+TEST(LayerCheck, FindsTheLossOfEveryKindOfEntry) {
+    const Folder folder;
+    const std::string root = folder.path();
+    const auto run = [&](const std::string& script) {
+        auto shell = os::Process::start({.arguments = {"sh", "-c", "cd $0 && " + script, root}});
+        ASSERT_TRUE(shell && !shell->wait().failed()) << script;
+    };
+    run("mkdir -p a/empty a/new && cd a && echo text >file && ln file hard && ln -s file soft && "
+        "mkfifo pipe && touch .wh.old new/.wh..wh..opq && tar czf ../blob . && "
+        "rm .wh.old new/.wh..wh..opq && mknod old c 0 0");
+    const auto is_intact = [&](const std::string& damage, bool is_opaque = true) {
+        run("rm -rf b && cp -a a b && cd b && " + damage);
+        const auto layer = root + "/b";
+        if (is_opaque) ::setxattr((layer + "/new").c_str(), "trusted.overlay.opaque", "y", 1, 0);
+        return host::ctrd::check_layer(root + "/blob", layer).has_value();
+    };
+    EXPECT_TRUE(is_intact("true"));
+    EXPECT_FALSE(is_intact("true", false));
+    for (const auto* damage :
+         {"rmdir empty", "rm pipe", "rm old", "rm hard && cp file hard", "ln -sf hard soft",
+          "echo more >>file", "chmod 400 file", "chown 7 file"}) {
+        EXPECT_FALSE(is_intact(damage)) << damage;
+    }
 }
 
 TEST_F(UnsyncedLayers, AreReplacedBesideARunningContainerIfAFileHasZeros) {

@@ -2,6 +2,7 @@
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <sys/stat.h>
 #include <utility>
 
 namespace shoal::host::ctrd {
@@ -49,25 +50,30 @@ Result<Archive> Archive::open(const std::string& path) {
 
 Result<std::optional<Archive::Entry>> Archive::next() {
     for (;;) {
-        archive_entry* entry = nullptr;
-        const int outcome = archive_read_next_header(held_->reader, &entry);
-        if (outcome == ARCHIVE_EOF) return std::optional<Entry>{};
-        if (outcome != ARCHIVE_OK && outcome != ARCHIVE_WARN) return fail(held_->error());
-        const char* path = archive_entry_pathname(entry);
-        if (path == nullptr)
-            return fail(Errc::Malformed, held_->path + ": an entry without a name");
-        Entry out{.path = path};
-        if (out.path.starts_with("./")) out.path.erase(0, 2);
-        const char* hard = archive_entry_hardlink(entry);
-        const char* soft = archive_entry_symlink(entry);
-        if (hard != nullptr || soft != nullptr) {
-            out.links_to = hard != nullptr ? hard : soft;
-            return std::optional{std::move(out)};
-        }
-        if (archive_entry_filetype(entry) != AE_IFREG) continue;
-        out.size = archive_entry_size(entry);
-        return std::optional{std::move(out)};
+        auto entry = next_of_any_type();
+        if (!entry || !*entry) return entry;
+        if (!(*entry)->links_to.empty() || S_ISREG((*entry)->mode)) return entry;
     }
+}
+
+Result<std::optional<Archive::Entry>> Archive::next_of_any_type() {
+    archive_entry* entry = nullptr;
+    const int outcome = archive_read_next_header(held_->reader, &entry);
+    if (outcome == ARCHIVE_EOF) return std::optional<Entry>{};
+    if (outcome != ARCHIVE_OK && outcome != ARCHIVE_WARN) return fail(held_->error());
+    const char* path = archive_entry_pathname(entry);
+    if (path == nullptr) return fail(Errc::Malformed, held_->path + ": an entry without a name");
+    const char* hard = archive_entry_hardlink(entry);
+    const char* link = hard != nullptr ? hard : archive_entry_symlink(entry);
+    Entry out{.path = path,
+              .size = link != nullptr ? 0 : archive_entry_size(entry),
+              .links_to = link != nullptr ? link : "",
+              .is_hard_link = hard != nullptr,
+              .mode = archive_entry_mode(entry),
+              .uid = archive_entry_uid(entry),
+              .gid = archive_entry_gid(entry)};
+    if (out.path.starts_with("./")) out.path.erase(0, 2);
+    return std::optional{std::move(out)};
 }
 
 Result<std::size_t> Archive::read(char* into, std::size_t size) {

@@ -7,8 +7,9 @@
 
 namespace shoal::host::ctrd {
 
-// Fails unless `directory` has every file and link of the tar file `blob`, with the same content.
-// This reads both completely, so call it on a thread of Disks.
+// Fails unless `directory` has every entry of the tar file `blob`, with the same owner, mode and
+// content. An archive that overwrites its own entries fails too. This reads both completely, so
+// call it on a thread of Disks.
 [[nodiscard]] Result<void> check_layer(const std::string& blob, const std::string& directory);
 
 }  // namespace shoal::host::ctrd
