@@ -173,8 +173,7 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
         const auto known = std::exchange(printed, text.size());
         context.world.out << text.erase(0, known) << std::flush;
     });
-    // A password that does not open the target has this code.
-    if (!result && !task.password.empty() && result.error().code == "malformed") {
+    if (!result && !task.password.empty() && result.error().exit == Exit::Failed) {
         context.world.err << "note: if the target was used before, ignore the password above, and "
                              "pass its own with --password-file\n";
     }

@@ -65,6 +65,20 @@ std::optional<compose::FileStatus> file_status_of(const fs::path& path) {
     return compose::FileStatus{facts.st_uid, facts.st_gid, facts.st_mode & 07777U};
 }
 
+// Only the loader reads these files, because they may be pipes.
+Outcome<void> check_env_files(const ComposeWords& words) {
+    for (const auto& file : words.env_files) {
+        const auto wanted = "read --env-file " + file;
+        if (::access(file.c_str(), R_OK) != 0) {
+            return failed({Exit::Failed, wanted, std::strerror(errno), {}});
+        }
+        if (std::error_code ignored; fs::is_directory(file, ignored)) {
+            return failed({Exit::Failed, wanted, "it is a directory", {}});
+        }
+    }
+    return {};
+}
+
 Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
                                    const ComposePlace& place) {
     const auto folder = full_path(place.folder);
@@ -81,10 +95,6 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     }
     auto env_files = words.env_files;  // of the command line, not of the Compose file's folder
     for (auto& file : env_files) {
-        // The loader reads the file, which may be a pipe.
-        if (::access(file.c_str(), R_OK) != 0) {
-            return failed({Exit::Failed, "read --env-file " + file, std::strerror(errno), {}});
-        }
         file = full_path(file).string();
     }
     const auto locate = [folder, home = context.world.variable("HOME")](const std::string& path) {
@@ -114,6 +124,7 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
         .routes_from_labels = words.routes_from_labels,
         .priority_classes = words.priority_classes};
     if (auto usable = check_manifest_use(words, place, out); !usable) return failed(usable.error());
+    if (auto readable = check_env_files(words); !readable) return failed(readable.error());
     auto stored = read_kv_variables(context, words.env_kv);
     if (!stored) return failed(stored.error());
     out.environment.merge(*stored);  // The shell's variables take precedence.

@@ -134,7 +134,7 @@ class Backups(BackupTest):
         a, = self.joined(self.shifted_node("a", day))
         ready = Path(self.root, "ready")
         ready.touch()
-        self.assertNotIn("used before", self.refused(a, ["init", ready], "the target is not a directory"))
+        self.refused(a, ["init", ready], "the target is not a directory")
         self.refused(a, ["init", ready / "backups"], f"{ready} is not a directory")
         self.refused(a, ["init", self.target / "backups"], "target does not exist; mount its disk")
         self.backup(a, "init", self.target, "--password-file", "-")

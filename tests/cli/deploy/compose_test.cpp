@@ -85,6 +85,8 @@ TEST_F(Config, AMissingFileOfVariablesIsNotBlamedOnTheComposeFile) {
     const auto ran = run({"config", "/dev/null", "--env-file", "gone.env"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("cannot read --env-file gone.env\n       No such file"));
+    EXPECT_THAT(run({"config", "/dev/null", "--env-file", "/"}).err,
+                HasSubstr("cannot read --env-file /\n       it is a directory"));
 }
 
 TEST_F(Config, AnOverrideBesideTheFileIsMergedIntoIt) {
