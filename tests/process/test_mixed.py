@@ -385,7 +385,8 @@ class BesideTheFifthRelease(BesideTheFourthRelease):
                       ("rebalance", "--auto", "on"), ("events", "--cluster"), ("node", "cordon", "b")):
             ran = self.succeeds(a, *words)
             self.assertNotIn("older", ran.out + ran.err)
-        self.assertEqual(warnings(a), ["b, c run an older shoal: until they are upgraded, jobs cannot use newer features"])
+        self.assertEqual(warnings(a),
+                         ["b, c run an older shoal: until they are upgraded, jobs cannot use newer features"])
         self.upgrade(c)
         until(lambda: self.levels(a)["c"] == 7, "a knows of the upgrade", *nodes)
         self.assertEqual(warnings(a), ["b runs an older shoal: until it is upgraded, jobs cannot use newer features"])
