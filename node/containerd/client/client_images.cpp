@@ -142,9 +142,9 @@ Awaitable<Result<std::int64_t>> Client::check_blob(std::string digest) const {
     if (read.error().code != Errc::NotFound) co_return fail(read.error());
     content::DeleteContentRequest request;
     request.set_digest(digest);
-    const auto removed =
-        co_await call<Empty>("removing a lost blob", scope(), kSoon, std::move(request),
-                             [&](auto... rest) { stubs_->content->async()->Delete(rest...); });
+    const auto removed = co_await call<Empty>(
+        "removing a lost blob", scope(), kSoon, std::move(request),
+        [&](auto... rest) { stubs_->content->async()->Delete(std::move(rest)...); });
     co_return fail(removed ? read.error() : removed.error());
 }
 
@@ -282,7 +282,7 @@ Awaitable<Result<void>> Client::label_snapshot(std::string key, Labels labels) c
     }
     auto done = co_await call<snapshots::UpdateSnapshotResponse>(
         "labelling a snapshot", scope(), kSoon, std::move(request),
-        [&](auto... rest) { stubs_->snapshots->async()->Update(rest...); });
+        [&](auto... rest) { stubs_->snapshots->async()->Update(std::move(rest)...); });
     if (!done) co_return fail(done.error());
     co_return Result<void>{};
 }
