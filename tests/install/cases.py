@@ -4,6 +4,7 @@ import re
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
 
 from harness import main, until
 from hosts import SOURCE, start_machines, stop_machines
@@ -204,7 +205,7 @@ class Upgrade(Machines):
                     for one in n1.ask("volume ls")]
 
         until(lambda: {0, 1, 2} <= tasks("healthy") and tasks("complete"), "the backlog runs")
-        replicas, volumes = lasting_replicas(), copies()
+        replicas, volumes, began = lasting_replicas(), copies(), datetime.now(UTC)
         with repeating(*clients) as answers:
             ran = n1.ok(f"{UPGRADE} --from release")
             completed = len(tasks("complete"))
@@ -217,7 +218,9 @@ class Upgrade(Machines):
             self.assertLessEqual(set(before), set(after))
         starts = {(one["epoch"], one["restarts"]) for one in n1.ask("ps load/backlog") if one["node"]}
         self.assertEqual(starts, {(1, 0)})
-        self.assertEqual({one["code"] for one in n1.ask("events --cluster")["events"]} - NODE_EVENTS, set())
+        # 0.5.0 has already recorded the first release of the project.
+        events = [one for one in n1.ask("events --cluster")["events"] if datetime.fromisoformat(one["time"]) >= began]
+        self.assertEqual({one["code"] for one in events} - NODE_EVENTS, set())
         self.assertEqual(set(self.each(program_of)), {n1.ok("sha256sum new/usr/bin/shoal").out.split()[0]})
 
     def test_from_0_3_0_no_request_is_lost_and_no_container_restarts(self):
