@@ -195,11 +195,25 @@ void Nemesis::forge() {
     }
 }
 
+// A replica that writes data is not restarted before its first pass, so nothing would cure it.
+bool Nemesis::may_be_recovering(const Machine& machine, const placement::ContainerId& id) {
+    if (!machine.runs()) return true;
+    const auto& placement = machine.agent->placement();
+    const auto* promise = placement.ledger().find(id);
+    if (promise != nullptr &&
+        std::ranges::none_of(promise->spec.container.mounts, job::keeps_writes))
+        return false;
+    const auto claims = placement.view().claims_at(id.slot);
+    const auto own = claims.find({machine.id, id.epoch});
+    return own == claims.end() || own->second.health != job::Health::Healthy;
+}
+
 void Nemesis::sicken() {
     std::vector<Container*> well;
     for (const auto& m : cluster_.machines()) {
         for (auto& [id, container] : m->containers) {
-            if (job::asks(container.check) && !container.sick) well.push_back(&container);
+            if (job::asks(container.check) && !container.sick && !may_be_recovering(*m, id))
+                well.push_back(&container);
         }
     }
     if (well.empty()) return;

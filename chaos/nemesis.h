@@ -63,6 +63,8 @@ private:
     void forge();
     void trouble_runtime();
     void run_low();
+    [[nodiscard]] static bool may_be_recovering(const Machine& machine,
+                                                const placement::ContainerId& id);
     void sicken();
     void lose_many();
     void give_up();

@@ -91,6 +91,12 @@ Effects Placement::step(Instant now, const Input& input) {
                        see_address(view_.addresses, seen);
                        changes_.jobs.insert(address_note(seen.name));
                    },
+                   [&](const BackupDefaultChanged& changed) {
+                       view_.backs_up_by_default = changed.is_on;
+                       for (const auto& [volume, jobs] : view_.users) {
+                           changes_.jobs.insert(jobs.begin(), jobs.end());
+                       }
+                   },
                    [&](const NearLimits& limits) {
                        view_.near_limits = limits;
                        changes_.nodes = true;
@@ -233,7 +239,7 @@ void Placement::on(Instant now, const CheckReport& report, Effects& out) {
 
 void Placement::on(Instant /*now*/, const SetVolume& wish, Effects& out) {
     if (wish.folder.empty()) {
-        executor_.remove_volume({.volume = wish.volume}, out);
+        executor_.remove_volume({.volume = wish.volume, .recoverable = wish.recoverable}, out);
     } else {
         executor_.hold_volume(wish.volume, wish.folder, out);
     }

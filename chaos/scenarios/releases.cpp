@@ -126,8 +126,8 @@ private:
         spec_.update.failure_action = job::FailureAction::Pause;
         begin();
         oracle_.expects().keeps_new_data = true;
-        release("sick");
-        ends_with("sick", ReleasePhase::Failed);
+        release("late");
+        ends_with("late", ReleasePhase::Failed);
         cluster().run_for(std::chrono::seconds{60});
         oracle_.expects().keeps_new_data = false;
         release("good-1");

@@ -49,6 +49,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"pods", run_pods, 8},
         {"dependencies", run_dependencies, 6},
         {"project-releases", run_project_releases, 32},
+        {"safe-defaults", run_safe_defaults, 20},
         {"reloads", run_reloads, 8},
         {"secrets", run_secrets, 4},
         {"release-rollback", run_release_story<ReleaseStory::RollsBack>, 6},

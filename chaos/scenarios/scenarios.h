@@ -74,6 +74,7 @@ enum class VolumeFaults : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_expiry(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_history(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_project_releases(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_safe_defaults(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_hooks(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_maintenance(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);

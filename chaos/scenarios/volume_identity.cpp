@@ -109,11 +109,10 @@ public:
         cluster().run_for(seconds{400});
         cluster().boot(first_);
         expect_first_holder(kExtraVolume);
-        contents().forbid_divergence(nullptr);
-        lose(first_);
-        expect(
-            "D12", "the cache of a dead node does not run elsewhere",
-            [&] { return !replicas("cache").empty(); }, seconds{400});
+        cluster().kill_host(first_);
+        cluster().run_for(seconds{400});
+        cluster().boot(first_);
+        expect_first_holder(kExtraVolume);
     }
 
     void former_holder_boots_alone() {

@@ -112,14 +112,20 @@ void add_backup_commands(Program& program) {
                                        run_backup_task(context, task, *arguments));
         };
     };
-    auto init =
-        program.command(group, "init", "set the target of the cluster's backups",
-                        [=](Context& context) { return run_backup_init(context, *arguments); });
+    auto init = program.command(
+        group, "init", "set the target of backups, and save all volumes there each night",
+        [=](Context& context) { return run_backup_init(context, *arguments); });
     init.add_option("TARGET", arguments->target,
                     "/PATH, sftp:USER@HOST:PATH or s3:https://HOST/BUCKET")
         .required();
     add_credential_options(init, *arguments);
     init.add_flag("--replace", arguments->replace, "replace the present target or its credentials");
+
+    program.command(
+        group, "enable", "in an upgraded cluster, save every volume without 'backup: false'",
+        running({backup_request<api::kEnableBackups>, "enable the backups", "saved",
+                 "every volume without 'backup: false' is now saved each night; for the first "
+                 "backup, run 'shoal backup now'\n"}));
 
     auto now = program.command(
         group, "now", "make a backup and wait for it",

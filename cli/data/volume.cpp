@@ -67,10 +67,10 @@ Outcome<std::vector<Volume>> volumes_named(Context& context, const std::string& 
     auto volumes = fetch_volumes(context.client, wanted);
     if (!volumes) return failed(volumes.error());
     std::erase_if(*volumes, [&](const Volume& volume) { return !is_volume_named(volume, name); });
-    if (volumes->empty()) {
-        volumes = deleted_volumes(context).value_or(std::vector<Volume>{});
-        std::erase_if(*volumes,
-                      [&](const Volume& volume) { return !is_volume_named(volume, name); });
+    if (std::ranges::all_of(*volumes, has_only_copies)) {
+        for (const auto& deleted : deleted_volumes(context).value_or(std::vector<Volume>{})) {
+            if (is_volume_named(deleted, name)) volumes->push_back(deleted);
+        }
     }
     if (volumes->empty()) {
         return failed(
@@ -152,26 +152,6 @@ Outcome<std::vector<Volume>> volumes_to_remove(Context& context, const std::stri
                    "shoal volume ls; --kept removes a copy"});
 }
 
-// What is gone for good when these volumes are removed. A folder of the host stays.
-std::string loss_of(const std::vector<Volume>& volumes) {
-    std::vector<std::string> lost;
-    std::vector<std::string> kept;
-    for (const auto& volume : volumes) {
-        const bool stays = !volume.path.empty();
-        (stays ? kept : lost).push_back((stays ? volume.path : volume.name) + " on " + volume.node);
-        for (const auto& standby : column(volume.standbys, &api::VolumeCopy::node)) {
-            lost.push_back(fmt::format("the standby of {} on {}", volume.name, standby));
-        }
-    }
-    std::vector<std::string> out;
-    if (!lost.empty()) out.push_back("all data in " + join(lost, ", ") + " is lost");
-    if (!kept.empty()) {
-        out.push_back(join(kept, ", ") +
-                      " stays on disk, and replicas are no longer pinned to its node");
-    }
-    return join(out, "; ");
-}
-
 void warn_of_remaining_copies(Context& context, const Volume& volume) {
     for (const auto& copy : all_copies_of(volume)) {
         const bool stays = copy.state == "kept" || has_only_copies(volume);
@@ -184,24 +164,30 @@ void warn_of_remaining_copies(Context& context, const Volume& volume) {
     }
 }
 
-Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& names) {
+Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& names, bool purge) {
     const auto wanted = "remove volume " + join(names, ", ");
     View view;
     std::vector<Volume> volumes;
     for (const auto& name : names) {
         auto found = volumes_to_remove(context, wanted, name);
         if (!found) return failed(found.error());
+        if (!purge && found->front().json.contains("deleted")) {
+            return failed({Exit::Conflict, wanted, name + " is in the trash already",
+                           "to delete its data now: shoal volume rm --purge " + name});
+        }
         volumes.insert(volumes.end(), found->begin(), found->end());
     }
-    const auto sure = confirm(context, wanted, loss_of(volumes));
+    const auto sure = confirm(context, wanted, describe_removal(volumes, purge));
     if (!sure) return failed(sure.error());
+    std::set<std::pair<std::string, std::string>> removed;  // The trash can list a volume twice.
     for (const auto& volume : volumes) {
-        const auto done = remove_volume(context, volume, milliseconds{0});
+        if (!removed.emplace(volume.name, volume.node).second) continue;
+        const auto done = remove_volume(context, volume, {purge});
         if (!done) return failed(done.error());
         warn_of_remaining_copies(context, volume);
         view.names.push_back(volume.name);
-        view.text +=
-            fmt::format("{} on {} removed\n", printable(volume.name), printable(volume.node));
+        view.text += fmt::format("{} on {} removed{}\n", printable(volume.name),
+                                 printable(volume.node), *done);
     }
     view.document = Json(view.names);
     print(view, context.flags.shape, context.world.out);
@@ -212,12 +198,13 @@ struct VolumeRemoval {
     std::vector<std::string> names{};
     bool kept = false;
     bool all = false;
+    bool purge = false;
     std::string copy{};
 };
 
 Outcome<Exit> run_volume_removal(Context& context, const VolumeRemoval& removal) {
     if (!removal.kept && !removal.all && removal.copy.empty())
-        return remove_named(context, removal.names);
+        return remove_named(context, removal.names, removal.purge);
     if (!removal.kept || removal.names.size() != 1) {
         return failed({Exit::Usage, "remove a copy", "this needs --kept and exactly one volume",
                        "shoal volume rm VOLUME --node NODE --kept [--copy ID]"});
@@ -233,6 +220,32 @@ void warn_of_stale_copy(Context& context, const Volume& volume, const std::strin
                       "the stale copy of volume {0} on {1} was not removed: {2}. A later 'up' may "
                       "use its data; to remove it: shoal volume rm {0} --node {1}",
                       volume.name, volume.node, reason)));
+}
+
+// A node publishes its trash after it has answered, and the next command relies on that list.
+void await_trash_listing(Context& context, const Volume& volume, bool is_listed) {
+    const auto end = context.world.now() + std::chrono::seconds{5};
+    const auto is_it = [&](const Volume& row) {
+        return row.name == volume.name && row.node == volume.node;
+    };
+    while (context.world.now() < end) {
+        const auto rows = deleted_volumes(context);
+        if (!rows || std::ranges::any_of(*rows, is_it) == is_listed) return;
+        if (!context.world.pause(kVolumePoll)) return;
+    }
+}
+
+std::string way_back(Context& context, const Volume& volume, std::uint64_t restorable_s) {
+    constexpr std::uint64_t kHourS = 3600;
+    if (restorable_s == 0) return {};
+    if (restorable_s <= kHourS) {
+        warn(context,
+             fmt::format("less than 20% of the disk of {} is free, so the data of {} stays "
+                         "in the trash for only an hour",
+                         volume.node, volume.name));
+    }
+    return printable(fmt::format("; to get it back within {}: shoal volume restore {}",
+                                 restorable_s <= kHourS ? "an hour" : "7 days", volume.name));
 }
 
 }  // namespace
@@ -253,16 +266,47 @@ void add_sizes(Context& context, std::vector<Volume>& volumes) {
     }
 }
 
-Outcome<void> remove_volume(Context& context, const Volume& volume, milliseconds patience) {
-    const auto end = context.world.now() + patience;
+Outcome<std::string> remove_volume(Context& context, const Volume& volume,
+                                   const RemovalOptions& options) {
+    const auto end = context.world.now() + options.patience;
     for (;;) {
-        const auto answer = context.client.call_at(
-            volume.node, api::kDeleteVolume, {"remove volume '" + volume.name + "'", volume.name});
-        if (answer) return {};
+        const auto answer = context.client.call_at(volume.node, api::kDeleteVolume,
+                                                   {.wanted = "remove volume '" + volume.name + "'",
+                                                    .name = volume.name,
+                                                    .query = {options.purge}});
+        if (answer && (answer->restorable_s != 0 || volume.json.contains("deleted")))
+            await_trash_listing(context, volume, answer->restorable_s != 0);
+        if (answer) return way_back(context, volume, answer->restorable_s);
         const bool in_use = answer.error().exit == Exit::Conflict;
         if (!in_use || context.world.now() >= end) return failed(answer.error());
         if (!context.world.pause(kVolumePoll)) return failed(answer.error());
     }
+}
+
+std::string describe_removal(const std::vector<Volume>& volumes, bool purge) {
+    std::vector<std::string> lost;
+    std::vector<std::string> trashed;
+    std::vector<std::string> kept;
+    for (const auto& volume : volumes) {
+        if (volume.path.empty()) {
+            (volume.recoverable && !purge ? trashed : lost)
+                .push_back(volume.name + " on " + volume.node);
+        } else {
+            kept.push_back(volume.path + " on " + volume.node);
+        }
+        for (const auto& standby : column(volume.standbys, &api::VolumeCopy::node)) {
+            lost.push_back(fmt::format("the standby of {} on {}", volume.name, standby));
+        }
+    }
+    std::vector<std::string> out;
+    if (!trashed.empty())
+        out.push_back("the data in " + join(trashed, ", ") + " goes to the trash for up to 7 days");
+    if (!lost.empty()) out.push_back("all data in " + join(lost, ", ") + " is lost");
+    if (!kept.empty()) {
+        out.push_back(join(kept, ", ") +
+                      " stays on disk, and replicas are no longer pinned to its node");
+    }
+    return join(out, "; ");
 }
 
 std::vector<std::string> volumes_of_jobs(const std::vector<Job>& jobs) {
@@ -291,7 +335,7 @@ Outcome<std::vector<std::string>> removable_stale_copies(Context& context,
 }
 
 Outcome<std::string> remove_volumes(Context& context, const std::vector<std::string>& names,
-                                    milliseconds patience) {
+                                    const RemovalOptions& options) {
     const auto all = fetch_volumes(context.client, "remove the volumes of the project");
     if (!all) return failed(all.error());
     std::string text;
@@ -304,14 +348,14 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
             warn_of_stale_copy(context, volume, "its node cannot be reached");
             continue;
         }
-        const auto done = remove_volume(context, volume, patience);
+        const auto done = remove_volume(context, volume, options);
         if (!done && stale) {
             warn_of_stale_copy(context, volume, done.error().happened);
             continue;
         }
         if (!done) return failed(done.error());
-        text += fmt::format("volume '{}' on {} removed\n", printable(volume.name),
-                            printable(volume.node));
+        text += fmt::format("volume '{}' on {} removed{}\n", printable(volume.name),
+                            printable(volume.node), *done);
     }
     return text;
 }
@@ -337,13 +381,15 @@ void add_volume_commands(Program& program) {
 
     auto arguments = std::make_shared<VolumeRemoval>();
     auto removal = program.command(
-        group, "rm", "remove volumes and their data; fails if a volume is in use",
+        group, "rm", "move volumes to the trash for 7 days; fails if a volume is in use",
         [arguments](Context& context) { return run_volume_removal(context, *arguments); });
     removal
         .add_option(
             "VOLUME", arguments->names,
             "volume name: shop_data for the volumes of all replicas, or shop_data.0 for one")
         .required();
+    removal.add_flag("--purge", arguments->purge,
+                     "delete the data at once, also from the trash; only for administrators");
     removal.add_flag("--kept", arguments->kept,
                      "remove the kept copy on --node instead of the volume");
     const auto all = removal.add_flag("--all", arguments->all, "with --kept: all its kept copies");

@@ -12,10 +12,19 @@ namespace shoal::cli {
 // Asks the nodes that have these volumes for their sizes.
 void add_sizes(Context& context, std::vector<Volume>& volumes);
 
-// Removes a volume. While a replica that is about to end still has it, the node is asked again, for
-// at most `patience`.
-Outcome<void> remove_volume(Context& context, const Volume& volume,
-                            std::chrono::milliseconds patience);
+struct RemovalOptions {
+    bool purge = false;  // The data is deleted at once, instead of going to the trash.
+    // While a replica that is about to end still has the volume, its node is asked again this long.
+    std::chrono::milliseconds patience{};
+};
+
+// Returns words that follow "removed", and say how to get the data back. It warns if a full disk
+// shortens the time for that.
+Outcome<std::string> remove_volume(Context& context, const Volume& volume,
+                                   const RemovalOptions& options);
+
+// What the removal does to the data of these volumes, for a confirmation.
+[[nodiscard]] std::string describe_removal(const std::vector<Volume>& volumes, bool purge);
 
 // The names of the volumes these jobs brought with them: not of external ones.
 [[nodiscard]] std::vector<std::string> volumes_of_jobs(const std::vector<Job>& jobs);
@@ -27,6 +36,6 @@ Outcome<std::vector<std::string>> removable_stale_copies(Context& context,
 // Removes all copies of the volumes of these names, of all replicas, and returns a line for each.
 // It warns of each stale copy that it cannot remove.
 Outcome<std::string> remove_volumes(Context& context, const std::vector<std::string>& names,
-                                    std::chrono::milliseconds patience);
+                                    const RemovalOptions& options);
 
 }  // namespace shoal::cli

@@ -24,21 +24,30 @@ struct VolumeRestoreArguments {
     std::string as{};
 };
 
-// A deleted volume of that name, or else an existing one.
-Outcome<Volume> find_restore_source(Context& context, const std::string& wanted,
-                                    const std::string& name) {
+struct RestoreSource : Volume {
+    bool has_namesake = false;  // An existing volume has the name of the deleted one.
+};
+
+// A deleted volume of that name, or else an existing one. With --as, an existing one comes first
+// if no job mounts it.
+Outcome<RestoreSource> find_restore_source(Context& context, const std::string& wanted,
+                                           const VolumeRestoreArguments& arguments) {
+    const auto& name = arguments.volume;
+    const auto existing = find_one_volume(context, wanted, name);
+    const auto as_source = [](const Volume& volume) { return RestoreSource{volume}; };
+    if (existing && existing->slots.empty() && !arguments.as.empty()) return as_source(*existing);
     auto rows = deleted_volumes(context);
     if (!rows) return failed(rows.error());
     const auto& node = context.flags.node;
     std::erase_if(*rows, [&](const Volume& row) {
         return !is_volume_named(row, name) || (!node.empty() && !is_on_node(row, node));
     });
-    if (rows->empty()) return find_one_volume(context, wanted, name);
+    if (rows->empty()) return existing.transform(as_source);
     std::set<std::string> choices;
     for (const auto& row : *rows) {
         choices.insert(fmt::format("{} --node {}", row.name, row.node));
     }
-    if (choices.size() == 1) return rows->back();
+    if (choices.size() == 1) return RestoreSource{rows->back(), existing.has_value()};
     return failed({Exit::Usage, wanted, "several deleted volumes have this name",
                    "choose one of " + join(std::vector(choices.begin(), choices.end()), ", ")});
 }
@@ -65,21 +74,22 @@ Outcome<std::string> choose_restore_target(Context& context, const std::string& 
 
 Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments& arguments) {
     const auto wanted = "restore volume " + arguments.volume;
-    const auto source = find_restore_source(context, wanted, arguments.volume);
+    const auto source = find_restore_source(context, wanted, arguments);
     if (!source) return failed(source.error());
     if (has_only_copies(*source)) {
         return failed({Exit::Conflict, wanted, "only copies of it are left",
                        "shoal volume use " + arguments.volume + " --node NODE"});
     }
-    const auto target = arguments.as.empty() ? Outcome<std::string>{source->name}
-                                             : choose_restore_target(context, wanted, arguments.as);
+    const auto& as = arguments.as.empty() && source->has_namesake ? source->name : arguments.as;
+    const auto target = as.empty() ? Outcome<std::string>{source->name}
+                                   : choose_restore_target(context, wanted, as);
     if (!target) return failed(target.error());
     const auto& node = source->node_id;
     const auto begun =
         context.client.call_at(node, api::kRestoreVolume,
                                {.wanted = wanted,
                                 .name = source->name,
-                                .body = {.as = *target},
+                                .body = {.as = *target, .deleted = source->has_namesake},
                                 .timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout)});
     if (!begun) return failed(naming_older_agent(begun.error()));
     const auto now = await_installed(context, wanted, *target, node, begun->copy);
@@ -133,7 +143,7 @@ void warn_of_deleted_data(Context& context, const std::vector<Volume>& volumes,
 void add_volume_recovery_commands(Program& program, CLI::App& group) {
     auto arguments = std::make_shared<VolumeRestoreArguments>();
     auto restore = program.command(
-        group, "restore", "bring back a volume that was deleted with its job or left behind",
+        group, "restore", "bring back a volume that was deleted or left behind",
         [arguments](Context& context) {
             return show(context, [&](Context& c) { return run_volume_restore(c, *arguments); });
         });

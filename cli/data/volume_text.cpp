@@ -134,7 +134,7 @@ std::string single_volumes_line(const std::vector<Volume>& volumes) {
     const auto more = names.size() - std::min(names.size(), kSingleVolumesShown);
     names.resize(names.size() - more);
     return fmt::format(
-        "volumes that exist only once: {}{} (see x-shoal.standby and x-shoal.backup)\n",
+        "volumes that exist only once: {}{} (see x-shoal.standby and 'shoal backup')\n",
         printable(join(names, ", ")), more == 0 ? "" : fmt::format(" and {} more", more));
 }
 

@@ -1,4 +1,5 @@
 // `shoal down [FILE]`: removes all jobs of a project, and waits until they have stopped.
+#include "cli/client/access_denial.h"
 #include "cli/data/callers.h"
 #include "cli/data/volume.h"
 #include "cli/data/volume_recovery.h"
@@ -14,6 +15,7 @@
 #include "cli/jobs/job.h"
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
+#include "node/api/endpoints/access.h"
 #include "node/compose/render.h"
 #include "node/job/one_off.h"
 
@@ -31,15 +33,17 @@ struct DownArguments {
     ComposeWords words{};
     bool detach = false;
     bool volumes = false;
+    bool purge = false;
 };
 
 constexpr std::chrono::milliseconds kLongestGrace{120'000};
 constexpr std::chrono::milliseconds kRecordDelay{5'000};
 
 // Until what the removed jobs ran has stopped; then what it had in these volumes is free to go.
-Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
+Outcome<Exit> see_off(Context& context, const std::string& project, const DownArguments& arguments,
                       const std::vector<std::string>& volumes) {
-    auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
+    auto stopped =
+        arguments.detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
     if (volumes.empty()) return stopped;
     if (!stopped || *stopped != Exit::Ok) {
         warn(context,
@@ -47,7 +51,7 @@ Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
                  join(volumes, " "));
         return stopped;
     }
-    const auto removed = remove_volumes(context, volumes, kLongestGrace);
+    const auto removed = remove_volumes(context, volumes, {arguments.purge, kLongestGrace});
     if (!removed) return failed(removed.error());
     if (context.talkative()) context.world.out << *removed;
     return Exit::Ok;
@@ -75,13 +79,21 @@ Outcome<Done> remove_in_order(Context& context, std::vector<Step> steps, bool de
     });
 }
 
-Outcome<Exit> take_down(Context& context, const std::string& project, bool detach,
-                        const std::vector<Step>& steps, const std::vector<std::string>& volumes) {
+Outcome<Exit> take_down(Context& context, const std::string& project,
+                        const DownArguments& arguments, const std::vector<Step>& steps,
+                        const std::vector<std::string>& volumes) {
+    const bool detach = arguments.detach;
     if (steps.empty() && volumes.empty()) return tell_nothing_runs(context, project, detach);
     std::vector<std::string> losses;
     if (!steps.empty()) losses.push_back(consequence(steps));
     if (!volumes.empty()) {
-        losses.push_back("remove volumes " + join(volumes, ", ") + " and all their data");
+        auto rows = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
+        std::erase_if(
+            rows, [&](const Volume& one) { return !std::ranges::contains(volumes, one.volume); });
+        const bool is_final = arguments.purge || !std::ranges::all_of(rows, &Volume::recoverable);
+        losses.push_back("remove volumes " + join(volumes, ", ") +
+                         (is_final ? " and all their data"
+                                   : ", whose data stays in the trash for up to 7 days"));
         const auto stale = removable_stale_copies(context, volumes);
         if (!stale) return failed(stale.error());
         if (!stale->empty()) losses.back() += ", including the stale copies " + join(*stale, ", ");
@@ -97,23 +109,20 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     }
     print(view, context.flags.shape, context.world.out);
     context.world.out.flush();
-    return see_off(context, project, detach, volumes);
+    return see_off(context, project, arguments, volumes);
 }
 
 // Names the data that `down` deletes, and returns the anonymous volumes of the jobs.
 std::vector<Volume> announce_deletions(Context& context, const std::vector<Job>& jobs,
-                                       const std::vector<std::string>& named, bool is_final) {
+                                       const std::vector<std::string>& named, bool purge) {
     auto anonymous = anonymous_volumes_of(context, column(jobs, &Job::name));
-    if (!is_final) {
-        warn_of_deleted_data(context, anonymous);
-        return anonymous;
-    }
-    if (!context.talkative()) return anonymous;
+    if (!purge) warn_of_deleted_data(context, anonymous);
+    if (!context.talkative() || (named.empty() && !purge)) return anonymous;
     auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Volume>{});
     std::erase_if(volumes,
                   [&](const Volume& one) { return std::ranges::count(named, one.volume) == 0; });
     add_sizes(context, volumes);
-    volumes.insert(volumes.end(), anonymous.begin(), anonymous.end());
+    if (purge) volumes.insert(volumes.end(), anonymous.begin(), anonymous.end());
     for (const auto& volume : volumes) {
         if (!may_have_data(volume)) continue;
         context.world.err << "to delete: volume " << printable(volume_with_size(volume)) << '\n';
@@ -122,14 +131,15 @@ std::vector<Volume> announce_deletions(Context& context, const std::vector<Job>&
 }
 
 // The nodes have moved these volumes to their trash, or do so when the replicas have stopped.
-void purge_anonymous_volumes(Context& context, const std::vector<Volume>& volumes, bool detach) {
+Outcome<void> purge_anonymous_volumes(Context& context, const std::vector<Volume>& volumes,
+                                      bool detach) {
     for (const auto& volume : volumes) {
         if (!volume.recoverable) continue;
-        const auto purged = remove_volume(context, volume, detach ? kLongestGrace : kRecordDelay);
-        if (purged || !may_have_data(volume)) continue;
-        warn(context, fmt::format("the data of volume {} may stay on disk for 7 days: {}",
-                                  volume_with_size(volume), purged.error().happened));
+        const auto purged =
+            remove_volume(context, volume, {true, detach ? kLongestGrace : kRecordDelay});
+        if (!purged && may_have_data(volume)) return failed(purged.error());
     }
+    return {};
 }
 
 Outcome<Exit> down(Context& context, const DownArguments& arguments) {
@@ -141,6 +151,13 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
              "no Compose file has that name, and 'down' removes a whole project",
              fmt::format("for a project: shoal down -p {0}; for one service: shoal rm PROJECT/{0}",
                          files.front())});
+    }
+    if (arguments.purge && !arguments.volumes)
+        return failed({Exit::Usage, {}, "--purge needs --volumes", "shoal down -v --purge"});
+    // A refusal of the volumes' nodes would come only after the project has stopped.
+    if (arguments.purge && !check_token_may_read(context.client, {}, api::kListAccessTokens.path)) {
+        return failed({Exit::Failed, "remove the project", "this token may not delete data at once",
+                       "leave out --purge, or ask an administrator", Cause::TokenRefused});
     }
     const auto project = project_name(context, arguments.words);
     if (!project) return failed(project.error());
@@ -161,11 +178,14 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
                              ? project_volumes(context, arguments.words, *project, ours)
                              : Outcome<ProjectVolumes>{};
     if (!volumes) return failed(volumes.error());
-    const auto anonymous = announce_deletions(context, ours, volumes->names, arguments.volumes);
+    const auto anonymous = announce_deletions(context, ours, volumes->names, arguments.purge);
     warn_of_callers(context, column(ours, &Job::name));
-    auto done = take_down(context, project->name, arguments.detach, *steps, volumes->names);
+    auto done = take_down(context, project->name, arguments, *steps, volumes->names);
     if (!done || *done != Exit::Ok) return done;
-    if (arguments.volumes) purge_anonymous_volumes(context, anonymous, arguments.detach);
+    if (arguments.purge) {
+        const auto purged = purge_anonymous_volumes(context, anonymous, arguments.detach);
+        if (!purged) return failed(purged.error());
+    }
     if (volumes->kept) return failed(*volumes->kept);
     return done;
 }
@@ -180,8 +200,11 @@ void add_down_command(Program& program) {
     add_file_options(command, arguments->words);
     command.add_flag("-d,--detach", arguments->detach,
                      "do not wait for the containers, and so stop all services at once");
-    command.add_flag("-v,--volumes", arguments->volumes,
-                     "also remove the project's volumes and their data, except external volumes");
+    command.add_flag(
+        "-v,--volumes", arguments->volumes,
+        "also move the project's volumes to the trash for 7 days, except external ones");
+    command.add_flag("--purge", arguments->purge,
+                     "with --volumes: delete their data at once; only for administrators");
 }
 
 }  // namespace shoal::cli

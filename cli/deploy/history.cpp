@@ -66,6 +66,11 @@ Outcome<Exit> show_releases(Context& context, const std::string& subject) {
         // The newer release has replaced only some of the jobs.
         if (release.state == "current" && std::exchange(has_newer_current, true))
             state = {"partly current", Tone::Plain};
+        if (release.state == "rolled-back" &&
+            std::ranges::contains(release.jobs, "current", &api::ReleasedJob::state)) {
+            state = {"partly rolled-back", Tone::Bad};
+            has_newer_current = true;
+        }
         table.row(
             {{release.release},
              {age_of(release.at, context.world.wall())},

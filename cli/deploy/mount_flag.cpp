@@ -25,6 +25,7 @@ constexpr auto kMountKeys = std::to_array<MountKey>({{"type", "type"},
                                                      {"destination", "target"},
                                                      {"readonly", "read_only"},
                                                      {"ro", "read_only"},
+                                                     {"shared", "shared", "volume"},
                                                      {"volume-nocopy", "copy", "volume"},
                                                      {"volume-driver", "driver", "volume"},
                                                      {"volume-opt=type", "fs_type", "volume"},
@@ -61,7 +62,7 @@ bool set_mount_field(Json& mount, const MountKey& key, const std::string& text) 
     const auto value = is_bare ? "true" : text.substr(key.name.size() + 1);
     const std::string field{key.field};
     if (field == "driver") return value == "local";
-    if (field == "read_only" || field == "in_memory" || field == "copy") {
+    if (field == "read_only" || field == "in_memory" || field == "shared" || field == "copy") {
         const auto truth = parse_bool(value);
         mount[field] = truth == (field != "copy");
         return truth.has_value();

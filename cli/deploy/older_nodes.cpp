@@ -127,6 +127,23 @@ bool shows_docker_names(const std::vector<Json>& jobs) {
     return has_name && has_socket;
 }
 
+// These settings turn off defaults that are not in force beside an older node.
+Outcome<void> drop_exceptions_to_defaults(Context& context,
+                                          std::vector<compose::Service>& services) {
+    const auto has_one = [](const compose::Service& service) {
+        return !service.separate_volumes.empty() || service.job.backup.disabled;
+    };
+    if (std::ranges::none_of(services, has_one)) return {};
+    const auto nodes = fetch_nodes(context.client);
+    if (!nodes) return failed(nodes.error());
+    if (older_node(*nodes, kSafeDefaultsLevel).empty()) return {};
+    for (auto& service : services) {
+        service.separate_volumes.clear();
+        service.job.backup.disabled = false;
+    }
+    return {};
+}
+
 bool has_user_owned_files(const Json& job) {
     return without_user_owned_files(job) != job;
 }
@@ -178,6 +195,7 @@ Outcome<void> adapt_owners_and_names(Context& context, std::vector<Json>& jobs,
 
 Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     auto& services = file.project.services;
+    if (auto done = drop_exceptions_to_defaults(context, services); !done) return done;
     const auto is_released = [](const compose::Service& service) {
         return unreleased_members(service.job).empty();
     };

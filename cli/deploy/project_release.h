@@ -11,7 +11,7 @@ struct WholeRelease {
     const compose::Project& project;
     const std::vector<Step>& steps;
     ReleaseOptions options{};
-    bool rollback = false;
+    std::optional<bool> rollback{};  // nothing: the agent decides
     std::uint32_t deadline_ms = 0;
     bool starts_here = false;
 };

@@ -1,5 +1,7 @@
 #include "cli/deploy/protection_notes.h"
 
+#include "cli/jobs/batches.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/backups.h"
@@ -82,18 +84,51 @@ bool lacks_protection(const std::vector<Step>& steps, const std::string& volume)
     return is_written || !is_listed;
 }
 
-void note_single_volumes(Context& context, std::vector<std::string> names) {
+std::string shortened_list(std::vector<std::string> names) {
     const auto count = names.size();
     names.resize(std::min(count, kSingleVolumesShown));
-    const auto more = count > names.size() ? fmt::format(" and {} more", count - names.size()) : "";
-    const char* remedy =
-        is_cluster_of_one(context)
-            ? "for backups, run 'shoal backup init TARGET' and add 'x-shoal: {backup: true}'"
-            : "for a copy on another node, add 'x-shoal: {standby: true}'";
-    context.world.err << printable(
-                             fmt::format("note: the data in {}{} exists only once; {} to the file",
-                                         join(names, ", "), more, remedy))
+    return join(names, ", ") +
+           (count > names.size() ? fmt::format(" and {} more", count - names.size()) : "");
+}
+
+void note_single_volumes(Context& context, const std::set<std::string>& names) {
+    const auto backup = context.client.call(api::kShowBackupTarget, {});
+    if (backup && backup->by_default) return;
+    const char* remedy = "for a copy on another node, add 'x-shoal: {standby: true}' to the file";
+    if (is_cluster_of_one(context)) {
+        remedy = backup && backup->configured ? "for backups, run 'shoal backup enable'"
+                                              : "for backups, run 'shoal backup init TARGET'";
+    }
+    context.world.err << printable(fmt::format("note: the data in {} exists only once; {}",
+                                               shortened_list({names.begin(), names.end()}),
+                                               remedy))
                       << '\n';
+}
+
+// The file does not show that these services have data, and so cannot move freely.
+void note_anonymous_volumes(Context& context, const std::vector<Step>& steps,
+                            const std::vector<JobWrite>& answers) {
+    std::vector<std::string> names;
+    for (const auto& answer : answers) {
+        const auto step = std::ranges::find(steps, answer.name, &Step::name);
+        if (step == steps.end() || step->kind != Step::Kind::Create) continue;
+        const Job& job = step->job;
+        const auto is_anonymous = [&](const std::string& volume) {
+            return std::ranges::count(job.mounts, volume, &api::JobMount::source) == 0;
+        };
+        const bool waits = job.on_volume_node_loss != "recreate" && !job_wants_standby(job) &&
+                           !is_global(job) && job.trigger.empty() && service_of_hook(job).empty();
+        if (waits && std::ranges::any_of(or_empty(answer.volumes), is_anonymous))
+            names.push_back(answer.name);
+    }
+    if (names.empty() || is_cluster_of_one(context)) return;
+    context.world.err
+        << printable(
+               fmt::format("note: if its node fails, a service with an anonymous volume waits for "
+                           "it ({}); for a cache that may start empty, add 'x-shoal: "
+                           "{{on_volume_node_loss: recreate}}'",
+                           shortened_list(names)))
+        << '\n';
 }
 
 }  // namespace
@@ -147,8 +182,9 @@ void report_protection(Context& context, const compose::Project& project,
         }
     }
     std::erase_if(single, [&](const std::string& one) { return !lacks_protection(steps, one); });
-    if (single.empty() || mentions_protection(project.root) || !context.talkative()) return;
-    note_single_volumes(context, {single.begin(), single.end()});
+    if (!context.talkative()) return;
+    if (!single.empty() && !mentions_protection(project.root)) note_single_volumes(context, single);
+    note_anonymous_volumes(context, steps, answers);
 }
 
 }  // namespace shoal::cli

@@ -213,31 +213,36 @@ std::string confirm_rollback(Context& context, const RolloutId& rollout) {
 
 }  // namespace
 
-Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back,
+Failure recover_project(Context& context, const RolloutId& rollout, bool is_asked,
                         Failure failure) {
-    const auto ended = rolls_back ? end_rollout(context, rollout) : fetch_rollout(context, rollout);
+    const bool ends_it = is_asked && !has_timed_out(failure);
+    const auto ended = ends_it ? end_rollout(context, rollout) : fetch_rollout(context, rollout);
     if (!ended) {
-        if (rolls_back) {
+        if (is_asked) {
             failure.happened +=
                 "\nthe outcome of the release is unknown: " + ended.error().happened;
         }
         return failure;
     }
-    // The cluster does not judge the gateway, nor the services that the release has left alone.
-    if (rolls_back && ended->state != "rolled-back") {
-        return roll_back_project(context, rollout.project, rollout.id, std::move(failure));
+    if (ended->state != "rolled-back") {
+        // The cluster does not judge the gateway, nor the services that the release has left alone.
+        if (ends_it)
+            return roll_back_project(context, rollout.project, rollout.id, std::move(failure));
+        failure.happened += describe_open_rollout(rollout.project, *ended);
     }
     const auto recovered = is_recovery_complete(wait_for_recovery(context, *ended));
-    if (!rolls_back) return failure;
+    if (ended->state != "rolled-back") return failure;
     failure.hint = fmt::format("shoal history {0}; shoal logs {0}", rollout.project);
     if (!recovered) {
         failure.happened += "\nthe rollback failed: " + recovered.error().happened;
         return failure;
     }
-    const auto target = confirm_rollback(context, rollout);
+    // Recording the rollback would also restore the paused jobs, and remove the added guards.
+    const auto target = ended->by_default ? "" : confirm_rollback(context, rollout);
     await_gateways(context, column(ended->jobs, &api::RolloutJob::name));
-    failure.happened += fmt::format("\nproject {} {} back{}", rollout.project,
-                                    *recovered ? "was rolled" : "is still rolling", target);
+    failure.happened += fmt::format("\nproject {} {} back{}{}", rollout.project,
+                                    *recovered ? "was rolled" : "is still rolling", target,
+                                    describe_paused_jobs(rollout.project, *ended));
     return failure;
 }
 

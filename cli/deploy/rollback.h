@@ -13,9 +13,10 @@ namespace shoal::cli {
 [[nodiscard]] Failure roll_back_project(Context& context, const std::string& project,
                                         const std::string& release_id, Failure failure);
 
-// The same for a release that the cluster carries out. Without `rolls_back`, it only waits for the
-// services that the failure has given back their ports.
-[[nodiscard]] Failure recover_project(Context& context, const RolloutId& rollout, bool rolls_back,
+// The same for a release that the cluster carries out. If the user has asked for the rollback, it
+// ends a release that is still open, unless only the command's time has run out. Otherwise it waits
+// for what the cluster has undone by itself.
+[[nodiscard]] Failure recover_project(Context& context, const RolloutId& rollout, bool is_asked,
                                       Failure failure);
 
 }  // namespace shoal::cli

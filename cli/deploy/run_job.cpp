@@ -5,6 +5,7 @@
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
 #include "node/api/quantities.h"
+#include "node/job/one_off.h"
 
 #include <fmt/format.h>
 
@@ -148,6 +149,14 @@ Outcome<Json> job_of(const RunWords& words, const World& world) {
     if (words.remove && words.detach) job["remove_after_ms"] = kLogsKeptMs;
     if (auto done = words.flags.put_into(job); !done) return failed(done.error());
     if (auto done = apply_batch_flags(words, job); !done) return failed(done.error());
+    const Job asked(job);
+    const bool may_repeat = asked.restart == "on-failure" ||
+                            job.value(Json::json_pointer{"/batch/retries"}, 0) != 0 ||
+                            (!asked.on_partition.empty() && asked.on_partition != "keep");
+    if (words.remove && !may_repeat) {
+        job["on_partition"] = "keep";
+        job["labels"][job::kAtMostOnceLabel] = "true";
+    }
     if (auto done = check_memory(words.flags, "memory", "--memory"); !done) {
         return failed(done.error());
     }

@@ -33,6 +33,8 @@ constexpr milliseconds kRunPoll{300};
 constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is back by then
 constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
 
+constexpr milliseconds kAbsenceMax{60'000};  // for the command's node to return
+
 constexpr std::uint32_t kAttachedInputLevel = 6;
 
 std::atomic<int> end_signal{0};
@@ -94,6 +96,7 @@ private:
                     return failed(fed.error());
             }
             if (is_over()) return verdict();
+            if (const auto* lost = lost_replica()) return unknown_outcome(*lost);
             if (is_hopeless(begun)) {
                 return failed({Exit::NotPlaced,
                                wanted(),
@@ -142,9 +145,44 @@ private:
                                    [this](const api::Slot& slot) { return has_ended(slot); });
     }
 
-    [[nodiscard]] bool is_pending() const { return api::any_in_state(job_.slots, {"pending"}); }
+    [[nodiscard]] bool is_pending() const {
+        return std::ranges::any_of(job_.slots, [](const api::Slot& slot) {
+            return slot.state == "pending" && slot.detail.code.cause != Cause::OutcomeUnknown;
+        });
+    }
+
+    // A replica that was started on a node which is absent now.
+    [[nodiscard]] const api::Slot* absent_replica() const {
+        const auto found = std::ranges::find_if(job_.slots, [](const api::Slot& slot) {
+            return slot.state == "pending" && slot.detail.code.cause == Cause::OutcomeUnknown;
+        });
+        return found == job_.slots.end() ? nullptr : &*found;
+    }
+
+    // The same, once that has lasted longer than a restart of its agent.
+    [[nodiscard]] const api::Slot* lost_replica() {
+        const api::Slot* absent = absent_replica();
+        if (absent == nullptr) {
+            absent_since_.reset();
+        } else if (!absent_since_) {
+            absent_since_ = now();
+            warn(context_, slot_name(name_, *absent) + " " + absent->detail.text +
+                               "; waiting a minute for that node");
+        }
+        return absent_since_ && now() - *absent_since_ >= kAbsenceMax ? absent : nullptr;
+    }
+
+    Outcome<Exit> unknown_outcome(const api::Slot& slot) const {
+        std::string hint = "check what the command has done before you repeat it";
+        if (slot.state == "pending") hint += "; it may run on until its node is reached again";
+        return failed(
+            {Exit::Unreachable, wanted(),
+             "the outcome is unknown: " + slot_name(name_, slot) + ": " + slot.detail.text, hint,
+             Cause::OutcomeUnknown});
+    }
 
     Outcome<Exit> timed_out() {
+        if (const auto* absent = absent_replica()) return unknown_outcome(*absent);
         if (!is_pending()) {
             return failed(
                 {Exit::TimedOut, wanted(), "the command did not exit within the timeout", {}});
@@ -172,6 +210,7 @@ private:
             const auto code = slot.exit_code.value_or(0);
             worst = std::max(worst, code);
             if (slot.state != "failed") continue;
+            if (slot.detail.code.cause == Cause::OutcomeUnknown) return unknown_outcome(slot);
             if (code <= 0) {
                 return failed({Exit::Unhealthy,
                                wanted(),
@@ -335,6 +374,7 @@ private:
     bool knows_nodes_ = true;  // the last question for the list of nodes was answered
     std::optional<milliseconds> silent_since_{};
     std::optional<milliseconds> failed_since_{};
+    std::optional<milliseconds> absent_since_{};
 };
 
 }  // namespace

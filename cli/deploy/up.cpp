@@ -59,20 +59,21 @@ bool only_adds_service_ports(const Step& step) {
                        [](const auto& one) { return one.at("op") == "add"; });
 }
 
-// Earlier releases did not store a stated OOM score of 0, so an unchanged file adds it once.
-bool only_states_zero_oom_score(const Step& step) {
-    const auto states_it = [](const api::FieldChange& change) {
+// Earlier releases did not store these settings, so an unchanged file adds them once.
+bool only_states_known_settings(const Step& step) {
+    const auto states_one = [](const api::FieldChange& change) {
+        if (change.field == "separate_volumes" || change.field == "backup.disabled") return true;
         return change.field.ends_with("process.oom_score_adj") && !change.replaces_containers &&
                change.after == 0;
     };
-    return !step.differences.empty() && std::ranges::all_of(step.differences, states_it);
+    return !step.differences.empty() && std::ranges::all_of(step.differences, states_one);
 }
 
 // What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
     return std::ranges::any_of(steps, [](const Step& step) {
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
-        return changes && !only_adds_service_ports(step) && !only_states_zero_oom_score(step) &&
+        return changes && !only_adds_service_ports(step) && !only_states_known_settings(step) &&
                (is_global(step.there) || step.there.replicas > 0);
     });
 }
@@ -94,6 +95,8 @@ Outcome<void> apply_deadline_flag(compose::Project& project, const std::string& 
 Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments) {
     if (const auto good = check_release_message(arguments.message); !good)
         return failed(good.error());
+    if (arguments.rollback && arguments.no_rollback)
+        return failed({Exit::Usage, {}, "--rollback cannot be combined with --no-rollback"});
     auto file = load_selected_services(context, arguments.words);
     if (!file) return file;
     if (!file->refused.empty()) {
@@ -125,10 +128,6 @@ Outcome<UpPlan> guarded_plan(Context& context, const ComposeFile& file,
                              const UpArguments& arguments) {
     auto planned = plan_up(context, file, arguments.words, arguments.canary);
     if (!planned) return planned;
-    for (const auto& step : planned->steps) {
-        if (arguments.scale.empty()) break;  // The replicas of the file have their own remark.
-        warn_of_separate_volumes(context, step.there, step.job.replicas);
-    }
     if (arguments.ignore_docker) return planned;
     const DockerGuard guard{bringing_up(file), {file.project.name, file.folder}, arguments.dry_run};
     const auto safe = guard_against_docker(context, guard, planned->steps, planned->folders);
@@ -315,11 +314,14 @@ void add_up_command(Program& program) {
                      "do not wait until the services are healthy");
     raising.add_option("-m,--message", arguments->message, "describe the release in the history")
         .type_name("TEXT");
-    raising.add_flag("--rollback", arguments->rollback,
-                     "roll back all services of this release if one of them fails");
+    raising.add_flag(
+        "--rollback", arguments->rollback,
+        "after a failure, also roll back services whose new image may have changed their volumes");
+    raising.add_flag("--no-rollback", arguments->no_rollback,
+                     "pause a release that fails, instead of rolling it back");
     raising
         .add_option("--deadline", arguments->deadline,
-                    "fail the release if it makes no progress for this long")
+                    "fail the release if it makes no progress for this long (default 10m)")
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_deadline = true; });
     raising

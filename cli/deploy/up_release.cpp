@@ -78,7 +78,7 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
     const auto id = context.world.draw_id();
     auto released = write_job_by_job(context, file, arguments, writes, id);
     // A conflict includes a release that a user has paused.
-    if (!released && released.error().exit != Exit::Conflict) {
+    if (!released && released.error().exit != Exit::Conflict && !has_timed_out(released.error())) {
         auto failure = roll_back_project(context, file.project.name, id, released.error());
         const auto started = resume_former_writers(context, steps);
         return failed(started ? failure : started.error());
@@ -96,6 +96,11 @@ Outcome<Exit> release_from_here(Context& context, const ComposeFile& file,
                                 Failure reason) {
     if (arguments.has_deadline || (arguments.rollback && arguments.detach)) {
         reason.happened.insert(0, arguments.has_deadline ? "--deadline: " : "--rollback with -d: ");
+        return failed(reason);
+    }
+    if (arguments.no_rollback && reason.cause != Cause::OlderNode) {
+        reason.happened.insert(0, "--no-rollback: ");
+        reason.hint = "set 'deploy.update_config.failure_action: pause' for the services";
         return failed(reason);
     }
     if (file.project.deadline_ms != 0)
@@ -122,8 +127,9 @@ Outcome<Exit> release_steps(Context& context, const ComposeFile& file, const UpA
     WholeRelease release{project,
                          steps,
                          {context.world.draw_id(), arguments.message},
-                         arguments.rollback,
+                         std::nullopt,
                          project.deadline_ms};
+    if (arguments.rollback || arguments.no_rollback) release.rollback = arguments.rollback;
     if (arguments.rollback && release.deadline_ms == 0)
         release.deadline_ms = default_deadline_ms(context);
     const bool is_import = !arguments.import_release.empty();

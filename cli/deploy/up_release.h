@@ -20,6 +20,7 @@ struct UpArguments {
     bool has_ttl = false;
     std::string message{};
     bool rollback = false;
+    bool no_rollback = false;
     std::string deadline{};
     bool has_deadline = false;
     std::string priority{};

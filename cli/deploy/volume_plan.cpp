@@ -89,7 +89,7 @@ std::string change_of_scope(const Step& step, const std::string& name, VolumeSco
     stored.erase(name + ".0");
     if (stored.empty() && step.there.replicas < 2) return {};
     return fmt::format(
-        "it becomes shared, since it is external or several services name it, so "
+        "it becomes shared, since it is declared so, external, or named by several services, so "
         "all replicas mount {}.0 and run on its node; {}",
         name, left_behind(stored));
 }

@@ -2,6 +2,7 @@
 
 #include "cli/frame/commands.h"
 #include "cli/frame/known_words.h"
+#include "cli/frame/saved_contexts.h"
 #include "cli/frame/tail.h"
 #include "cli/frame/target.h"
 #include "cli/frame/word_order.h"
@@ -191,6 +192,15 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
         const auto selected =
             select_target(world_, {words_.context, traits.this_machine && !asks_cluster}, settings);
         if (!selected) return failed(selected.error());
+        const bool is_named = !words_.context.empty() || !world_.variable("SHOAL_CONTEXT").empty();
+        if (traits.this_node && !settings.context.empty() && !is_named) {
+            return failed({Exit::Usage,
+                           {},
+                           "this command changes one machine, and the current context '" +
+                               settings.context + "' may lead to another than you mean",
+                           "--context " + settings.context + " for its node, or --context " +
+                               std::string{kDefaultContext} + " for this machine"});
+        }
         if (!traits.this_machine && !traits.this_node) defer_stalled_addresses(settings);
     }
     Context context{world_, *flags, Client{std::move(settings)}, tail_};

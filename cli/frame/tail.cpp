@@ -11,8 +11,9 @@ namespace {
 // Releases did not have these flags of `run`, so they passed them on, as in `run ffmpeg -i FILE`.
 bool is_passed_on_after_image(const CLI::App& command, const std::string& word) {
     const auto name = word.substr(0, word.find('='));
-    return command.get_name() == "run" && (word.starts_with("-i") || name == "--interactive" ||
-                                           name == "--pid" || name == "--priority");
+    return command.get_name() == "run" &&
+           (word.starts_with("-i") || name == "--interactive" || name == "--pid" ||
+            name == "--priority" || name == "--separate-volumes" || name == "--no-backup");
 }
 
 }  // namespace

@@ -115,8 +115,7 @@ void send_login(Context& context, const std::string& image) {
 Outcome<void> fall_back_to_known(Context& context, const WantedImage& image,
                                  const KnownImage& known, Failure failure) {
     if (failure.cause == Cause::RateLimited) failure.exit = Exit::Failed;
-    const bool is_unreachable = failure.exit == Exit::Unreachable || failure.exit == Exit::TimedOut;
-    if (image.anew && known.from_registry && !is_unreachable) {
+    if (image.anew && known.from_registry) {
         if (failure.hint.empty()) {
             failure.hint = "to use the known image, leave out --pull and the pull policy 'always'";
         }

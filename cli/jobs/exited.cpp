@@ -1,6 +1,7 @@
 #include "cli/jobs/exited.h"
 
 #include "cli/jobs/batches.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -46,6 +47,14 @@ bool has_exited_replicas(const Job& job) {
 
 bool has_only_exited_replicas(const Job& job) {
     return has_exited_replicas(job) && std::ranges::all_of(job.slots, has_exited);
+}
+
+bool has_failed_entirely(const Job& job) {
+    const auto has_failed = [](const api::Slot& slot) {
+        return !slot.outdated && slot.state == "failed";
+    };
+    return job.trigger.empty() && service_of_hook(job).empty() && !job.slots.empty() &&
+           std::ranges::all_of(job.slots, has_failed);
 }
 
 bool is_completed_dependency(const Job& job, const std::vector<Job>& jobs) {

@@ -38,4 +38,8 @@ namespace shoal::cli {
 // completed.
 void warn_of_stopped_companions(Context& context, const std::vector<Job>& jobs);
 
+// Whether no replica has done its work, so that running the job again repeats none. Hooks and
+// scheduled jobs have their own ways to run again.
+[[nodiscard]] bool has_failed_entirely(const Job& job);
+
 }  // namespace shoal::cli

@@ -291,9 +291,9 @@ Request scale_request(const ScaleWord& word) {
     // A larger number must not wrap around to a number that the agent accepts.
     const auto replicas =
         static_cast<std::uint32_t>(std::min<std::uint64_t>(word.replicas, UINT32_MAX));
-    return request_for(
-        api::kScaleJob,
-        {.wanted = "scale job '" + word.name + "'", .name = word.name, .body = {replicas}});
+    return request_for(api::kScaleJob, {.wanted = "scale job '" + word.name + "'",
+                                        .name = word.name,
+                                        .body = {replicas, word.separate_volumes}});
 }
 
 Request removal_request(const std::string& name) {

@@ -42,6 +42,7 @@ struct ReplicaWord {
 struct ScaleWord {
     std::string name{};
     std::uint64_t replicas = 0;
+    bool separate_volumes = false;
 };
 
 // "web=4"

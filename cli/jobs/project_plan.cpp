@@ -293,8 +293,11 @@ void start_exited_servers(std::vector<Step>& steps, std::vector<Job> existing) {
         existing.push_back(step.job);  // A dependency may be new in the file.
     }
     for (auto& step : steps) {
-        if (step.kind != Step::Kind::Keep || !has_only_exited_replicas(step.there)) continue;
-        if (is_server_job(step.job, existing)) step.kind = Step::Kind::Start;
+        if (step.kind != Step::Kind::Keep) continue;
+        if (has_failed_entirely(step.there) ||
+            (has_only_exited_replicas(step.there) && is_server_job(step.job, existing))) {
+            step.kind = Step::Kind::Start;
+        }
     }
 }
 

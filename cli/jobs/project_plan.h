@@ -59,8 +59,8 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                                         const std::vector<Job>& existing, const Digests& digests,
                                         const std::string& project);
 
-// Turns the steps that keep a server whose replicas have all exited into steps that start it.
-// `existing` are all jobs of the project.
+// Turns the steps that keep a server whose replicas have all exited, or a job whose replicas have
+// all failed, into steps that start it. `existing` are all jobs of the project.
 void start_exited_servers(std::vector<Step>& steps, std::vector<Job> existing);
 
 // Whether one of the step's differences is part of what shapes a container.

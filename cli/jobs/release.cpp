@@ -146,6 +146,14 @@ Outcome<Exit> promote_releases(Context& context, const ReleaseArguments& argumen
     return continue_releases(context, arguments, *names, "promote", api::kPromoteJob);
 }
 
+bool has_new_image_on_data(const Job& job) {
+    const auto is_written = [](const api::JobMount& mount) {
+        return mount.type != "tmpfs" && !mount.read_only;
+    };
+    return job.before && job.before->image != job.image &&
+           std::ranges::any_of(job.mounts, is_written);
+}
+
 }  // namespace
 
 std::string release_state(const Job& job) {
@@ -241,6 +249,8 @@ Failure release_failure(Context& context, const Job& job) {
     const bool is_paused = release_state(job) == "failed";
     auto outcome = fmt::format("rolled back to release {}", good);
     if (is_paused) outcome = "the update is paused";
+    if (is_paused && has_new_image_on_data(job))
+        outcome += ", and its new image may have changed its data";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
     if (!release.removed_guards.empty())
         outcome += ", without the " + join(release.removed_guards, ", ");

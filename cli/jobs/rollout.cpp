@@ -52,7 +52,7 @@ Outcome<Exit> abort_command(Context& context, const std::string& project) {
     if (ended->state != "failed" && ended->state != "rolled-back") return failed(too_late);
     auto recovered = wait_for_recovery(context, *ended);
     if (!recovered || *recovered != Exit::Ok) return recovered;
-    const auto rest = ended->rollback ? " and rolled back"
+    const auto rest = ended->rollback ? " and rolled back" + describe_paused_jobs(project, *ended)
                                       : "; to undo what it has changed: shoal rollback " + project;
     print(View{Json(api::write_json(*ended)),
                {project},
@@ -90,7 +90,8 @@ Failure rollout_failure(Context& context, const std::string& project, const api:
         out.exit = Exit::Conflict;
         out.happened = fmt::format("release {} is superseded: another command has changed its jobs",
                                    rollout.number);
-    } else if (rollout.rollback && cause_of_failure(rollout) == Cause::DeadlineExceeded) {
+    } else if (rollout.rollback && !rollout.by_default &&
+               cause_of_failure(rollout) == Cause::DeadlineExceeded) {
         out.exit = if_late;
     } else if (failure.epoch != 0 && cause_of_failure(rollout) != Cause::ReloadFailed) {
         const api::Slot replica{
@@ -138,6 +139,24 @@ Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout) {
     return wait_until_settled(context, awaited, Ending::Recovery);
 }
 
+std::string describe_open_rollout(const std::string& project, const api::Rollout& rollout) {
+    if (rollout.state != "rolling" || !rollout.rollback) return {};
+    const auto limit = rollout.deadline_ms == 0 ? ""
+                                                : fmt::format(" or makes no progress for {} s",
+                                                              rollout.deadline_ms / 1000);
+    return fmt::format(
+        "\nrelease {} continues, and is rolled back if it fails{}; to do that now: shoal abort {}",
+        rollout.number, limit, project);
+}
+
+std::string describe_paused_jobs(const std::string& project, const api::Rollout& rollout) {
+    if (rollout.paused.empty()) return {};
+    return fmt::format(
+        ", except {}: a service keeps its new version if a new image may have changed its data, "
+        "or if it has never worked; to roll back anyway: shoal rollback {}",
+        join(rollout.paused, ", "), project);
+}
+
 Outcome<bool> is_recovery_complete(const Outcome<Exit>& waited) {
     if (waited) return *waited == Exit::Ok;
     if (waited.error().exit == Exit::TimedOut) return false;
@@ -148,7 +167,7 @@ void add_abort_command(Program& program) {
     auto project = std::make_shared<std::string>();
     program
         .command(program.root(), "abort",
-                 "make the release of a project fail; one with --rollback is rolled back",
+                 "make the release of a project fail now, which usually rolls it back",
                  [project](Context& context) { return abort_command(context, *project); },
                  {.acks = true, .objects = Objects::Jobs})
         .add_option("PROJECT", *project, "name of the project")

@@ -29,4 +29,12 @@ Outcome<Exit> wait_for_recovery(Context& context, const api::Rollout& rollout);
 // Judges the wait for a rollback. If it timed out or was interrupted, the rollback continues.
 [[nodiscard]] Outcome<bool> is_recovery_complete(const Outcome<Exit>& waited);
 
+// A further line for an error, if the cluster may still roll the release back.
+[[nodiscard]] std::string describe_open_rollout(const std::string& project,
+                                                const api::Rollout& rollout);
+
+// Continues "was rolled back" if that is not true of all jobs.
+[[nodiscard]] std::string describe_paused_jobs(const std::string& project,
+                                               const api::Rollout& rollout);
+
 }  // namespace shoal::cli

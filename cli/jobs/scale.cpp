@@ -86,15 +86,6 @@ Outcome<Exit> await_written(Context& context, const Written& done, bool detach, 
     return wait_until_settled(context, awaited, Ending::List);
 }
 
-Outcome<void> confirm_separate_volumes(Context& context, const ScaleWord& word) {
-    if (word.replicas < 2) return {};
-    const auto wanted = "scale job '" + word.name + "'";
-    const auto job = fetch_named_job(context, word.name, wanted);  // The write reports a failure.
-    if (!job || !warn_of_separate_volumes(context, *job, word.replicas)) return {};
-    if (!context.world.in_is_terminal || !context.world.err_is_terminal) return {};
-    return confirm(context, wanted, "add replicas with separate data");
-}
-
 Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
     auto texts = arguments.words;
     // "web 3" says it as well.
@@ -107,15 +98,12 @@ Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
         if (!word) return failed(word.error());
         words.push_back(std::move(*word));
     }
-    for (const auto& word : words) {
-        if (auto sure = confirm_separate_volumes(context, word); !sure) return failed(sure.error());
-    }
     Written done;
     for (const auto& word : words) {
         write_one(
             context, word.name, fmt::format("scaled to {}", word.replicas),
             [&](const std::string& job) {
-                return scale_request({job, word.replicas});
+                return scale_request({job, word.replicas, arguments.separate_volumes});
             },
             done);
     }
@@ -344,22 +332,6 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 
 }  // namespace
 
-bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas) {
-    if (is_global(job) || replicas < 2 || replicas <= job.replicas) return false;
-    // Members with their own host names, as in a StatefulSet, are meant to have their own data.
-    if (job.process.hostname.find("{{") != std::string::npos) return false;
-    std::set<std::string> volumes;
-    for (const auto& mount : job.mounts) {
-        if (mount.type == "volume" && !mount.shared) volumes.insert(mount.source);
-    }
-    if (volumes.empty()) return false;
-    warn(context,
-         fmt::format("the replicas of {} do not share {}: each has its own volume, which is empty "
-                     "when new; for common files, use an NFS share or an external volume",
-                     job.name, join({volumes.begin(), volumes.end()}, ", ")));
-    return true;
-}
-
 Outcome<Exit> restart_jobs(Context& context, const ScaleArguments& arguments) {
     return turn(context, kRestart, arguments);
 }
@@ -374,6 +346,8 @@ void add_scale_commands(Program& program) {
     scaling.add_option("NAME=N", arguments->words, "job and its new number of replicas").required();
     scaling.add_flag("-d,--detach", arguments->detach,
                      "do not wait until the replicas are healthy");
+    scaling.add_flag("--separate-volumes", arguments->separate_volumes,
+                     "give each further replica a volume of its own, which is empty when new");
 
     for (const auto* verb : {&kStop, &kStart}) {
         auto turning = program.command(

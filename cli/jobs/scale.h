@@ -12,13 +12,10 @@ struct ScaleArguments {
     std::vector<std::string> words{};
     bool detach = false;
     bool force = false;
+    bool separate_volumes = false;
     bool pull = false;  // A restart uses the digests that the cluster now knows.
 };
 
 Outcome<Exit> restart_jobs(Context& context, const ScaleArguments& arguments);
-
-// Warns and returns true if scaling adds replicas with their own volumes, which Docker Compose
-// shares.
-bool warn_of_separate_volumes(Context& context, const Job& job, std::uint64_t replicas);
 
 }  // namespace shoal::cli

@@ -59,6 +59,15 @@ milliseconds steady_period(const Context& context) {
     return given ? milliseconds{*given} : api::kSteadyAfter;
 }
 
+// Whether the cluster rolls the release back if it fails.
+enum class Undoing : std::uint8_t { Never, ByDefault, OnRequest };
+
+Undoing undoing_of(const api::Rollout& rollout) {
+    if (!rollout.rollback || (rollout.state != "rolling" && rollout.state != "rolled-back"))
+        return Undoing::Never;
+    return rollout.by_default ? Undoing::ByDefault : Undoing::OnRequest;
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending,
@@ -96,7 +105,7 @@ public:
 
     [[nodiscard]] const std::vector<Job>& jobs() const { return jobs_; }
 
-    [[nodiscard]] bool is_undone_on_failure() const { return rolls_back_; }
+    [[nodiscard]] bool is_undone_on_failure() const { return undoing_ != Undoing::Never; }
 
     [[nodiscard]] WaitMessages messages() const {
         return {awaited_, ending_, jobs_, ahead_, reasons_};
@@ -160,8 +169,7 @@ private:
         if (!rollout_) return std::nullopt;
         const auto found = fetch_rollout(context_, *rollout_);
         awaits_outcome_ = !found || (found->decisive && found->state != "held");
-        rolls_back_ = found && found->rollback &&
-                      (found->state == "rolling" || found->state == "rolled-back");
+        undoing_ = found ? undoing_of(*found) : Undoing::Never;
         // The cluster has the last word if its deadline is the longer one.
         if (found && milliseconds{found->deadline_ms} > kWait)
             patience_ = milliseconds{found->deadline_ms} + kWait;
@@ -174,6 +182,7 @@ private:
 
     // The cluster's verdict is waited for, because a rollback may follow it.
     [[nodiscard]] bool leaves_crashes_to_verdict() const {
+        if (undoing_ == Undoing::ByDefault) return true;
         const auto name = replica_word(settling_.crashing()).job;
         return std::ranges::any_of(
             ahead_, [&](const Job& job) { return job.name == name && fails_on_crashes(job); });
@@ -186,7 +195,7 @@ private:
         };
         const Stage stage = settling_.stage();
         if (const Job* job = stopped_release()) {
-            const bool is_undone_soon = rolls_back_ && has_failed_release(*job);
+            const bool is_undone_soon = is_undone_on_failure() && has_failed_release(*job);
             if ((is_undone_soon || is_rolling_back(*job)) && now() < deadline) return std::nullopt;
             return ends_with(release_failure(context_, *job));
         }
@@ -197,7 +206,8 @@ private:
             return ends_with(messages().crashing(context_, settling_.crashing()));
         }
         look_into_pending();
-        if (is_hopeless()) return ends_with(messages().not_settled(Exit::NotPlaced, rolls_back_));
+        const bool is_asked = undoing_ == Undoing::OnRequest;
+        if (is_hopeless()) return ends_with(messages().not_settled(Exit::NotPlaced, is_asked));
         if (now() >= deadline) return ends_with(too_late());
         return std::nullopt;
     }
@@ -247,7 +257,7 @@ private:
 
     // After a rollback, the healthy replicas of the previous version would look like a success.
     void show_unless_outdated(bool has_failed) {
-        const bool is_rolled_back = has_failed && rolls_back_;
+        const bool is_rolled_back = has_failed && is_undone_on_failure();
         if (!silent_since_ && !is_rolled_back) show();
     }
 
@@ -295,7 +305,8 @@ private:
         if (settling_.pending_since()) return Exit::NotPlaced;
         for (const auto& job : ahead_) {
             for (const auto& slot : job.slots) {
-                if (slot.state == "unhealthy" || slot.state == "failed") {
+                if (slot.state == "unhealthy" || slot.state == "failed" ||
+                    (slot.state == "starting" && slot.check_failures != 0)) {
                     return Exit::Unhealthy;
                 }
             }
@@ -305,7 +316,8 @@ private:
 
     Failure too_late() {
         reasons_.ask(ahead_);
-        auto out = messages().not_settled(exit_if_late(), rolls_back_);
+        auto out = messages().not_settled(exit_if_late(), false);
+        out.code = kWaitTimedOut;
         if (settling_.stage() == Stage::Steady || settling_.stage() == Stage::Settled)
             out.happened += "\nthe time ran out while the replicas were still being monitored";
         return out;
@@ -327,7 +339,7 @@ private:
     std::optional<milliseconds> silent_since_{};
     std::optional<RolloutId> rollout_;
     bool awaits_outcome_ = false;
-    bool rolls_back_ = false;
+    Undoing undoing_ = Undoing::Never;
     bool was_healthy_ = false;
     milliseconds patience_{};
     std::ptrdiff_t most_updated_ = 0;
@@ -370,7 +382,8 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
     if (context.world.heed_interrupt) context.world.heed_interrupt();
     Waiting waiting{context, jobs, ending, rollout};
     auto verdict = waiting.run();
-    const bool is_undone = !verdict && waiting.is_undone_on_failure();
+    const bool is_undone =
+        !verdict && waiting.is_undone_on_failure() && !has_timed_out(verdict.error());
     if (!is_undone || !context.talkative()) show_jobs(context, waiting, ending);
     warn_of_stopped_companions(context, waiting.jobs());
     if (verdict && *verdict == Exit::Ok) print_canary_hints(context, waiting.jobs());

@@ -37,4 +37,11 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
 // The time that a command waits, as the deadline of a release that rolls back.
 [[nodiscard]] std::uint32_t default_deadline_ms(const Context& context);
 
+inline constexpr const char* kWaitTimedOut = "wait-timed-out";
+
+// Whether only the command's time has run out. The release goes on then.
+[[nodiscard]] inline bool has_timed_out(const Failure& failure) {
+    return failure.code == kWaitTimedOut;
+}
+
 }  // namespace shoal::cli

@@ -95,7 +95,7 @@ std::vector<std::string> unmounted_data(const std::vector<Volume>& volumes, cons
 
 // Before it is asked whether to go on. Of several addresses only the request to leave itself finds
 // out which one answers, and it has to reach the node that was meant.
-void warn_of_bound(Context& context, bool moves) {
+void warn_of_bound(Context& context, bool moves, bool abandons) {
     auto settings = context.client.settings();
     if (settings.addresses.size() != 1) return;
     settings.timeout = std::min(settings.timeout, kLookMax);
@@ -112,23 +112,24 @@ void warn_of_bound(Context& context, bool moves) {
                          "inspect VOLUME --node {}' shows the path of a kept copy",
                          join(data, "; "), node));
     }
+    if (!abandons) return;  // The node refuses to strand a replica.
     const auto bound = bound_to(client, *volumes, node, moves);
     if (bound.empty()) return;
     warn(context, fmt::format("{0} will wait for this node indefinitely; the volume data stays on "
-                              "its disk, so move it first with 'shoal node drain {1} --volumes', "
-                              "or run 'shoal node forget {1}' on "
-                              "another node to start them from a standby or with empty volumes",
+                              "its disk. To start them from a standby or with empty volumes, run "
+                              "'shoal node forget --abandon-volumes {1}' on another node",
                               join(bound, ", "), node));
 }
 
 struct LeaveArguments {
     bool now = false;
+    bool abandon_volumes = false;
     std::string deadline{};
 };
 
 Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
     const std::string wanted = "leave the cluster";
-    api::LeaveBody body{.now = arguments.now};
+    api::LeaveBody body{.now = arguments.now, .abandon_volumes = arguments.abandon_volumes};
     if (!arguments.deadline.empty()) {
         const auto deadline = parse_duration(arguments.deadline);
         if (!deadline) {
@@ -136,7 +137,7 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
         }
         body.deadline_ms = deadline->count();
     }
-    warn_of_bound(context, !arguments.now);
+    warn_of_bound(context, !arguments.now, arguments.abandon_volumes);
     const auto sure =
         confirm(context, wanted,
                 "this node moves or stops its replicas and deletes its copy of the cluster "
@@ -193,6 +194,8 @@ void add_cluster_commands(Program& program) {
         [arguments](Context& context) { return leave(context, *arguments); }, {.this_node = true});
     leaving.add_flag("--now", arguments->now,
                      "kill containers instead of moving and stopping them gracefully");
+    leaving.add_flag("--abandon-volumes", arguments->abandon_volumes,
+                     "leave even if the cluster loses data that only this node has");
     leaving
         .add_option("--deadline", arguments->deadline,
                     "maximum time for the replicas to move (default: the agent's "

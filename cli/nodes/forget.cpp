@@ -27,7 +27,7 @@ const api::VolumeCopy* newest_standby(const Volume& volume) {
 
 std::string fate_of_volume(const Volume& volume) {
     const api::VolumeCopy* copy = newest_standby(volume);
-    auto out = fmt::format("volume {} has no standby, so its data is lost", volume.name);
+    auto out = fmt::format("volume {} has no standby, so its data would be lost", volume.name);
     if (copy != nullptr) {
         out = fmt::format("volume {} continues from the copy on {}, which is {} old", volume.name,
                           copy->node, copy_age(copy->age_s));
@@ -48,8 +48,17 @@ void warn_of_lost_volumes(Context& context, const std::string& wanted, const std
     }
 }
 
-Outcome<Exit> forget(Context& context, const std::string& name) {
-    auto request = request_for(api::kForgetNode, {"forget node '" + name + "'", name});
+struct ForgetArguments {
+    std::string name{};
+    bool abandon_volumes = false;
+};
+
+Outcome<Exit> forget(Context& context, const ForgetArguments& arguments) {
+    const auto& name = arguments.name;
+    auto request =
+        request_for(api::kForgetNode, {.wanted = "forget node '" + name + "'",
+                                       .name = name,
+                                       .query = {.abandon_volumes = arguments.abandon_volumes}});
     warn_of_lost_volumes(context, request.wanted, name);
     const auto sure = confirm(
         context, request.wanted,
@@ -64,13 +73,15 @@ Outcome<Exit> forget(Context& context, const std::string& name) {
 }  // namespace
 
 void add_forget_command(Program& program, CLI::App& group) {
-    auto name = std::make_shared<std::string>();
+    auto arguments = std::make_shared<ForgetArguments>();
     auto command = program.command(
         group, "forget",
         "forget a node that is permanently down, and everything that it had published",
-        [name](Context& context) { return forget(context, *name); },
+        [arguments](Context& context) { return forget(context, *arguments); },
         {.acks = true, .objects = Objects::Nodes});
-    command.add_option("NAME", *name, "node name, ID or ID prefix").required();
+    command.add_option("NAME", arguments->name, "node name, ID or ID prefix").required();
+    command.add_flag("--abandon-volumes", arguments->abandon_volumes,
+                     "forget it even if it has the only copy of a volume");
 }
 
 }  // namespace shoal::cli

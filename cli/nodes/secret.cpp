@@ -126,7 +126,9 @@ Outcome<Exit> release_secret(Context& context, const SecretArguments& arguments,
     }
     auto settled = wait_until_settled(context, awaited, Ending::Project, id);
     if (settled || settled.error().exit == Exit::Conflict) return settled;
-    const auto ended = end_rollout(context, id);
+    const auto ended =
+        has_timed_out(settled.error()) ? fetch_rollout(context, id) : end_rollout(context, id);
+    if (ended) settled.error().happened += describe_open_rollout(id.project, *ended);
     if (!ended || ended->state != "rolled-back") return settled;
     settled = failed(rollout_failure(context, id.project, *ended, settled.error().exit));
     const auto recovered = is_recovery_complete(wait_for_recovery(context, *ended));
@@ -185,7 +187,8 @@ Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
                    {secret.project},
                    {nodes.empty() ? "all" : join(nodes, ",")},
                    {join(secret.used_by, ",")},
-                   {age_of(secret.updated, context.world.wall())}});
+                   {age_of(secret.updated, context.world.wall()) +
+                    (secret.conflict ? " (conflict)" : "")}});
     }
     return View{
         json_of(*answer), column(*answer, &api::ListedSecret::name), context.printed(table), {}};

@@ -102,9 +102,14 @@ bool writes_to_volume(const job::Spec& spec, const std::string& volume) {
 Result<void> check_volume_mount(const Grant& grant, const Inventory& inventory,
                                 const job::Spec& spec, const job::Mount& mount) {
     const auto& volume = mount.source;
-    // Whoever mounts a deleted volume's name can purge it. An implied name follows from the job's.
+    // Whoever mounts a deleted volume's name can restore its data. An implied name follows from the
+    // job's.
+    const bool is_own_name =
+        mount.implied ||
+        (inventory.volume_owner(volume).empty() &&
+         grant.covers_project(project_in_prefix(grant, inventory.view, volume, "_")));
     const bool is_new = is_unused_volume(inventory.view, volume) &&
-                        (mount.implied || !inventory.is_in_trash || !inventory.is_in_trash(volume));
+                        (is_own_name || !inventory.is_in_trash || !inventory.is_in_trash(volume));
     if (is_new ? has_foreign_prefix(grant, inventory.view, volume)
                : !covers_volume(grant, inventory, volume)) {
         return deny_shared_name(grant, "volume", volume);

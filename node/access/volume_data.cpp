@@ -9,17 +9,8 @@
 namespace shoal::access {
 namespace {
 
-// Replacing a volume restarts all its jobs, so a volume that projects share belongs to neither.
 bool controls_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
-    const auto& view = inventory.view;
-    const auto owner = inventory.volume_owner(volume);
-    const auto may_manage = [&](const job::Spec* spec) {
-        return check_job_name(grant, view, spec->name).has_value();
-    };
-    const auto jobs = placement::jobs_mounting(view, {{volume, 0}});
-    return grant.role == Role::Deploy && (owner.empty() || grant.covers_project(owner)) &&
-           may_write_volume(grant, inventory, volume) && !is_host_directory(view, volume) &&
-           std::ranges::all_of(jobs, may_manage);
+    return is_team_volume(grant, inventory, volume) && !is_host_directory(inventory.view, volume);
 }
 
 bool controls_copy(const Grant& grant, const Inventory& inventory,
@@ -33,6 +24,18 @@ bool controls_copy(const Grant& grant, const Inventory& inventory,
 }
 
 }  // namespace
+
+// Replacing a volume restarts all its jobs, so a volume that projects share belongs to neither.
+bool is_team_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
+    const auto& view = inventory.view;
+    const auto owner = inventory.volume_owner(volume);
+    const auto may_manage = [&](const job::Spec* spec) {
+        return check_job_name(grant, view, spec->name).has_value();
+    };
+    const auto jobs = placement::jobs_mounting(view, {{volume, 0}});
+    return grant.role == Role::Deploy && (owner.empty() || grant.covers_project(owner)) &&
+           may_write_volume(grant, inventory, volume) && std::ranges::all_of(jobs, may_manage);
+}
 
 Result<void> check_copy(const Grant& grant, const Inventory& inventory, placement::CopyId id) {
     if (grant.is_admin()) return {};

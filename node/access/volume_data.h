@@ -9,6 +9,10 @@
 
 namespace shoal::access {
 
+// Whether the volume or host directory belongs only to projects for which the caller deploys.
+[[nodiscard]] bool is_team_volume(const Grant& grant, const Inventory& inventory,
+                                  const std::string& volume);
+
 // Whether the caller may remove the copy or make it current. Standbys are for administrators.
 [[nodiscard]] Result<void> check_copy(const Grant& grant, const Inventory& inventory,
                                       placement::CopyId id);

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/base/wire.h"
+#include "placement/rules/run_rules.h"
 #include "store/records.h"
 
 #include <string_view>
@@ -16,8 +17,16 @@ std::vector<store::Fact> done_for_good(const placement::View& view, const NodeId
         const auto* spec = view.spec(slot.job);
         if (spec == nullptr) continue;
         for (const auto& [owner, claim] : of_slot) {
-            if (owner.first != node || !placement::is_over(claim, *spec)) continue;
+            if (owner.first != node) continue;
             auto kept = claim;
+            // Without a result, its slot would be placed again.
+            if (is_live(claim.state) && job::runs_at_most_once(*spec)) {
+                kept.state = placement::ClaimState::Failed;
+                kept.exit_code = placement::kInterruptedExitCode;
+                kept.detail = "its node was forgotten, so its outcome is unknown";
+                kept.detail_code = {Cause::OutcomeUnknown};
+            }
+            if (!placement::is_over(kept, *spec)) continue;
             kept.check_output.clear();
             out.push_back(
                 {placement::claim_key(slot, claim.epoch), Blob{placement::encode_claim(kept)}});

@@ -7,6 +7,7 @@
 #include "node/job/sealed.h"
 #include "placement/controllers/removal.h"
 #include "placement/rules/accept.h"
+#include "placement/rules/defaults/default_rollback.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/released_secret.h"
@@ -86,7 +87,10 @@ public:
         record_.info.at = request.wall;
         record_.info.node = view_.self;
         // The first release has nothing to return to, and its logs explain its failure.
-        record_.rollback = request.rollback && record_.info.number > 1;
+        if (record_.info.number == 1) return;
+        record_.rollback = request.rollback;
+        if (request.rolls_back_by_default && placement::knows_default_rollback(view_, context.now))
+            apply_defaults();
     }
 
     Result<store::WriteBatch> build() {
@@ -106,6 +110,17 @@ public:
     }
 
 private:
+    void apply_defaults() {
+        placement::ProposedRelease proposed{.kept = request_.kept};
+        for (const ClientJob& member : request_.jobs) {
+            proposed.jobs.push_back(&member.spec);
+        }
+        record_.rollback = record_.by_default =
+            placement::project_rolls_back_by_default(view_, proposed);
+        if (record_.deadline_ms == 0)
+            record_.deadline_ms = placement::default_deadline_ms(proposed);
+    }
+
     void add(std::string key, Blob body) {
         batch_.writes.push_back({request_.request, std::move(key), std::move(body),
                                  request_.info.id, request_.wall, request_.acks});
@@ -123,13 +138,15 @@ private:
         if (!record_.rollback) restart_if_trying_secret(view_, member.spec);
         auto accepted = accept_request(context_, member);
         if (!accepted) return fail(accepted.error());
+        if (accepted->spec.before) accepted->spec.before->by_default = false;  // The marks decide.
         if (accepted->record) history_.push_back(std::move(*accepted->record));
         return std::move(accepted->spec);
     }
 
     Result<placement::ReleaseDraft> make_draft() {
-        placement::ReleaseDraft out{request_.project,  record_.info,   record_.rollback, {},
-                                    request_.removals, request_.stops, request_.kept};
+        placement::ReleaseDraft out{
+            request_.project,  record_.info,   record_.rollback, {},
+            request_.removals, request_.stops, request_.kept,    record_.by_default};
         const auto is_gone = [&](const std::string& name) { return view_.spec(name) == nullptr; };
         std::erase_if(out.removals, is_gone);
         std::erase_if(out.stops, is_gone);
@@ -239,6 +256,13 @@ Result<JobWrites> writes_of(const WriteContext& context, const ClientJob& reques
         spec = placement::keep_marks(view, std::move(spec));
     } else {
         spec.marks.reset();
+    }
+    // A change such as `scale` keeps the template's generation, and leaves its release as it is.
+    if (spec.before &&
+        spec.template_gen == next_generation(context.store, spec.name, request.wall)) {
+        spec.before->by_default = !spec.marks &&
+                                  placement::knows_default_rollback(view, context.now) &&
+                                  placement::job_rolls_back_by_default(spec);
     }
     auto body = stored_body(view, spec);
     if (!body) return fail(body.error());

@@ -426,6 +426,10 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     if (changed.key == store::kHorizonKey) upkeep_.outdated = read_outdated(store_);
     if (changed.key == placement::kRebalanceKey)
         maintenance_.apply(last_step_, read_rebalance_setting(store_));
+    if (changed.key == placement::kBackupDefaultKey) {
+        errands_.push_back(
+            placement::Input{placement::BackupDefaultChanged{!changed.winner.tombstone}});
+    }
     if (auto ticket = ticket_change_of(changed)) errands_.push_back(trust::Input{*ticket});
     if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
     queue_secret(errands_, changed.key, store_);

@@ -156,11 +156,12 @@ struct ClientRelease {
     std::map<std::string, placement::SecretRecord> secrets{};
     bool rollback = false;
     std::uint32_t deadline_ms = 0;
+    bool rolls_back_by_default = false;  // The client has asked neither for nor against it.
 };
 
 auto fields(Is<ClientRelease> auto& v) {
     return std::tie(v.request, v.project, v.info, v.wall, v.acks, v.jobs, v.removals, v.stops,
-                    v.kept, v.secrets, v.rollback, v.deadline_ms);
+                    v.kept, v.secrets, v.rollback, v.deadline_ms, v.rolls_back_by_default);
 }
 
 inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};

@@ -5,20 +5,23 @@
 #include "placement/controllers/removal.h"
 #include "placement/model/copy_index.h"
 #include "placement/model/level.h"
+#include "placement/rules/defaults/only_copies.h"
 
 #include <algorithm>
 
 namespace shoal::agent {
 namespace {
 
-// Whether the node holds a volume with a name or a kept copy, which somebody may want back.
+// Whether the node holds a volume or a kept copy, which somebody may want back.
 bool holds_volume(const placement::View& view, const NodeId& node, WallTime wall) {
     for (const auto& [key, copy] : placement::copy_index(view).copies()) {
         if (key.second == node && copy.state == placement::CopyState::Kept) return true;
     }
     return std::any_of(view.volumes.begin(), view.volumes.end(), [&](const auto& volume) {
         const auto held = volume.second.find(node);
-        return held != volume.second.end() && held->second.job.empty() &&
+        return held != volume.second.end() &&
+               (held->second.job.empty() ||
+                placement::is_meant_to_last(view, volume.first, held->second)) &&
                !placement::has_volume_expired(view, volume.first, held->second, wall);
     });
 }

@@ -210,6 +210,7 @@ json to_json(const job::Spec& spec, const TellContent& tell_content) {
     // Older agents refuse these members, even with their default values.
     if (spec.priority == 0) out.erase("priority");
     if (spec.preempts) out.erase("preempts");
+    if (!spec.separate_volumes) out.erase("separate_volumes");
     if (!spec.zero_oom_score) return out;
     out["process"].emplace("oom_score_adj", 0);  // Any other score is there already, and stays.
     for (json& container : out["containers"]) {

@@ -259,6 +259,8 @@ NamedPorts read_container(Fields& app, job::Spec& spec) {
         if (out.image.empty()) docker.refuse("image", "missing; shoal runs only container images");
         out.process.privileged = docker.flag("privileged");
         replace_mounts(read_volumes(container.objects("volumes"), spec.name), out);
+        // Marathon gives each instance its own persistent volume.
+        spec.separate_volumes = !job::volumes_of(out.mounts, 0).empty();
         if (std::ranges::any_of(out.mounts, is_host_docker_socket)) {
             container.remark("volumes",
                              "the job keeps the host's Docker socket instead of the read-only one");

@@ -49,6 +49,7 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "room-kept",
     "preempted",
     "companion-stopped",
+    "outcome-unknown",
 });
 static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
 

@@ -50,10 +50,11 @@ enum class Cause : std::uint8_t {
     RoomKept = 39,         // The node keeps its free room for a job that comes first.
     Preempted = 40,        // The replica stops for a job with a higher priority.
     CompanionStopped = 41,  // The program has exited with 0 before a companion had completed.
+    OutcomeUnknown = 42,    // The program was started, and nobody has seen how it ended.
 };
 
 [[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::CompanionStopped;
+    return cause <= Cause::OutcomeUnknown;
 }
 
 [[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {

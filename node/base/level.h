@@ -42,5 +42,8 @@ inline constexpr std::uint32_t kResumeLevel = 6;
 // Level 7 is open: no release has it, so new fields and states belong to it. A rule for older
 // nodes names the level that it needs and never kLevel, or it would change with the next level.
 inline constexpr std::uint32_t kLevel = 7;
+// Level 7 refuses to split a volume, rolls back by default, and knows the options that turn such
+// defaults off.
+inline constexpr std::uint32_t kSafeDefaultsLevel = 7;
 
 }  // namespace shoal

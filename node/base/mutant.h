@@ -174,8 +174,11 @@ enum class Mutant : std::uint8_t {
     IgnoreVolumeOwner,     // a clone has the same rank as the machine that it was made from
     KeepStaleReplica,      // a replica keeps running on a stale copy of its volume
     MinorityVolumeWins,    // a first volume of an isolated node outranks that of the majority
-    MinorityAbandons,      // an isolated node replaces the anonymous volumes of the others
-    PinAnonymousVolumes,   // a replica waits for the anonymous volume of a dead node forever
+    AbandonAnonymous,      // a service starts elsewhere without its anonymous volume
+    RollBackOnNewData,     // a rollback that nobody asked for opens data of a newer image
+    RepeatCommand,         // a one-off command is started again after the loss of its node
+    MinorityStartsRuns,    // a node that is cut off starts scheduled runs
+    KillRecovering,        // a health check stops a database that has not finished its recovery
     ServeUnconfirmed,      // a holder that boots alone serves data that a standby has taken over
     DeleteDiverged,        // the volumes of a holder that was taken over are deleted
     SkipLastRound,         // a move ends without a round after the replicas have stopped

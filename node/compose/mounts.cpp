@@ -255,9 +255,9 @@ private:
     }
 
     void anonymous(Mark mark, const std::string& target, const std::string& subpath = {}) {
-        keep(mark, {.source = place_.project + "_" + place_.service + "-" + as_name(target),
-                    .target = target,
-                    .subpath = subpath});
+        const auto name = place_.project + "_" + place_.service + "-" + as_name(target);
+        out_.separate.insert(name);
+        keep(mark, {.source = name, .target = target, .subpath = subpath});
     }
 
     // Decides by its source whether a mount is a volume, a folder of the host or a mistake.
@@ -340,7 +340,18 @@ private:
         }
         const auto own = mount.external ? mount.source : place_.project + "_" + mount.source;
         mount.source = name == nullptr ? own : read_text(*name, "name", problems_).value_or(own);
+        read_sharing(at(at(*found, "x-shoal"), "shared"), mount);
         keep(mark, std::move(mount));
+    }
+
+    void read_sharing(const Value& value, Mount& mount) {
+        if (!is_said(value) || is_empty_text(value)) return;
+        const bool is_shared = read_truth(value, "shared", problems_).value_or(true);
+        if (mount.kind == MountKind::Volume) mount.shared = is_shared;
+        if (is_shared) return;
+        out_.separate.insert(mount.source);
+        if (mount.kind != MountKind::Volume)
+            problems_.add(value.mark, "shared: all replicas see the same files of a share");
     }
 
     // "./data", "../conf", "~/photos" as a path of this machine.

@@ -36,6 +36,7 @@ struct Mounts {
     std::vector<job::File> files{};  // of this machine, handed over as they are now
     std::vector<Finding> refused{};  // by what they say, not by their key
     std::vector<Problem> remarks{};
+    std::set<std::string> separate{};      // the volumes that replicas are meant not to share
     std::vector<job::Mount> travelling{};  // the mounts whose content was copied into `files`
 };
 

@@ -34,6 +34,8 @@ void read_long(const Value& value, Dependency& out, Problems& problems) {
     }
     if (const auto* condition = value.find("condition")) {
         out.condition = condition->text;
+        // A merge of files writes out the short form, with the position of the name.
+        out.states_condition = condition->mark != value.mark;
         if (!condition->is_scalar() || !condition_of(out.condition)) {
             problems.unfit(*condition, "condition", "one of " + all_conditions());
         }
@@ -195,6 +197,16 @@ void settle_order(std::vector<Service>& services, const std::set<std::string>& i
     }
     const auto names = by_name(services);
     check_circles(services, names, problems);
+    // A step of a chain is done when it has succeeded, and not when it has started.
+    for (auto& service : services) {
+        for (auto& dependency : service.after) {
+            const auto other = names.find(dependency.service);
+            if (!dependency.states_condition && !dependency.from_links && other != names.end() &&
+                job::has_trigger(services[other->second].job)) {
+                dependency.condition = "service_completed_successfully";
+            }
+        }
+    }
     for (const auto& service : services) {
         for (const auto& dependency : service.after) {
             const auto other = names.find(dependency.service);

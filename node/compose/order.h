@@ -17,6 +17,7 @@ struct Dependency {
     std::string service{};
     Mark mark{};
     std::string condition = "service_started";
+    bool states_condition = false;
     bool required = true;
     bool from_links = false;  // it is dropped without an error if its profile is not enabled
     // In assembled pods: the companion that had the dependency, and the companion that it named.

@@ -60,18 +60,18 @@ void add_init_containers(Service& pod, const Service& service) {
 }
 
 // A job has one set of options, so the volumes that are not to be protected are excluded by name.
-template <class Options>
-void merge_protection(job::Spec& pod, const job::Spec& companion, Options job::Spec::*member) {
-    const auto excluded_by = [member](const job::Spec& spec) {
-        auto out = (spec.*member).exclude;
+void merge_standbys(job::Spec& pod, const job::Spec& companion) {
+    const job::StandbyOptions none{};
+    const auto excluded_by = [&](const job::Spec& spec) {
+        auto out = spec.standby.exclude;
         for (const job::Mount& mount : spec.container.mounts) {
             const bool holds_data =
                 mount.kind == job::MountKind::Volume || mount.kind == job::MountKind::Bind;
-            if (holds_data && spec.*member == Options{}) out.push_back(mount.source);
+            if (holds_data && spec.standby == none) out.push_back(mount.source);
         }
         return out;
     };
-    if (pod.*member == Options{} && companion.*member == Options{}) return;
+    if (pod.standby == none && companion.standby == none) return;
     const auto first = excluded_by(pod);
     const auto second = excluded_by(companion);
     std::set<std::string> excluded{first.begin(), first.end()};
@@ -83,8 +83,28 @@ void merge_protection(job::Spec& pod, const job::Spec& companion, Options job::S
     std::erase_if(excluded, [&](const std::string& source) {
         return protects(pod, first, source) || protects(companion, second, source);
     });
-    if (pod.*member == Options{}) pod.*member = companion.*member;
-    (pod.*member).exclude.assign(excluded.begin(), excluded.end());
+    if (pod.standby == none) pod.standby = companion.standby;
+    pod.standby.exclude.assign(excluded.begin(), excluded.end());
+}
+
+// A service that says nothing about backups has the cluster's default, so its volumes stay in them.
+void merge_backups(job::Spec& pod, const job::Spec& companion) {
+    std::set<std::string> excluded;
+    std::set<std::string> wanted;
+    for (const job::Spec* spec : {&std::as_const(pod), &companion}) {
+        for (const job::Mount& mount : spec->container.mounts) {
+            if (mount.kind != job::MountKind::Volume && mount.kind != job::MountKind::Bind)
+                continue;
+            const bool is_excluded =
+                spec->backup.disabled || std::ranges::contains(spec->backup.exclude, mount.source);
+            (is_excluded ? excluded : wanted).insert(mount.source);
+        }
+    }
+    std::erase_if(excluded, [&](const std::string& source) { return wanted.contains(source); });
+    const bool is_disabled = pod.backup.disabled && companion.backup.disabled;
+    if (!pod.backup.enabled) pod.backup = companion.backup;
+    pod.backup.disabled = is_disabled;
+    pod.backup.exclude.assign(excluded.begin(), excluded.end());
 }
 
 void add_companion(Service& pod, const Service& companion) {
@@ -93,8 +113,8 @@ void add_companion(Service& pod, const Service& companion) {
         if (std::ranges::count(own.probes, probe.type, &job::Probe::type) > 0) continue;
         own.probes.push_back(std::move(probe));
     }
-    if (!pod.job.global) merge_protection(pod.job, companion.job, &job::Spec::standby);
-    merge_protection(pod.job, companion.job, &job::Spec::backup);
+    if (!pod.job.global) merge_standbys(pod.job, companion.job);
+    merge_backups(pod.job, companion.job);
     add_pod_container(pod, container_name_of(companion.name), job::ContainerRole::Companion, own,
                       companion.travelling);
     job::PodContainer& container = pod.job.container.containers.back();
@@ -103,6 +123,7 @@ void add_companion(Service& pod, const Service& companion) {
     for (const std::string& service : companion.companion.after) {
         container.after.push_back(container_name_of(service));
     }
+    pod.separate_volumes.insert_range(companion.separate_volumes);
     pod.job.zero_oom_score = pod.job.zero_oom_score || companion.job.zero_oom_score;
     if (companion.job.on_partition == job::OnPartition::Keep) {
         pod.job.on_partition = job::OnPartition::Keep;
@@ -161,6 +182,14 @@ void redirect_references(Service& service,
     }
 }
 
+bool has_only_separate_volumes(const Service& service) {
+    if (service.job.global || service.separate_volumes.empty()) return false;
+    return std::ranges::all_of(service.job.container.mounts, [&](const job::Mount& mount) {
+        return mount.kind != job::MountKind::Volume || mount.shared || mount.read_only ||
+               service.separate_volumes.contains(mount.source);
+    });
+}
+
 }  // namespace
 
 std::string container_name_of(const std::string& service) {
@@ -172,7 +201,6 @@ std::vector<Service> assemble_pods(const std::vector<Service>& services) {
     for (const Service& service : services) {
         if (service.companion_of.empty()) add_init_containers(out.emplace_back(service), service);
     }
-    if (out.size() == services.size()) return out;
     std::map<std::string, const Service*> companions;
     for (const Service* service : in_order(services)) {
         const auto pod = std::ranges::find(out, service->companion_of, &Service::name);
@@ -181,7 +209,8 @@ std::vector<Service> assemble_pods(const std::vector<Service>& services) {
         add_companion(*pod, *service);
     }
     for (Service& service : out) {
-        redirect_references(service, companions);
+        if (!companions.empty()) redirect_references(service, companions);
+        service.job.separate_volumes = has_only_separate_volumes(service);
     }
     return out;
 }

@@ -205,17 +205,23 @@ private:
         const bool per_node =
             std::all_of(users.begin(), users.end(), [](const auto& user) { return user.second; });
         if (service.replica_volumes.contains(mount.source)) return;
-        mount.shared = mount.external || (users.size() > 1 && !per_node);
+        mount.shared = mount.shared || mount.external || (users.size() > 1 && !per_node);
         const auto who = "services." + service.name + ": ";
         const auto what = " has a volume " + shown(mount.source) + " of its own";
-        if (job.global && mount.shared) {
-            problems_.add(service.mark, (who + "the service is global, so each node")
-                                            .append(what)
-                                            .append(", but a volume that is external or used by a "
-                                                    "replicated service exists on one node only"));
+        const bool is_separate = service.separate_volumes.contains(mount.source);
+        if (is_separate && mount.shared) {
+            problems_.add(service.mark, who + "the volume " + shown(mount.source) +
+                                            " has 'shared: false', but a volume that is external "
+                                            "or used by several services is always shared");
+        } else if (job.global && mount.shared) {
+            problems_.add(service.mark,
+                          (who + "the service is global, so each node")
+                              .append(what)
+                              .append(", but a volume that is shared, external or used "
+                                      "by a replicated service exists on one node only"));
         } else if (job.global) {
             out_.remarks.push_back({service.mark, who + "each node" + what});
-        } else if (!mount.shared && job.replicas > 1) {
+        } else if (!mount.shared && !is_separate && job.replicas > 1) {
             out_.remarks.push_back(
                 {service.mark,
                  who + "each of its " + std::to_string(job.replicas) + " replicas" + what});

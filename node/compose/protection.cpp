@@ -61,29 +61,40 @@ public:
     }
 
     // Fills in `exclude`, and resets the other options if nothing is to be protected.
+    // `spares_others`: a volume that asks for protection does not bring it to the service's others.
     template <class Options>
-    void select_volumes(const job::Spec& spec, bool by_default, Options& options) {
+    void select_volumes(const job::Spec& spec, bool by_default, bool spares_others,
+                        Options& options) {
         bool enabled = by_default;
         std::set<std::string> excluded;
         std::set<std::string> unspecified;
+        std::set<std::string> observed;
         for (const job::Mount& mount : spec.container.mounts) {
             const auto wanted = of_volume(mount);
-            if (mount.kind != job::MountKind::Volume && mount.kind != job::MountKind::Bind)
-                continue;
+            if (!can_be_protected(mount)) continue;
             if (wanted.value_or(false)) {
                 enabled = true;
-            } else {
-                const bool is_excluded =
-                    wanted.has_value() || (by_default && observes_system(mount));
-                (is_excluded ? excluded : unspecified).insert(mount.source);
+                continue;
             }
+            const bool is_excluded = wanted.has_value() || (by_default && observes_system(mount));
+            if (observes_system(mount)) observed.insert(mount.source);
+            (is_excluded ? excluded : unspecified).insert(mount.source);
         }
-        if (!enabled) options = Options{};
-        if (enabled && !by_default) excluded.merge(unspecified);
+        if (!enabled) {
+            options = Options{};
+        } else if (!spares_others) {
+            excluded.merge(observed);
+        } else if (!by_default) {
+            excluded.merge(unspecified);
+        }
         options.exclude.assign(excluded.begin(), excluded.end());
     }
 
 private:
+    static bool can_be_protected(const job::Mount& mount) {
+        return mount.kind == job::MountKind::Volume || mount.kind == job::MountKind::Bind;
+    }
+
     const Value& setting_in(const Value& owner) {
         const Value& extension = at(owner, "x-shoal");
         if (&owner != &keys_) expect_map(extension, "x-shoal", "a map, such as {standby: true}");
@@ -173,8 +184,10 @@ void read_protection(const Value& root, const Value& keys, Service& service, Pro
     job::Spec& spec = service.job;
     ProtectionReader backup{"backup", root, keys, problems};
     spec.backup.enabled = true;
-    const bool file_backup = backup.apply(root, spec.backup).value_or(false);
-    backup.select_volumes(spec, backup.apply(keys, spec.backup).value_or(file_backup), spec.backup);
+    auto wanted = backup.apply(root, spec.backup);
+    if (const auto own = backup.apply(keys, spec.backup)) wanted = own;
+    backup.select_volumes(spec, wanted.value_or(false), wanted.has_value(), spec.backup);
+    spec.backup.disabled = wanted == false && !spec.backup.enabled;
 
     ProtectionReader standby{"standby", root, keys, problems};
     spec.standby.copies = 1;
@@ -186,7 +199,7 @@ void read_protection(const Value& root, const Value& keys, Service& service, Pro
             at(at(keys, "x-shoal"), "standby").mark,
             "standby: 'false' contradicts 'on_volume_node_loss: standby'; remove one of them");
     }
-    standby.select_volumes(spec, by_default, spec.standby);
+    standby.select_volumes(spec, by_default, true, spec.standby);
     if (spec.standby.copies == 0 || spec.standby.exclude.empty()) return;
     remarks.push_back({service.mark, path_in_file(service) +
                                          ": without a standby, and so empty after a takeover: " +

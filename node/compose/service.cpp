@@ -307,10 +307,11 @@ private:
             problems_.unfit(ours, "x-shoal",
                             "a map of on_partition, reconcile, publish and on_volume_node_loss");
         }
-        read_word(
-            at(ours, "on_partition"), "on_partition",
-            Words<OnPartition, 2>{{{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}},
-            out_.job.on_partition, problems_);
+        read_word(at(ours, "on_partition"), "on_partition",
+                  Words<OnPartition, 3>{{{"replace", OnPartition::Replace},
+                                         {"keep", OnPartition::Keep},
+                                         {"run", OnPartition::Run}}},
+                  out_.job.on_partition, problems_);
         read_word(
             at(ours, "reconcile"), "reconcile",
             Words<Reconcile, 2>{{{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}},
@@ -356,6 +357,7 @@ private:
                         problems_);
         std::move(mounts.remarks.begin(), mounts.remarks.end(), std::back_inserter(remarks_));
         container_.mounts = std::move(mounts.mounts);
+        out_.separate_volumes = std::move(mounts.separate);
         if (job::has_writable_share(container_.mounts) &&
             !is_said(at(at(from_, "x-shoal"), "on_partition"))) {
             out_.job.on_partition = OnPartition::Keep;

@@ -63,6 +63,8 @@ struct Service {
     std::vector<Problem> privileges{};
     // Volumes whose names had a template of the replica or its node: replicas never share these.
     std::set<std::string> replica_volumes{};
+    // These, the anonymous volumes, and those with `shared: false`.
+    std::set<std::string> separate_volumes{};
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
         travelling{};  // mounts of files and directories that are copied into the job

@@ -35,6 +35,7 @@ void name_volumes(Service& service, const std::string& project, std::vector<Prob
             return value.value_or(word_for_field(field));
         });
         if (!is_of_replica || !service.replica_volumes.insert(mount.source).second) continue;
+        service.separate_volumes.insert(mount.source);
         std::string text = "services." + service.name;
         text += ": each replica has a volume " + shown(mount.source);
         remarks.push_back({service.mark, text + " of its own, in place of the template's name"});

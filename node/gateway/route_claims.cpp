@@ -17,10 +17,6 @@ WallTime claimed_since(const job::Spec& spec, const Route& route) {
     return since == spec.route_state.since.end() ? WallTime{} : since->second;
 }
 
-bool is_same_place(const Route& a, const Route& b) {
-    return a.host == b.host && job::route_label(a) == job::route_label(b);
-}
-
 // Whether the job's last good version has routes that a release changes, and still has a replica.
 bool keeps_earlier_routes(const View& view, const std::string& job) {
     const auto& fallback = view.release(job).fallback;

@@ -1,6 +1,7 @@
 #include "node/job/batch.h"
 
 #include "node/job/cron.h"
+#include "node/job/one_off.h"
 #include "node/job/spec.h"
 
 #include <utility>
@@ -62,6 +63,12 @@ bool is_batch(const Spec& spec) {
     const BatchOptions& batch = spec.batch;
     return batch.enabled || batch.parallelism != 0 || batch.retries != 0 || batch.timeout_ms != 0 ||
            has_trigger(spec);
+}
+
+bool runs_at_most_once(const Spec& spec) {
+    return spec.restart == RestartPolicy::Never && spec.on_partition == OnPartition::Keep &&
+           spec.batch.retries == 0 &&
+           (is_one_off(spec.name) || spec.container.labels.contains(kAtMostOnceLabel));
 }
 
 bool is_suspended(const Spec& spec) {

@@ -76,6 +76,9 @@ inline constexpr std::uint32_t kBatchRetriesMax = 100;
 [[nodiscard]] bool has_trigger(const Spec& spec);
 [[nodiscard]] bool is_batch(const Spec& spec);
 
+// Whether the job is a command of `run --rm` or `run-service` that has no retries.
+[[nodiscard]] bool runs_at_most_once(const Spec& spec);
+
 // Whether the job has a trigger and is stopped. A global job is stopped with 0 replicas, too.
 [[nodiscard]] bool is_suspended(const Spec& spec);
 

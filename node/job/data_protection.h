@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/rest.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <tuple>
@@ -51,13 +52,16 @@ struct BackupOptions {
     std::uint32_t keep_monthly = 6;
     BackupSource from = BackupSource::Copy;
     std::vector<std::string> exclude{};  // names of volumes that are not backed up
+    bool disabled = false;               // The cluster's default does not apply to the job.
     Rest rest{};
     friend bool operator==(const BackupOptions&, const BackupOptions&) = default;
+
+    static constexpr std::size_t kReleasedFields = 8;  // see fields_in_use()
 };
 
 auto fields(Is<BackupOptions> auto& v) {
     return std::tie(v.enabled, v.schedule, v.timezone, v.keep_daily, v.keep_weekly, v.keep_monthly,
-                    v.from, v.exclude, v.rest);
+                    v.from, v.exclude, v.disabled, v.rest);
 }
 
 }  // namespace shoal::job

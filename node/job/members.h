@@ -287,7 +287,8 @@ void each_member(Is<StandbyOptions> auto& standby, auto&& see) {
 }
 
 void each_member(Is<BackupOptions> auto& backup, auto&& see) {
-    see(Member{"enabled", "back up the volumes to the target of 'shoal backup init'", "--backup", "", 4}, form::Plain{}, backup.enabled);
+    see(Member{"enabled", "back up the volumes with these settings, also if the job is temporary", "--backup", "", 4}, form::Plain{}, backup.enabled);
+    see(Member{"disabled", "do not back up the volumes; by default, 'shoal backup init' begins that", "--no-backup", "", kSafeDefaultsLevel}, form::Plain{}, backup.disabled);
     see(Member{"schedule", "when backups are made, in the syntax of --cron; default '0 3 * * *'", "--backup-schedule", "SCHEDULE", 4}, form::Plain{}, backup.schedule);
     see(Member{"timezone", "IANA time zone of the schedule; default UTC", "", "", 4}, form::Plain{}, backup.timezone);
     see(Member{"keep_daily", "number of days for which the last backup is kept; default 7", "", "", 4}, form::Plain{}, backup.keep_daily);
@@ -444,7 +445,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"schedule", "schedules on which the job runs, see below", "", "", 4}, kPlain, spec.schedule);
     see(Member{"manual", "whether a user can start a run: allowed (default), only for a job that runs on request only, or forbidden", "--manual", "POLICY", 4}, form::words<ManualStart>({{"allowed", ManualStart::Allowed}, {"only", ManualStart::Only}, {"forbidden", ManualStart::Forbidden}}), spec.manual);
     see(Member{"batch", "settings of a job that runs to completion, see below"}, form::Sparse{}, spec.batch);
-    see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep; default replace, or keep with a writable share", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
+    see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep; default replace, or keep with a writable share; run also lets a node that is cut off start scheduled runs", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}, {"run", OnPartition::Run}}), spec.on_partition);
     see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
     see(Member{"linger_ms", "time for which a replaced replica runs on for callers that still list it; default 70s if it has registered with Eureka, and 40s with Consul or Nacos", "--linger", "TIME", 5}, form::Span{}, spec.linger_ms);
@@ -453,6 +454,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"process", "process and security settings, see below"}, form::Sparse{}, container.process);
     see(Member{"spread", "spread replicas over the values of node.zone, node.name or node.labels.KEY", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "mount a volume, which outlives the container, or a directory of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
+    see(Member{"separate_volumes", "give each replica a volume of its own, which is empty when new; without this, several replicas must share their writable volumes", "--separate-volumes", "", kSafeDefaultsLevel}, kPlain, spec.separate_volumes);
     see(Member{"files", "configs and secrets to mount as files", "--config", "FILE:TARGET"}, kPlain, container.files);
     see(Member{"secrets", "mount a stored secret: NAME for /run/secrets/NAME, or source=NAME,target=PATH,uid=N,gid=N,mode=0400", "--secret", "SECRET", 4}, kPlain, container.secrets);
     see(Member{"on_change", "how containers reload changed files, see below; default: they are replaced"}, form::Sparse{}, spec.on_change);

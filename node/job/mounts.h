@@ -84,6 +84,13 @@ inline constexpr std::size_t kMountPathMax = 512;
 [[nodiscard]] std::string forbidden_bind(const std::vector<Mount>& mounts,
                                          const std::vector<std::string>& allowed);
 
+// Whether the container writes to something that outlives it: a volume, a directory of the host or
+// a share.
+[[nodiscard]] inline bool keeps_writes(const Mount& mount) {
+    return !mount.read_only && (mount.kind == MountKind::Volume || mount.kind == MountKind::Bind ||
+                                mount.kind == MountKind::Share);
+}
+
 // ---- volumes
 
 struct VolumeId {

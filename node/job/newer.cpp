@@ -134,6 +134,8 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         add_newer_probes_and_schedules(spec, out);
         add_newer_names_and_constraints(spec, out);
     }
+    if (level < kSafeDefaultsLevel && spec.on_partition == OnPartition::Run)
+        out.emplace_back("on_partition: run");
     add_newer_network_and_owners(level, spec.container, out);
     add_newer_routes(level, spec, out);
     add_newer_containers(level, spec, out);

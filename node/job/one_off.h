@@ -24,4 +24,8 @@ inline constexpr std::size_t kOneOffDigits = 8;
     return !service_of_one_off(name).empty();
 }
 
+// `run --rm` sets this label. With it, no replica is started a second time, whatever has become of
+// its node. It is a label, so that older nodes accept the job.
+inline constexpr const char* kAtMostOnceLabel = "shoal.at-most-once";
+
 }  // namespace shoal::job

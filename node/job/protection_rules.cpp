@@ -98,7 +98,13 @@ Result<void> validate_protection_applies(const Spec& spec) {
     if (standby.copies == 0 && standby != StandbyOptions{.exclude = standby.exclude}) {
         return fail(Errc::Malformed, "standby: these settings need 'copies' (--standby)");
     }
-    if (!spec.backup.enabled && spec.backup != BackupOptions{.exclude = spec.backup.exclude}) {
+    const BackupOptions& backup = spec.backup;
+    if (backup.enabled && backup.disabled) {
+        return fail(Errc::Malformed,
+                    "backup: 'enabled' (--backup) contradicts 'disabled' (--no-backup)");
+    }
+    if (!backup.enabled &&
+        backup != BackupOptions{.exclude = backup.exclude, .disabled = backup.disabled}) {
         return fail(Errc::Malformed, "backup: these settings need 'enabled' (--backup)");
     }
     const auto every = standby.every_ms == 0 ? kStandbyEveryDefaultMs : standby.every_ms;
@@ -117,6 +123,7 @@ void keep_protection(Spec& restored, const Spec& current) {
         restored.on_volume_loss = current.on_volume_loss;
     }
     if (current.backup.enabled) restored.backup = current.backup;
+    restored.backup.disabled = restored.backup.disabled && current.backup.disabled;
     for (auto* names : {&restored.standby.exclude, &restored.backup.exclude}) {
         std::erase_if(*names,
                       [&](const std::string& name) { return !mounts_source(restored, name); });

@@ -32,15 +32,18 @@ struct ReleaseMarks {
     std::vector<std::string> rivals{};
     Blob previous{};      // see previous_version()
     bool undone = false;  // Only the view sets this, from the outcome of the release.
+    bool by_default = false;  // The release rolls back, although nobody has asked for that.
     Rest rest{};
     friend bool operator==(const ReleaseMarks&, const ReleaseMarks&) = default;
+
+    static constexpr std::size_t kReleasedFields = 7;  // see fields_in_use()
 
     [[nodiscard]] bool ends_job() const { return role >= MemberRole::Removed; }
 };
 
 auto fields(Is<ReleaseMarks> auto& v) {
     return std::tie(v.release, v.role, v.reverts, v.deferred, v.rivals, v.previous, v.undone,
-                    v.rest);
+                    v.by_default, v.rest);
 }
 
 // The whole job as it was before that release, or nothing if the marks do not have it.

@@ -65,6 +65,10 @@ void add_removed_guards(const Route* from, const Route* to, const Route& place,
 
 }  // namespace
 
+bool is_same_place(const Route& a, const Route& b) {
+    return a.host == b.host && route_label(a) == route_label(b);
+}
+
 const Route* covering_route(const std::vector<Route>& routes, const Route& route) {
     const auto wanted = covered_path_key(route);
     const Route* out = nullptr;
@@ -103,6 +107,39 @@ Route with_guards_of(Route route, const Route& other) {
         route.allow = other.allow;  // A list that has only become shorter is an added guard too.
     }
     return route;
+}
+
+namespace {
+
+// The route `later` with its guards, but leading to where `wider` leads.
+Route guarded_part_of(const Route& wider, const Route& later) {
+    Route out = with_guards_of(later, wider);
+    if (out.is_proxied()) {
+        out.port = wider.port;
+        out.protocol = wider.protocol;
+    }
+    return validate(out) ? out : later;
+}
+
+}  // namespace
+
+void keep_guards(std::vector<Route>& restored, const std::vector<Route>& undone) {
+    const auto earlier = restored;
+    for (Route& route : restored) {
+        const Route* later = covering_route(undone, route);
+        if (later == nullptr) continue;
+        const bool closes_it = later->respond.status >= 400 && is_same_place(*later, route);
+        Route guarded = closes_it ? *later : with_guards_of(route, *later);
+        if (validate(guarded)) route = std::move(guarded);
+    }
+    for (const Route& later : undone) {
+        const Route* wider = covering_route(earlier, later);
+        if (wider == nullptr || is_same_place(*wider, later) ||
+            removed_guards({later}, {*covering_route(restored, later)}).empty()) {
+            continue;
+        }
+        restored.push_back(guarded_part_of(*wider, later));
+    }
 }
 
 }  // namespace shoal::job

@@ -8,6 +8,8 @@
 
 namespace shoal::job {
 
+[[nodiscard]] bool is_same_place(const Route& a, const Route& b);
+
 // Returns the one of `routes` that gets the requests for the host and path of `route`, or null.
 [[nodiscard]] const Route* covering_route(const std::vector<Route>& routes, const Route& route);
 
@@ -18,5 +20,9 @@ namespace shoal::job {
 
 // Returns `route` with the guards that only `other` has.
 [[nodiscard]] Route with_guards_of(Route route, const Route& other);
+
+// Gives the `restored` routes the guards that the `undone` ones have added. A path that only those
+// have guarded or closed gets a route of its own.
+void keep_guards(std::vector<Route>& restored, const std::vector<Route>& undone);
 
 }  // namespace shoal::job

@@ -201,10 +201,11 @@ enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 }
     return policy <= RestartPolicy::Never;
 }
 
-enum class OnPartition : std::uint8_t { Replace = 0, Keep = 1 };
+// Run is Replace, and a node that is cut off starts the job's scheduled runs too.
+enum class OnPartition : std::uint8_t { Replace = 0, Keep = 1, Run = 2 };
 
 [[nodiscard]] constexpr bool valid(OnPartition policy) {
-    return policy <= OnPartition::Keep;
+    return policy <= OnPartition::Run;
 }
 
 enum class Reconcile : std::uint8_t { Oldest = 0, Newest = 1 };
@@ -240,12 +241,16 @@ struct Before {
     std::uint64_t template_hash = 0;
     ReleaseInfo release{};
     std::optional<EarlierRoutes> routing{};  // nothing: the release has kept the routes
+    bool by_default = false;  // A failure returns to it, although the job does not ask for that.
     Rest rest{};
     friend bool operator==(const Before&, const Before&) = default;
+
+    static constexpr std::size_t kReleasedFields = 5;  // see fields_in_use()
 };
 
 auto fields(Is<Before> auto& v) {
-    return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.routing, v.rest);
+    return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.routing,
+                    v.by_default, v.rest);
 }
 
 struct Spec {
@@ -297,6 +302,7 @@ struct Spec {
     // The job states an oom_score_adj of 0, so none of its containers gets a default score. This is
     // outside the template, whose hash must stay what it was when 0 meant the same as no score.
     bool zero_oom_score = false;
+    bool separate_volumes = false;  // The replicas are meant to have a volume each.
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -304,13 +310,13 @@ struct Spec {
 };
 
 auto fields(Is<Spec> auto& v) {
-    return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
-                    v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
-                    v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
-                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
-                    v.priority, v.preempts, v.from_offer, v.zero_oom_score, v.rest);
+    return std::tie(
+        v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart, v.on_partition,
+        v.reconcile, v.template_gen, v.spread, v.naming, v.on_volume_loss, v.after, v.global,
+        v.template_hash, v.remove_after_ms, v.ttl_ms, v.expires, v.schedule, v.manual, v.batch,
+        v.update, v.rollback, v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run,
+        v.standby, v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
+        v.priority, v.preempts, v.from_offer, v.zero_oom_score, v.separate_volumes, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -93,6 +93,12 @@ Result<void> move_to_trash(const std::string& root, const TrashEntry& entry) {
     return remove(root, entry.volume);
 }
 
+std::int64_t time_left_in_trash(const std::string& root, const TrashEntry& entry, WallTime now) {
+    const auto kept =
+        free_fraction_of(root) >= kTrashFreeFraction ? kTrashKeptMs : kTrashKeptAtLeastMs;
+    return std::clamp<std::int64_t>(entry.deleted.ms + kept - now.ms, 1, kept);
+}
+
 std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now, Duration elapsed) {
     const auto ages_path = trash_path(root) + "-ages";
     const auto ages = read_trash_ages(ages_path);

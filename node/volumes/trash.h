@@ -33,6 +33,10 @@ struct TrashEntry {
 // Removes the volume, and keeps its directory if that has content.
 [[nodiscard]] Result<void> move_to_trash(const std::string& root, const TrashEntry& entry);
 
+// The milliseconds for which the entry stays if its disk remains as full as it is; at least 1.
+[[nodiscard]] std::int64_t time_left_in_trash(const std::string& root, const TrashEntry& entry,
+                                              WallTime now);
+
 // Deletes the entries that are due, and returns them. `elapsed` is the monotonic time since the
 // last call, and ROOT/.trash-ages has its sum for each entry.
 std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now, Duration elapsed);

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
 #include "placement/rules/address_status.h"
+#include "placement/rules/defaults/cut_off.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/slots.h"
@@ -312,8 +313,8 @@ Alert new_alert(const View& view, AlertKind kind, std::string message, WallTime 
               .members = static_cast<std::uint32_t>(view.members()),
               .message = std::move(message)};
     if (out.is_from_minority()) {
-        out.message += " (" + out.node + " reaches only " + std::to_string(out.sees) + " of " +
-                       std::to_string(out.members) + " nodes)";
+        const bool explains = kind == AlertKind::NodeDown && view.is_cut_off();
+        out.message += " (" + describe_reach(view) + (explains ? effects_of_isolation() : "") + ")";
     }
     return out;
 }

@@ -2,6 +2,7 @@
 
 #include "node/base/hash.h"
 #include "node/job/names.h"
+#include "placement/rules/defaults/backup_rules.h"
 #include "placement/rules/state_export.h"
 
 #include <utility>
@@ -157,7 +158,7 @@ void AlertController::read_volumes(const job::Spec& spec, Watch& watch, Instant 
         watch.next = std::min(watch.next, out[kind].changes_at);
     }
     // Standbys and backups become late without any change of the view.
-    if ((spec.standby.copies != 0 || spec.backup.enabled) && !spec.container.mounts.empty()) {
+    if ((spec.standby.copies != 0 || has_backups(view_, spec)) && !spec.container.mounts.empty()) {
         watch.next = std::min(watch.next, now + kVolumeAlertAfter);
     }
 }

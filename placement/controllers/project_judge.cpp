@@ -63,6 +63,8 @@ ProjectJudge::Judgment ProjectJudge::step(Instant now, const ProjectRelease& rec
     if (outcome.result != ReleaseResult::Superseded && first_in(MemberState::Replaced) != nullptr) {
         outcome.result = ReleaseResult::Dissolved;
     }
+    if (outcome.result == ReleaseResult::Failed && record.by_default)
+        pause_unrestored(outcome, out);
     if (outcome.result != ReleaseResult::Succeeded) outcome.applied = independent_schedules(now);
     outcome.sees = std::max(members_seen(view_), noted.sees);
     out.notes[name_].outcome = std::move(outcome);
@@ -76,7 +78,9 @@ void ProjectJudge::update(Instant now, const ProjectRelease& record) {
         auto progress = member_progress(view_, name_, listed);
         if (progress == member.progress) continue;
         member.proven_at = progress.state == MemberState::Ready ? now + progress.monitor : kNever;
-        if (progress.ready > member.most_ready) idle_since_ = now;
+        const bool downloads =
+            !progress.downloads.empty() && progress.downloads != member.progress.downloads;
+        if (progress.ready > member.most_ready || downloads) idle_since_ = now;
         member.most_ready = std::max(member.most_ready, progress.ready);
         member.progress = std::move(progress);
     }
@@ -182,6 +186,21 @@ ReleaseOutcome ProjectJudge::fail_unproven(Instant now, const StatusText& why,
         }
     }
     return outcome;
+}
+
+// A job that does not go back with the others must not go on alone either.
+void ProjectJudge::pause_unrestored(const ReleaseOutcome& failure, Judgment& out) const {
+    for (const auto& [name, member] : members_) {
+        const job::Spec* marked = view_.marked(name);
+        if (member.listed.gen == 0 || marked == nullptr || marked->marks->reverts ||
+            view_.release(name).phase != ReleasePhase::Unproven) {
+            continue;
+        }
+        auto& verdicts = out.notes[name].verdicts;
+        if (!verdicts.empty()) continue;
+        verdicts.push_back(failed_verdict(view_, *view_.spec(name),
+                                          {failure.failure.why, failure.failure.why_code}));
+    }
 }
 
 // The scheduled jobs whose dependencies in this release have all succeeded.

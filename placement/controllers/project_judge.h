@@ -42,6 +42,7 @@ private:
                                                  Judgment& out) const;
     [[nodiscard]] ReleaseOutcome fail_unproven(Instant now, const StatusText& why,
                                                Judgment& out) const;
+    void pause_unrestored(const ReleaseOutcome& failure, Judgment& out) const;
     [[nodiscard]] std::vector<std::string> independent_schedules(Instant now) const;
 
     const View& view_;

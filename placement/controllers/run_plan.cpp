@@ -1,6 +1,7 @@
 #include "placement/controllers/run_plan.h"
 
 #include "node/base/mutant.h"
+#include "placement/rules/defaults/cut_off.h"
 #include "placement/rules/run_result.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/runs/chain.h"
@@ -57,7 +58,8 @@ public:
           now_(std::clamp<std::int64_t>(now.ms, 0, job::kLatestTime * 1000)),
           handled_until_(std::max(newest_run_time(runs_), spec.trigger.since_ms)),
           is_requested_(has_pending_request(spec, note)),
-          is_held_(spec.on_partition == OnPartition::Keep && has_unreachable_member(view)) {}
+          is_held_(leaves_runs_to_others(view, spec) ||
+                   (spec.on_partition == OnPartition::Keep && has_unreachable_member(view))) {}
 
     // Runs start in the order of their times, because the newest one is the run in force.
     RunPlan plan() {
@@ -218,8 +220,10 @@ private:
             if (tick && (tick->time >= time || tick->time * 1000 <= handled_until_)) tick.reset();
             return tick;
         };
-        const char* cause =
+        std::string cause =
             is_held_ ? "a member of the cluster was unreachable" : "no node could start it in time";
+        if (leaves_runs_to_others(view_, spec_))
+            cause = describe_reach(view_) + "; " + kWayOutOfIsolation;
         auto tick = before(newest);
         for (int left = kPassedTicksRecorded; tick && left > 0; --left) {
             const RunRecord run = record_of_tick(*tick);

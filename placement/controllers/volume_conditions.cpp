@@ -4,6 +4,7 @@
 #include "node/job/one_off.h"
 #include "node/job/protection_rules.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/defaults/backup_rules.h"
 #include "placement/rules/room/kept_copies.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/volume_identity.h"
@@ -95,7 +96,7 @@ std::optional<VolumeProblem> volume_problem(const View& view, const job::Spec& s
     if (kind == AlertKind::CopyKept) return kept_copy_problem(view, id);
     const bool is_standby = kind == AlertKind::StandbyLate;
     const bool is_wanted =
-        is_standby ? job::asks_for_standby(spec, id.name) : job::asks_for_backup(spec, id.name);
+        is_standby ? job::asks_for_standby(spec, id.name) : wants_backup(view, spec, id);
     const auto holder = view.holder(id);
     if (!is_wanted || !holder) return std::nullopt;
     const VolumeRecord& volume = view.volumes.at(id).at(*holder);
@@ -111,7 +112,7 @@ std::optional<VolumeProblem> worst_volume_problem(const View& view, const job::S
     // A hook job or a one-off job would repeat the alerts of its service.
     if (spec.container.mounts.empty() || job::is_hook(spec) || job::is_one_off(spec.name))
         return std::nullopt;
-    if (spec.standby.copies == 0 && !spec.backup.enabled && copy_index(view).copies().empty()) {
+    if (spec.standby.copies == 0 && !has_backups(view, spec) && copy_index(view).copies().empty()) {
         return std::nullopt;
     }
     std::optional<VolumeProblem> worst;
@@ -131,8 +132,8 @@ const char* volume_recovery_text(const job::Spec& spec, AlertKind kind) {
         return spec.standby.copies == 0 ? "its standby was disabled"
                                         : "no standby is late or missing any more";
     }
-    return spec.backup.enabled ? "no backup is failing or overdue any more"
-                               : "its backup was disabled";
+    return spec.backup.disabled ? "its backup was disabled"
+                                : "no backup is failing or overdue any more";
 }
 
 }  // namespace shoal::placement

@@ -58,7 +58,7 @@ std::optional<ClaimState> end_with(std::optional<ClaimState> known, const Claim&
 // A replica does not wait for a node that restarts if its volumes were taken over meanwhile.
 Instant replica_lost_at(const View& view, Delays delays, const NodeId& node, const job::Spec& spec,
                         std::uint32_t index) {
-    if (is_never_repeated(spec)) return kNever;
+    if (is_never_repeated(spec) || leaves_runs_to_others(view, spec)) return kNever;
     const auto is_elsewhere = [&](const VolumeId& id) {
         const auto holder = view.holder(id);
         return holder && *holder != node && view.volumes.at(id).at(*holder).promoted;

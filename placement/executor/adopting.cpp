@@ -88,7 +88,8 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
             exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
         } else if (was_interrupted(view_, *ledger_.find(id))) {
             runs_.change(id).exit_code = kInterruptedExitCode;
-            runs_.change(id).detail = own_words("was interrupted by a restart of its node");
+            runs_.change(id).detail =
+                own_words("was interrupted by a restart of its node", Cause::OutcomeUnknown);
             give_up(now, id, ClaimState::Failed, true, out);
         }
     }

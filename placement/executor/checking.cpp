@@ -11,6 +11,8 @@
 namespace shoal::placement {
 namespace {
 
+constexpr const char* kAwaitsFirstPass = "running; its health check has not passed yet";
+
 // A container that ran on while the agent was away counts as healthy if it was healthy before,
 // until its check says otherwise.
 bool was_well_before(const Claim* told) {
@@ -64,18 +66,18 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const Status
         return;
     }
     Supervisor{*this, now, id, out}.begin_probes(adopted);
-    const auto check = resolve(ledger_.find(id)->spec.container.health, report.image_check);
+    const Template& container = ledger_.find(id)->spec.container;
+    const auto check = resolve(container.health, report.image_check);
     if (!asks(check) || SHOAL_MUTANT(HealthyOnStart)) {
         got_well(now, id, detail, out);
         return;
     }
     const bool was_well = adopted && was_well_before(told_before(id));
-    run.watch.begin(now, check, was_well);
+    run.watch.begin(now, check, was_well, std::ranges::any_of(container.mounts, job::keeps_writes));
     if (was_well) {
         got_well(now, id, detail, out);
     } else {
-        set_state(now, id, ClaimState::Starting,
-                  own_words("running; its health check has not passed yet"), out);
+        set_state(now, id, ClaimState::Starting, own_words(kAwaitsFirstPass), out);
     }
 }
 
@@ -102,6 +104,11 @@ void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
     if (watch.health() != before || watch.awaits_confirmation() != awaited) {
         became(now, report.id, watch.health(), out);
     } else if (watch.failures() != failures && watch.health() != Health::Unhealthy) {
+        // A replica that is not restarted for its failures would otherwise never name them.
+        if (watch.health() == Health::Starting && watch.failures() >= watch.check().retries) {
+            runs_.change(report.id).detail =
+                with_reason(own_words(kAwaitsFirstPass), quotation(watch.output()));
+        }
         // Further failures of an unhealthy replica are not published.
         say(report.id, out);
     }
@@ -143,7 +150,8 @@ void Executor::became(Instant now, const ContainerId& id, Health health, Effects
                   out);
         return;
     }
-    const auto times = std::to_string(run.watch.failures()) + " times";
+    auto times = std::to_string(run.watch.failures()) + " times";
+    if (!run.watch.has_passed()) times += " (if it is only slow to start, raise start_period)";
     auto why = with_reason(own_words("its health check failed " + times, Cause::CheckFailed),
                            quotation(run.watch.output()));
     runs_.change(id).monitor.fail(view_, ledger_.find(id)->spec, why, false);

@@ -345,6 +345,12 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
     const bool ends_pod = run.pod && is_clean(own) && !starts_again(own);
     const ContainerReport report = ends_pod ? run.pod->result_of(own) : own;
     run.exit_code = report.exit_code;
+    if (report.state == ContainerState::Gone && job::runs_at_most_once(ledger_.find(id)->spec) &&
+        was_interrupted(view_, *ledger_.find(id))) {
+        run.exit_code = kInterruptedExitCode;
+        run.detail = own_words("its container has disappeared", Cause::OutcomeUnknown);
+        return give_up(now, id, ClaimState::Failed, true, out);
+    }
     if (Promise& promise = *ledger_.find(id); job::is_batch(promise.spec)) {
         const auto result = end_attempt(promise, report, trouble_.empty());
         if (!result) return;
@@ -457,7 +463,8 @@ void Executor::release(Instant now, const ContainerId& id, Effects& out) {
     if (promise != nullptr && is_stopped_for_good(*promise) && !given_up_.contains(id)) {
         Run& run = runs_.change(id);
         run.exit_code = kInterruptedExitCode;
-        run.detail = own_words(std::string{"was stopped: "}.append(to_string(promise->reason)));
+        run.detail = own_words(std::string{"was stopped: "}.append(to_string(promise->reason)),
+                               Cause::OutcomeUnknown);
         return give_up(now, id, ClaimState::Failed, true, out);
     }
     if (promise != nullptr && !promise->spec.from_offer) line_.replica_ended(now, promise->spec);

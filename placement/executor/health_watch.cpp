@@ -1,5 +1,7 @@
 #include "placement/executor/health_watch.h"
 
+#include "node/base/mutant.h"
+
 #include <algorithm>
 
 namespace shoal::placement {
@@ -14,10 +16,11 @@ Duration span(std::uint32_t ms) {
 
 }  // namespace
 
-void HealthWatch::begin(Instant now, const HealthCheck& check, bool was_well) {
+void HealthWatch::begin(Instant now, const HealthCheck& check, bool was_well, bool writes_data) {
     check_ = check;
     health_ = was_well ? Health::Healthy : Health::Starting;
     has_passed_ = false;
+    may_be_recovering_ = writes_data && !was_well && !SHOAL_MUTANT(KillRecovering);
     is_unconfirmed_ = false;
     since_ = now;
     asked_ = 0;
@@ -74,6 +77,11 @@ void HealthWatch::failed() {
     const Duration grace = span(std::max(check_.start_period_ms, check_.interval_ms));
     const bool may_be_starting = !has_passed_ && asked_at_ - since_ < grace;
     if (health_ == Health::Starting && may_be_starting) return;
+    if (may_be_recovering_ && !has_passed_) {
+        // Each new count is published, so it stops rising.
+        failures_ = std::min(failures_ + 1, std::max(1U, check_.retries));
+        return;
+    }
     if (failures_ < job::kCheckRetriesMax) ++failures_;
     if (failures_ < std::max(1U, check_.retries)) return;
     health_ = may_be_starting ? Health::Starting : Health::Unhealthy;

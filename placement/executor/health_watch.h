@@ -5,6 +5,9 @@
 // is unhealthy no sooner than under Docker, and healthy as soon as its check passes. A check that
 // could not be run (the runtime was away) says nothing.
 //
+// A replica that writes data stays starting until its first pass, however often it fails. It may be
+// a database that recovers, and a restart would begin the recovery again.
+//
 // A replica that an agent adopts as healthy may be a later run than the journal describes, because
 // a full disk does not record restarts. If it fails before it has passed once, it is treated as
 // starting, with a start period that begins at the adoption.
@@ -23,7 +26,7 @@ class HealthWatch {
 public:
     // The replica runs from now on. `check`: from resolve(). `was_well`: it was healthy before this
     // agent started.
-    void begin(Instant now, const HealthCheck& check, bool was_well);
+    void begin(Instant now, const HealthCheck& check, bool was_well, bool writes_data = false);
     // Runs no more checks; the health stays as it is.
     void rest();
     // The replica has ended. What its last check said is kept.
@@ -39,6 +42,9 @@ public:
     [[nodiscard]] bool active() const { return health_ != Health::None; }
 
     [[nodiscard]] Health health() const { return health_; }
+
+    // Whether the check has passed since begin().
+    [[nodiscard]] bool has_passed() const { return has_passed_; }
 
     [[nodiscard]] const HealthCheck& check() const { return check_; }
 
@@ -64,6 +70,7 @@ private:
     HealthCheck check_{};
     Health health_ = Health::None;
     bool has_passed_ = false;  // since begin()
+    bool may_be_recovering_ = false;
     bool is_unconfirmed_ = false;
     Instant since_{};
     Instant asked_at_{};

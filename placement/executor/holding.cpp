@@ -64,9 +64,8 @@ std::uint64_t first_version(const View& view, const VolumeId& id, const Promise&
                                                         : version;
 }
 
-// The anonymous volumes of a job with a time to live expire with it, and skip the trash.
 DeleteVolume deletion_with_job(const VolumeId& id, const VolumeRecord& record) {
-    return {.volume = id, .recoverable = record.expires == WallTime{}};
+    return {.volume = id, .recoverable = goes_to_trash(record)};
 }
 
 bool is_kept_for_owner(const View& view, const VolumeRecord& record, const VolumeId& id) {

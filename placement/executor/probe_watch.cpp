@@ -1,6 +1,7 @@
 #include "placement/executor/probe_watch.h"
 
 #include "node/base/mutant.h"
+#include "node/job/image_volumes.h"
 
 #include <algorithm>
 #include <chrono>
@@ -28,6 +29,21 @@ StatusText with_probe_output(const std::string& text, const std::string& output)
     return with_reason(own_words(text, Cause::ProbeFailed), quotation(output));
 }
 
+// The `healthcheck` of a Compose file's companion is stored as a startup and a liveness probe with
+// the same test. As in HealthWatch, it must not interrupt the recovery of the companion's data.
+bool waits_for_recovery(const Template& pod, const job::Probe& probe) {
+    const auto is_twin = [&](const job::Probe& other) {
+        return other.type == ProbeType::Liveness && other.container == probe.container &&
+               other.check.test == probe.check.test;
+    };
+    const auto is_its_data = [&](const Mount& mount) {
+        return mount.container == probe.container && job::keeps_writes(mount);
+    };
+    return probe.type == ProbeType::Startup && !probe.container.empty() && asks(probe.check) &&
+           !pod.labels.contains(job::kImageVolumesLabel) &&
+           std::ranges::any_of(pod.probes, is_twin) && std::ranges::any_of(pod.mounts, is_its_data);
+}
+
 }  // namespace
 
 void ProbeWatch::begin(Instant now, const Template& pod, const std::string& container,
@@ -39,6 +55,7 @@ void ProbeWatch::begin(Instant now, const Template& pod, const std::string& cont
         if (probe.container != container) continue;
         State state{.probe = probe, .counts_at = now, .due = now};
         if (is_new) {
+            state.never_fails = waits_for_recovery(pod, probe);
             const Duration delay = std::chrono::milliseconds{probe.delay_ms};
             state.counts_at = now + std::max(delay, interval_of(probe));
             state.due = probe.type == ProbeType::Liveness ? state.counts_at : now + delay;
@@ -113,7 +130,8 @@ void ProbeWatch::failed(Instant now, State& state, const std::string& output) {
         state.counts_at = state.due;
     }
     // The output is published with the claim, so a probe that keeps failing rarely replaces it.
-    const bool is_final = counts && state.failures == std::max(1U, probe.check.retries);
+    const bool is_final =
+        counts && !state.never_fails && state.failures == std::max(1U, probe.check.retries);
     const bool is_power_of_two = (state.failures & (state.failures - 1)) == 0;
     if (state.output.empty() || is_final || (counts && is_power_of_two)) {
         state.output = output.substr(0, job::kCheckOutputMax);

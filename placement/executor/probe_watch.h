@@ -43,6 +43,7 @@ private:
     struct State {
         job::Probe probe{};
         bool passes = false;
+        bool never_fails = false;
         bool has_passed = false;  // at any time
         std::uint32_t successes = 0;
         std::uint32_t failures = 0;

@@ -24,8 +24,6 @@
 namespace shoal::placement {
 namespace {
 
-constexpr const char* kAutomaticTakeover = "x-shoal: {on_volume_node_loss: standby}";
-
 // The view of a remaining member once it has reached its verdict.
 View view_after(View view, const NodeLoss& loss) {
     view.unsynced = {};
@@ -80,17 +78,14 @@ void add_weakness(JobForecast& job, Weakness weakness) {
         job.weaknesses.push_back(std::move(weakness));
 }
 
-// The lower key gets room first. A replica that first waits for an anonymous volume is the last of
-// its priority.
-using TurnAfterLoss = std::tuple<std::int64_t, bool, decltype(Precedence{}.key())>;
+// The lower key gets room first.
+using TurnAfterLoss = std::tuple<std::int64_t, decltype(Precedence{}.key())>;
 
 TurnAfterLoss turn_after_loss(const View& view, const job::Spec& spec, std::uint32_t index) {
-    const auto volumes = volumes_of(spec.container.mounts, index);
     Precedence precedence = precedence_of(view, spec);
-    precedence.is_takeover = standby_options(view, volumes).copies != 0;
-    const bool is_late = !volumes.empty() && !precedence.is_takeover &&
-                         spec.on_volume_loss != OnVolumeLoss::Recreate;
-    return {-std::int64_t{precedence.priority}, is_late, precedence.key()};
+    precedence.is_takeover =
+        standby_options(view, volumes_of(spec.container.mounts, index)).copies != 0;
+    return {-std::int64_t{precedence.priority}, precedence.key()};
 }
 
 // By the time of the failure, the batch's backlog or its next run may have taken the free room.
@@ -364,7 +359,7 @@ private:
         const bool is_copied = std::ranges::any_of(
             standbys, [&](const auto& copy) { return after_.is_present(copy.node); });
         if (options.copies == 0) {
-            add_weakness(job, {"no-standby", "its volumes have no standby", kAutomaticTakeover});
+            add_weakness(job, without_standby(spec));
         } else if (!wants_takeover(before_, group)) {
             add_weakness(job, {"manual-takeover", "its standby waits for 'shoal volume use'",
                                kAutomaticTakeover});

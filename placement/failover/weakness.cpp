@@ -203,6 +203,15 @@ std::optional<Weakness> stale_standby(const View& view, const GroupRecord& group
                     "shoal volume sync " + to_string(group.volumes.front().id)};
 }
 
+Weakness without_standby(const job::Spec& spec) {
+    const bool is_named = std::ranges::any_of(spec.container.mounts, [](const Mount& mount) {
+        return mount.kind == MountKind::Volume && !mount.implied;
+    });
+    if (is_named) return {"no-standby", "its volumes have no standby", kAutomaticTakeover};
+    return {"no-standby", "its anonymous volumes have no standby",
+            std::string{kAutomaticTakeover} + ", or 'recreate' for a cache that may start empty"};
+}
+
 Weakness never_copied(const View& view, const std::string& job, const VolumeId& volume) {
     const auto holder = view.holder(volume);
     const auto path = holder ? view.volumes.at(volume).at(*holder).path : "";

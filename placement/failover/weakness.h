@@ -29,6 +29,11 @@ struct Weakness {
 // Too few nodes would remain, and the first two arguments say for what.
 [[nodiscard]] Weakness too_few_nodes(std::string code, std::string detail, const View& view);
 
+inline constexpr const char* kAutomaticTakeover = "x-shoal: {on_volume_node_loss: standby}";
+
+// If the job has only anonymous volumes, the advice also names the setting for a cache.
+[[nodiscard]] Weakness without_standby(const job::Spec& spec);
+
 // The volume is a cache or a directory of the system, which standbys exclude.
 [[nodiscard]] Weakness never_copied(const View& view, const std::string& job,
                                     const VolumeId& volume);

@@ -22,9 +22,6 @@ struct Delays {
     Duration unreachable_among_few = std::chrono::seconds{10};
     std::size_t few = 4;
     Duration left{};
-    // At least this long if the node holds a volume that only the image asked for. A host that
-    // reboots is back by then.
-    Duration implied_volume = std::chrono::minutes{5};
     // These jobs wait longer, so that services get the room of the remaining nodes first.
     Duration temporary_lag = std::chrono::seconds{2};
     Duration batch_lag = std::chrono::seconds{4};

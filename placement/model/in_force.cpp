@@ -1,6 +1,7 @@
 #include "placement/model/in_force.h"
 
 #include "node/base/mutant.h"
+#include "node/job/route_guards.h"
 
 #include <utility>
 
@@ -13,7 +14,8 @@ ReleasePhase phase_of(const job::Spec& wish, const Note& note) {
     const ReleaseVerdict* verdict = verdict_on(wish, note);
     if (verdict == nullptr) return ReleasePhase::Unproven;
     if (verdict->proven) return ReleasePhase::Proven;
-    const bool rolls_back = wish.update.failure_action == job::FailureAction::Rollback;
+    const bool rolls_back =
+        wish.update.failure_action == job::FailureAction::Rollback || wish.before->by_default;
     return rolls_back ? ReleasePhase::RolledBack : ReleasePhase::Failed;
 }
 
@@ -33,6 +35,7 @@ InForce in_force(const job::Spec& wish, const Note& note) {
             wish.marks && wish.marks->undone ? job::previous_version(wish) : std::nullopt) {
         if (previous->hooks.revision != wish.hooks.revision) job::detach_hooks(*previous);
         previous->hold = {};
+        if (wish.marks->by_default) job::keep_guards(previous->routes, wish.routes);
         previous->run = run_in_force(*previous, note.runs);
         return {std::move(*previous), {ReleasePhase::RolledBack}};
     }
@@ -46,6 +49,7 @@ InForce in_force(const job::Spec& wish, const Note& note) {
         out.spec = job::with_template(std::move(out.spec), *wish.before);
         if (SHOAL_MUTANT(RollBackAsNew)) out.spec.template_gen = wish.template_gen;
         out.spec.hold = {};
+        if (wish.before->by_default) job::keep_guards(out.spec.routes, wish.routes);
     } else if (phase == ReleasePhase::Unproven || phase == ReleasePhase::Failed) {
         job::Spec fallback = job::with_template(out.spec, *wish.before);
         fallback.hold.clear_canary();  // An award with it is not for a canary.

@@ -9,6 +9,7 @@
 #include "node/base/standing.h"
 #include "node/base/time.h"
 #include "placement/model/address.h"
+#include "placement/model/backup_default.h"
 #include "placement/model/certificate.h"
 #include "placement/model/claim.h"
 #include "placement/model/container.h"
@@ -145,10 +146,11 @@ auto fields(Is<ImageWeighed> auto& v) {
 struct SetVolume {
     VolumeId volume{};
     std::string folder{};
+    bool recoverable = false;  // of a removal: the data goes to the trash
 };
 
 auto fields(Is<SetVolume> auto& v) {
-    return std::tie(v.volume, v.folder);
+    return std::tie(v.volume, v.folder, v.recoverable);
 }
 
 // The host has examined the directory of a volume of this node.
@@ -337,14 +339,13 @@ auto fields(Is<RestartReplica> auto& v) {
     return std::tie(v.id);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
-                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
-                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
-                        VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen,
-                        SelfRegistrations, RestartReplica, OutdatedImages, LogSpace>>;
+using Input = Choice<std::variant<
+    Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
+    SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
+    VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
+    PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
+    SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged,
+    VolumeExamined, GatewayPorts, ReleaseSeen, NearLimits, AddressSeen, SelfRegistrations,
+    RestartReplica, OutdatedImages, LogSpace, BackupDefaultChanged>>;
 
 }  // namespace shoal::placement

@@ -43,12 +43,16 @@ struct ProjectRelease {
     bool rollback = false;
     std::uint32_t deadline_ms = 0;  // the time without progress after which it fails; 0: none
     bool aborted = false;           // A user has asked for it to fail.
+    bool by_default = false;        // of `rollback`; see rules/defaults/default_rollback.h
     Rest rest{};
     friend bool operator==(const ProjectRelease&, const ProjectRelease&) = default;
+
+    static constexpr std::size_t kReleasedFields = 6;  // see fields_in_use()
 };
 
 auto fields(Is<ProjectRelease> auto& v) {
-    return std::tie(v.info, v.members, v.secrets, v.rollback, v.deadline_ms, v.aborted, v.rest);
+    return std::tie(v.info, v.members, v.secrets, v.rollback, v.deadline_ms, v.aborted,
+                    v.by_default, v.rest);
 }
 
 [[nodiscard]] Bytes encode_project_release(const ProjectRelease& release);

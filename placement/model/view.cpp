@@ -5,6 +5,9 @@
 #include "node/job/pod.h"
 #include "placement/model/image_group.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace shoal::placement {
 namespace {
 
@@ -242,7 +245,6 @@ void View::see(Instant now, const PeerChanged& changed) {
     // as it was.
     const bool same =
         !is_new && peer.standing == changed.standing && peer.announced == changed.announced;
-    if (!reaches_half()) minority_ended = now;
     if (!is_new && peer.standing != Standing::Left) --staying;
     if (changed.standing != Standing::Left) ++staying;
     if (!is_new && present(peer.standing)) --present_peers;
@@ -260,6 +262,13 @@ void View::see(Instant now, const PeerChanged& changed) {
             .revoked = changed.revoked,
             .suspected_at = peer.suspected_at,
             .steady_since = same || stays_silent ? peer.steady_since : now};
+}
+
+bool View::is_cut_off() const {
+    if (reaches_half()) return false;
+    const auto unreachable = std::ranges::count_if(
+        peers, [](const auto& peer) { return peer.second.standing == Standing::Unreachable; });
+    return std::cmp_greater(unreachable, 1 + present_peers);
 }
 
 std::vector<Held> View::claims_of(const SlotId& slot) const {

@@ -98,7 +98,6 @@ struct View {
     std::map<std::string, CertificateStatus> certificates{};  // by host
     std::optional<NearLimits> near_limits{};                  // empty until they are measured
     std::size_t present_peers = 0;
-    Instant minority_ended{};  // when this node last regained contact with half of the members
     // Since this node started, it has not ruled out that a standby took these volumes over.
     std::set<VolumeId> unconfirmed_volumes{};
     NameIndex names{};  // of the claims, and of the versions() of all jobs
@@ -112,6 +111,7 @@ struct View {
     std::set<std::string> prioritized{};  // the jobs whose priority is not 0
     // The last claim of each preempted replica that this node has seen, until its slot has another.
     std::map<SlotId, Claim> preempted{};
+    bool backs_up_by_default = false;
     SpecSharer share_spec{};
 
     void see(const JobChanged& job);
@@ -158,6 +158,10 @@ struct View {
     [[nodiscard]] std::size_t members() const { return 1 + staying; }
 
     [[nodiscard]] bool reaches_half() const { return 2 * (1 + present_peers) >= members(); }
+
+    // Whether more members may be at work elsewhere than this node reaches. Those whose failure is
+    // confirmed do not count, so the last survivor of failures in turn is not cut off.
+    [[nodiscard]] bool is_cut_off() const;
 
     [[nodiscard]] bool reaches_majority() const { return 2 * (1 + present_peers) > members(); }
 

@@ -101,6 +101,11 @@ auto fields(Is<VolumeRecord> auto& v) {
                     v.owner, v.directory, v.condition, v.rewound, v.ancestors, v.projects);
 }
 
+// A host directory is never deleted, and the volumes of a job with a time to live skip the trash.
+[[nodiscard]] inline bool goes_to_trash(const VolumeRecord& record) {
+    return record.path.empty() && record.expires == WallTime{};
+}
+
 struct GroupVolume {
     VolumeId id{};
     VolumeRecord record{};  // as its holder had it

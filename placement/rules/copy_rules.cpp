@@ -191,10 +191,7 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
     });
     if (recreates || wants_takeover(view, volumes))
         return std::chrono::milliseconds{group.options.after_ms};
-    const bool is_anonymous =
-        std::all_of(group.volumes.begin(), group.volumes.end(),
-                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
-    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
+    return std::nullopt;
 }
 
 Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {

@@ -98,9 +98,9 @@ bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& nod
     if (node != view.self && (peer == view.peers.end() || peer->second.left_out)) return false;
     const bool recreates = may_recreate(view, spec, id);
     if (!view.is_present(node)) {
-        const bool is_gone =
-            view.has_left(node) || view.reaches_half() || SHOAL_MUTANT(MinorityAbandons);
-        return recreates || (implied && is_gone && !SHOAL_MUTANT(PinAnonymousVolumes));
+        const bool is_gone = view.has_left(node) || view.reaches_half();
+        return recreates ||
+               (implied && is_gone && (starts_afresh(spec) || SHOAL_MUTANT(AbandonAnonymous)));
     }
     const auto facts = view.facts.find(node);
     // An image that lacks a variant for the node is no reason to start without the data.

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/job/protection_rules.h"
+#include "placement/rules/defaults/default_rollback.h"
 #include "placement/rules/handover.h"
 #include "placement/rules/rollback.h"
 
@@ -38,7 +39,10 @@ std::optional<job::Spec> version_to_restore(const View& view, const ReleaseDraft
 
 job::ReleaseMarks new_marks(const View& view, const ReleaseDraft& draft, const std::string& name,
                             MemberRole role) {
-    job::ReleaseMarks out{.release = draft.info, .role = role, .reverts = draft.rollback};
+    job::ReleaseMarks out{.release = draft.info,
+                          .role = role,
+                          .reverts = draft.rollback,
+                          .by_default = draft.by_default};
     if (continues_release_of(view, draft, name)) out.rivals = view.marked(name)->marks->rivals;
     return out;
 }
@@ -73,6 +77,7 @@ job::Spec written_member(const View& view, const ReleaseDraft& draft, job::Spec 
     spec.marks =
         new_marks(view, draft, spec.name, previous ? MemberRole::Changed : MemberRole::Added);
     if (!previous) return spec;
+    if (draft.by_default && pauses_instead(view, *previous, spec)) spec.marks->reverts = false;
     const auto is_released = [&](const std::string& name) {
         const job::Spec* other = view.spec(name);
         return (other == nullptr || !job::has_trigger(*other)) &&

@@ -14,6 +14,7 @@ struct ReleaseDraft {
     std::vector<std::string> removals{};
     std::vector<std::string> stops{};
     std::vector<std::string> awaited{};  // the unchanged jobs whose own release is still open
+    bool by_default = false;             // of `rollback`
 };
 
 // Returns all jobs that the release has to write, with those that it ends first. They include the

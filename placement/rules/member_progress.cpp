@@ -59,8 +59,20 @@ void judge_batch(const View& view, const job::Spec& spec, MemberProgress& out) {
     }
 }
 
+// Only first attempts count, because an image that is missing would be tried without end.
+std::string state_of_downloads(const View& view, const job::Spec& spec) {
+    std::string out;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (claim.state == ClaimState::Pulling && claim.restarts == 0 && is_of(claim, spec))
+                out += claim.detail;
+        }
+    }
+    return out;
+}
+
 MemberProgress progress_of_job(const View& view, const job::Spec& spec, bool has_new_template) {
-    MemberProgress out;
+    MemberProgress out{.downloads = state_of_downloads(view, spec)};
     for (const WantedSlot& slot : wanted_slots(view, spec)) {
         ++out.wanted;
         if (has_proven_replica(view, spec, slot.index)) ++out.ready;

@@ -25,6 +25,7 @@ struct MemberProgress {
     Duration monitor{};
     std::uint64_t starts = 0;
     ReleaseVerdict failure{};
+    std::string downloads{};  // It changes while new replicas receive their images.
     friend bool operator==(const MemberProgress&, const MemberProgress&) = default;
 };
 

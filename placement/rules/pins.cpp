@@ -7,21 +7,10 @@
 #include "placement/rules/volume_identity.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 namespace shoal::placement {
 namespace {
-
-std::string in_minutes(Duration duration) {
-    return std::to_string(std::chrono::duration_cast<std::chrono::minutes>(duration).count()) +
-           " minutes";
-}
-
-// While only the agent is down, its containers keep writing.
-Duration anonymous_volume_delay(const Delays& delays, Standing standing) {
-    return standing == Standing::AgentDown ? delays.agent_down_once : delays.implied_volume;
-}
 
 std::string data_wait_reason(const View& view, const job::Spec& spec, const VolumeId& id) {
     auto reason = copy_wait_reason(view, id);
@@ -100,17 +89,7 @@ Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const Vol
     const bool implied = is_implied(view_, spec, holder, id);
     if (has_copy(view_, id) || !may_leave_behind(view_, spec, holder, id, implied)) return kNever;
     if (view_.is_present(holder)) return Instant{};
-    const auto peer = view_.peers.find(holder);
-    if (peer == view_.peers.end()) return kNever;
-    const Instant lost = lost_at(view_, config_.delays, holder, spec);
-    // A run needs nothing of what an earlier one has left in an anonymous volume.
-    const bool is_scratch = implied && (job::has_trigger(spec) || job::is_hook(spec));
-    const bool at_once = peer->second.standing == Standing::Left || is_scratch ||
-                         may_recreate(view_, spec, id) || lost == kNever;
-    if (at_once) return lost;
-    // After a partition, the others return one by one, so time in a minority does not count.
-    const Instant since = std::max(peer->second.since, view_.minority_ended);
-    return std::max(lost, since + anonymous_volume_delay(config_.delays, peer->second.standing));
+    return lost_at(view_, config_.delays, holder, spec);
 }
 
 Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) const {
@@ -129,19 +108,13 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
                         "volume " + to_string(id) + ", which is external and which no node holds"};
         }
         const auto name = view_.name_of(*holder);
-        const Instant given_up = given_up_at(*holder, spec, id);
-        if (given_up <= now) continue;
+        if (given_up_at(*holder, spec, id) <= now) continue;
         if (!view_.is_present(*holder)) {
             const auto peer = view_.peers.find(*holder);
             auto waits = name + ", which holds volume " + to_string(id) +
                          (peer == view_.peers.end()
                               ? std::string{}
                               : " and is " + std::string{to_string(peer->second.standing)});
-            if (mount.implied && given_up != kNever) {
-                waits += "; " +
-                         in_minutes(anonymous_volume_delay(config_.delays, peer->second.standing)) +
-                         " after that it starts elsewhere with an empty one";
-            }
             return {.waits = std::move(waits)};
         }
         const HeldVolume held{id, *holder, mount.external};

@@ -4,6 +4,7 @@
 #include "node/job/port_range.h"
 #include "node/job/protection_rules.h"
 #include "node/job/route_guards.h"
+#include "placement/rules/defaults/default_rollback.h"
 #include "placement/rules/rollback_secrets.h"
 #include "placement/rules/slots.h"
 
@@ -129,6 +130,8 @@ std::vector<std::string> warnings_on_restore(const View& view, const job::Spec& 
     for (const auto& guard : job::removed_guards(current.routes, restored.routes)) {
         out.push_back("this removes the " + guard);
     }
+    if (!job::is_batch(restored) && may_convert_data(restored.container, current.container))
+        out.emplace_back("the present image may have changed its data, which is not restored");
     if (restored.global || restored.replicas == 0) return out;
     for (const Mount& mount : restored.container.mounts) {
         if (mount.implied || view.users.contains(mount.source)) continue;

@@ -1,5 +1,6 @@
 #include "placement/rules/run_result.h"
 
+#include "placement/rules/defaults/cut_off.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/runs/chain.h"
 #include "placement/rules/slots.h"
@@ -175,6 +176,7 @@ std::optional<std::string> why_run_waits(const View& view, const job::Spec& spec
             if (is_of(claim, spec)) return std::nullopt;
         }
     }
+    if (leaves_runs_to_others(view, spec)) return describe_reach(view) + "; " + kWayOutOfIsolation;
     return waits_for(view, spec).value_or("waiting for a node");
 }
 

@@ -45,6 +45,7 @@ void accept_trigger(job::Spec& spec, const job::Spec* stored, std::uint64_t gene
 Instant run_placeable_at(const View& view, const job::Spec& spec) {
     Instant out{};
     if (spec.run.time_ms == 0) return out;
+    if (leaves_runs_to_others(view, spec)) return kNever;
     for (const auto& [node, peer] : view.peers) {
         if (peer.standing == Standing::Suspect) continue;
         // A run that is never repeated is held while a member is unreachable and may still place

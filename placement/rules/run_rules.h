@@ -2,6 +2,7 @@
 // trigger.
 #pragma once
 
+#include "node/base/mutant.h"
 #include "placement/model/ledger.h"
 #include "placement/model/run_record.h"
 #include "placement/model/view.h"
@@ -29,9 +30,17 @@ void accept_trigger(job::Spec& spec, const job::Spec* stored, std::uint64_t gene
 
 // ---- the coordinator
 
-// Whether a replica of the job's run may be started only once, even if its node is lost.
+// Whether a replica of the command or of the job's run may be started only once, even if its node
+// is lost.
 [[nodiscard]] inline bool is_never_repeated(const job::Spec& spec) {
+    if (job::runs_at_most_once(spec)) return !SHOAL_MUTANT(RepeatCommand);
     return spec.run.time_ms != 0 && spec.on_partition == OnPartition::Keep;
+}
+
+// Whether this node leaves the job's runs to the other side of a network partition.
+[[nodiscard]] inline bool leaves_runs_to_others(const View& view, const job::Spec& spec) {
+    return job::has_trigger(spec) && spec.on_partition != OnPartition::Run && view.is_cut_off() &&
+           !SHOAL_MUTANT(MinorityStartsRuns);
 }
 
 // When replicas of the job's run may be placed. After a change of the membership, the previous

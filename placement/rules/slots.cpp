@@ -158,7 +158,7 @@ bool says_it_serves(const job::Spec& spec) {
 
 bool runs_once(const View& view, const job::Spec& spec) {
     if (spec.restart != RestartPolicy::Never) return false;
-    if (job::is_batch(spec)) return true;
+    if (job::is_batch(spec) || job::runs_at_most_once(spec)) return true;
     if (is_awaited(view, spec.name, After::Condition::Complete)) return true;
     return !says_it_serves(spec) && !is_awaited(view, spec.name, After::Condition::Healthy);
 }

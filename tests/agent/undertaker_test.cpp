@@ -122,8 +122,18 @@ TEST_F(Undertaker, LeavesWhoHoldsAVolumeToAPerson) {
     EXPECT_EQ(standing(), Standing::Dead);
 }
 
-// It goes with its job, and its slot has waited for it as long as a host needs to boot.
-TEST_F(Undertaker, WaitsForNobodyWithAVolumeThatOnlyAnImageAskedFor) {
+TEST_F(Undertaker, WaitsForANodeWithTheAnonymousVolumeOfAService) {
+    auto service = job();
+    service.container.mounts.push_back({.source = "data", .target = "/data", .implied = true});
+    (void)lone.submits(service);
+    const auto used = to_text(placement::encode_volume({.used = true, .job = service.name}));
+    (void)lone.synced(lone.hears(kBob, store::Message{author.says("volume/data/0", used)}));
+    (void)lone.meets(kBob, membership::Health::Left);
+    (void)lone.sleeps(kBuriedAfter * 2);
+    EXPECT_EQ(standing(), Standing::Dead);
+}
+
+TEST_F(Undertaker, WaitsForNobodyWithTheAnonymousVolumeOfADeletedJob) {
     const auto used = to_text(placement::encode_volume({.used = true, .job = "web"}));
     (void)lone.synced(lone.hears(kBob, store::Message{author.says("volume/data/0", used)}));
     (void)lone.meets(kBob, membership::Health::Left);

@@ -107,7 +107,7 @@ TEST(ComposeSubpath, IsMountedUnlessItIsLeftOut) {
 
 TEST(ComposeCompanions, RunInTheReplicasOfTheServiceWhoseNetworkTheyUse) {
     auto jobs = valid_jobs_of(loaded(R"(
-volumes: {state: {}, media: {x-shoal: {backup: true}}}
+volumes: {state: {x-shoal: {backup: false}}, media: {x-shoal: {backup: true}}}
 services:
   vpn: {image: vpn, restart: always, scale: 2, volumes: ["state:/state"], pre_start: [{command: a}]}
   app:

@@ -28,7 +28,7 @@ services:
     EXPECT_EQ(services[0].job.backup, (job::BackupOptions{true, "@hourly", "Asia/Tokyo", 1, 2, 3,
                                                           job::BackupSource::Running}));
     EXPECT_EQ(services[1].job.standby, job::StandbyOptions{});
-    EXPECT_EQ(services[1].job.backup, job::BackupOptions{});
+    EXPECT_EQ(services[1].job.backup, job::BackupOptions{.disabled = true});
     EXPECT_EQ(services[2].job.standby, job::StandbyOptions{});
     EXPECT_TRUE(services[2].job.backup.enabled);
 }
@@ -47,7 +47,7 @@ volumes:
     const auto& spec = project.services.at(0).job;
     EXPECT_EQ(spec.standby, (job::StandbyOptions{.copies = 1, .exclude = {"c-slot"}}));
     EXPECT_TRUE(spec.backup.enabled);
-    EXPECT_THAT(spec.backup.exclude, ElementsAre("/srv/x", "c-slot"));
+    EXPECT_TRUE(spec.backup.exclude.empty()) << "nobody has excluded the others";
     EXPECT_THAT(lines_of(project.remarks), HasSubstr("empty after a takeover: c-slot"));
 }
 

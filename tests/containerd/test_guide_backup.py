@@ -15,13 +15,14 @@ class Backup(GuideTest):
     def test_the_guide(self):
         old, new = self.members
         self.start(SHOP_IMAGES, members=[old])
-        # A nightly backup would add a row if the test ran at 03:00.
-        replace = {"/mnt/backup": tempfile.mkdtemp(), "{backup: true}": "{backup: {schedule: '0 0 29 2 *'}}"}
+        replace = {"/mnt/backup": tempfile.mkdtemp()}
         with self.reading("backup.md", replace=replace, not_run=NOT_RUN) as guide:
             guide.follow("shoal backup init")
             guide.save(guide.output().split()[1], "password")
-            guide.save(SHOP + WEB + DATABASE.replace("x-shoal: {standby: true}", "") + guide.block("x-shoal"))
-            guide.mentioned("shoal up")
+            # A nightly backup would add a row if the test ran at 03:00.
+            rarely = "x-shoal: {backup: {schedule: '0 0 29 2 *'}}"
+            guide.save(SHOP + WEB + DATABASE.replace("x-shoal: {standby: true}", rarely))
+            guide.check("shoal up")
             guide.follow("shoal backup now", "shoal backup try", "shoal backup ls", "shoal backup restore")
             guide.wait_for("shoal volume ls", "kept copy")
             guide.mentioned("shoal volume ls")

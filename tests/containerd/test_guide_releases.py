@@ -15,7 +15,7 @@ class Releases(GuideTest):
                           varying=[ANY_NODE]) as guide:
             project = guide.block("name: shop")
             guide.save(project)
-            guide.mentioned("shoal up --rollback")
+            guide.mentioned("shoal up --no-rollback")
             guide.save(project.replace("shop:1", "shop:2"))
             guide.follow("shoal up", excerpt=True)
             guide.save(project.replace("shop:1", "shop:3"))

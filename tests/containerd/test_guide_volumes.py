@@ -4,7 +4,6 @@ from pathlib import Path
 from guide_case import SHOP_IMAGES, GuideTest
 from harness import main
 from page_commands import ANY_NODE, OTHER_WARNINGS
-from wired import IMAGE
 
 
 def boot_without_disk(member):
@@ -21,25 +20,21 @@ class Volumes(GuideTest):
     def test_the_guide(self):
         member, = self.members
         self.start(SHOP_IMAGES)
-        member.load(IMAGE)  # Its test/keeping:1 declares a VOLUME.
         with self.reading("volumes.md", varying=[ANY_NODE, OTHER_WARNINGS]) as guide:
             guide.save(guide.block("name: shop"))
             guide.follow("shoal up")
             guide.follow("shoal volume ls", eventually=True)
 
-            guide.save("name: old\nservices: {cache: {image: 'test/keeping:1', init: true}}", "old.yaml")
-            guide.check("shoal up -f old.yaml && shoal exec old/cache touch /data/file")
-            guide.mentioned("shoal down", "-p old")
-            guide.wait("the volume is deleted", lambda: guide.ask("volume", "ls", "--deleted"))
-            guide.follow("shoal volume ls --deleted")
-            name = guide.output().splitlines()[1].split()[0]
-            guide.follow("shoal volume restore", fill={"NAME": name})
-            guide.mentioned("shoal volume rm", name, eventually=True)
+            guide.check("shoal exec shop/db touch /var/lib/postgresql/data/row")
+            guide.mentioned("shoal down -v")
+            guide.follow("shoal volume ls --deleted", "shoal volume restore")
+            guide.check("shoal up && shoal exec shop/db ls /var/lib/postgresql/data/row")
 
             boot_without_disk(member)
             guide.follow("shoal status", eventually=True, excerpt=True)
             guide.mentioned("shoal volume accept", "shop_data.0")
-            guide.mentioned("shoal down -v")
+            guide.mentioned("shoal down")
+            guide.mentioned("shoal volume rm", "shop_data", eventually=True)
 
 
 if __name__ == "__main__":

@@ -150,11 +150,11 @@ class Pulls(PullTest):
         # To ask again what the name means costs nothing where registries count pulls.
         self.assertEqual(nodes[0].cli("pull", name).code, 0)
         self.assertEqual({part: registry.gets(part) for part in parts}, {part: 1 for part in parts})
-        # Nobody needs the registry any more: what is known is used, and that is said.
+        # Only a pull that is asked for still needs the registry.
         registry.close()
-        ran = nodes[2].cli("run", "--name", "more", "--pull", name, timeout=120)
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn("using the image that is already known", ran.err)
+        for flags, code in ((["--pull"], 7), ([], 0)):
+            ran = nodes[2].cli("run", "--name", "more", *flags, name, timeout=120)
+            self.assertEqual(ran.code, code, ran)
 
     def test_the_old_replica_runs_until_the_new_image_is_there(self):
         a, = self.cluster("a")

@@ -167,7 +167,8 @@ class LookUps(RegistryTest):
         self.assertEqual(self.job(self.agent, "shop%2Fweb")["environment"], {})
         registry.shutdown()
         registry.server_close()
-        self.assertIn("using the image that is already known", up(0, "--pull"))
+        self.assertIn("leave out --pull", up(7, "--pull"))
+        self.assertIn("using the image that is already known", up(0))
 
     def test_only_a_restart_with_pull_follows_the_tags(self):
         registry = self.registry()

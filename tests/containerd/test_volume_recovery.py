@@ -71,8 +71,8 @@ class VolumeRecovery(ProcessTest):
         self.has_writers("db", "w", "db")
         self.assertIn("takes the place of shop_data.0", self.shoal("rollback", "shop/db", "--dry-run").err)
 
-    def test_only_down_with_volumes_deletes_at_once(self):
-        for flags in ([], ["-v"]):
+    def test_only_a_purge_deletes_at_once(self):
+        for flags in ([], ["-v", "--purge"]):
             self.up("w")
             self.has_writers("w", "w")
             name, = self.volumes()
@@ -81,7 +81,7 @@ class VolumeRecovery(ProcessTest):
                 until(lambda: self.volumes("--deleted") == [name], "it is in the trash", self.agent)
                 self.shoal("volume", "restore", name)
                 self.assertEqual(len(list(Path(self.agent.data).glob("volumes/*/shop_w*/0/lines"))), 1)
-                self.shoal("volume", "rm", "-y", name)
+                self.shoal("volume", "rm", "-y", "--purge", name)
             self.assertEqual(list(Path(self.agent.data).glob("volumes/*/.trash/*")), [])
 
     def token_of(self, project):
@@ -95,7 +95,9 @@ class VolumeRecovery(ProcessTest):
         self.shoal("exec", "shop/w", "touch", "/data/first")
         name, = self.volumes()
         self.shoal("backup", "init", self.root + "/target")
-        self.shoal("backup", "now")
+        # The cluster state is saved with another volume, so the job has a backup and its volume has none.
+        self.shoal("run", "--rm", "-v", "other:/other", "test/busybox:1", "true")
+        self.shoal("backup", "now", "other")
         self.shoal("down", "-y", "-p", "shop", env=shop)
         until(lambda: self.volumes("--deleted") == [name], "it is in the trash", self.agent)
         for token, expected in ((shop, [name]), (blog, [])):
@@ -110,6 +112,8 @@ class VolumeRecovery(ProcessTest):
         self.has_writers("w", "w")
         self.shoal("exec", "shop/w", "cat", "/data/first")
         self.shoal("down", "-v", "-y", "-p", "shop", env=shop)
+        until(lambda: self.volumes("--deleted") == [name], "it is in the trash again", self.agent)
+        self.shoal("volume", "rm", "-y", "--purge", name)
         self.assertEqual(list(Path(self.agent.data).glob("volumes/**/first")), [])
 
     def test_a_renamed_service_starts_after_the_former_one_has_stopped(self):
@@ -117,7 +121,7 @@ class VolumeRecovery(ProcessTest):
         self.up("db", NAMED)
         self.has_writers("db", "w", "db")
         sick = '    healthcheck: {test: ["CMD", "false"], interval: 1s, retries: 1}\n'
-        self.up("bad", NAMED + sick, "--rollback", code=4)
+        self.up("bad", NAMED + sick, "--rollback", "--deadline", "15s", code=4)
         self.has_writers("db", "w", "db", "bad", "db")
 
     def test_a_rollback_brings_back_a_removed_service_with_its_anonymous_volume(self):

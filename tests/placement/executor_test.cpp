@@ -230,7 +230,8 @@ TEST_F(Promises, MakeAnEventOfEachRestartAndEndAndSayWhy) {
     ASSERT_FALSE(asked.empty());
     (void)lone.checks({kWeb, asked.back().number, CheckOutcome::Failed, "no answer"});
     EXPECT_EQ(events(lone.reports(kWeb, ContainerState::Gone)),
-              (Told{"starts again on self: its health check failed 1 times: no answer"}));
+              (Told{"starts again on self: its health check failed 1 times (if it is only slow to "
+                    "start, raise start_period): no answer"}));
     (void)lone.waits(seconds{1});
     (void)lone.reports(kWeb, ContainerState::Running);
     EXPECT_EQ(events(lone.reports(kWeb, ContainerState::Exited, 3)),

@@ -85,7 +85,7 @@ TEST(Forecast, ComesTrueWithoutVolumes) {
 TEST(Forecast, ComesTrueWithVolumes) {
     expect_forecast_comes_true(3, with_data(OnVolumeLoss::Wait), Fate::Waits, {"no-standby"});
     expect_forecast_comes_true(2, with_data(OnVolumeLoss::Recreate), Fate::StartsEmpty);
-    expect_forecast_comes_true(3, with_data(OnVolumeLoss::Wait, {}, true), Fate::StartsEmpty,
+    expect_forecast_comes_true(3, with_data(OnVolumeLoss::Wait, {}, true), Fate::Waits,
                                {"no-standby"});
 }
 

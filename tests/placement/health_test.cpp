@@ -119,6 +119,16 @@ TEST_F(Watches, AskOftenUntilTheFirstGoodAnswerThenAtTheInterval) {
     EXPECT_EQ(answers(CheckOutcome::Passed), seconds{10});
 }
 
+TEST_F(Watches, WaitForTheFirstPassOfAReplicaThatWritesData) {
+    watch.begin(now, HealthCheck{watch.check()}, false, true);
+    fails(50);
+    EXPECT_EQ(watch.health(), Health::Starting);
+    EXPECT_EQ(watch.failures(), 3U);
+    (void)answers(CheckOutcome::Passed);
+    fails(3);
+    EXPECT_EQ(watch.health(), Health::Unhealthy);
+}
+
 TEST_F(Watches, DoNotCountFailuresWithinTheFirstInterval) {
     fails(4);  // at 2, 4, 6 and 8 s
     EXPECT_EQ(watch.failures(), 0U);

@@ -201,16 +201,13 @@ TEST_F(Pinning, KeepsASlotAtAVolumeOfItsImageToo) {
     EXPECT_EQ(asked_of(lone.learns(implied(job(1, 1, name)))), (std::vector{kAnn}));
 }
 
-TEST_F(Pinning, WaitsForAVolumeOfAnImageAsLongAsAHostNeedsToBoot) {
+TEST_F(Pinning, WaitsForAnAnonymousVolumeAsForANamedOne) {
     (void)lone.sees_volume(kAnn, kData, record_of(name));
     (void)lone.accepts(all_bid(lone.learns(implied(job(1, 1, name)))));
     auto effects = lone.stands(kAnn, Standing::Dead);
-    LoneCoordinator::append(effects, lone.waits(seconds{299}));
+    LoneCoordinator::append(effects, lone.waits(seconds{4000}));
     EXPECT_THAT(asked_of(effects), IsEmpty());
     EXPECT_THAT(lone.machine().sentence(name), HasSubstr("waits for ann, which holds volume"));
-    EXPECT_THAT(lone.machine().sentence(name),
-                HasSubstr("5 minutes after that it starts elsewhere"));
-    EXPECT_EQ(asked_of(lone.waits(milliseconds{1200})), (std::vector{kBob, kSelf}));
 }
 
 TEST_F(Pinning, LetsARunStartAtOnceWithoutTheAnonymousVolumeOfALostNode) {

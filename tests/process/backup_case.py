@@ -23,7 +23,7 @@ class BackupTest(ProcessTest):
         return self.backup(node, "init", target, "--password-file", "-", *flags)
 
     def remove(self, node, job, *volumes):
-        for words in (["rm", job], *(["volume", "rm", name] for name in volumes)):
+        for words in (["rm", job], *(["volume", "rm", "--purge", name] for name in volumes)):
             until(lambda: node.cli(*words, "-y").code == 0, " ".join(words), node)
         until(lambda: not any(self.row(node, name) for name in volumes), "the volumes are gone", node)
 

@@ -79,7 +79,7 @@ class DataRouteExamples:
                    mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
         self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
         target = {"target": {"url": os.path.join(self.root, "target"), "password": "of the test"}}
-        for action, body in (("init", target), ("now", {}), ("list", {"state": True})):
+        for action, body in (("init", target), ("enable", {}), ("now", {}), ("list", {"state": True})):
             task = self.ask(node, f"POST /v1/backup/{action}", body=body)
             self.settles(node, "GET /v1/backup/tasks/{id}", lambda state: "result" in state, name=task["id"])
         self.settles(node, "GET /v1/volumes", lambda volumes: "tried_age_s" in volumes[0].get("backup", {}))

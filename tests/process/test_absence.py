@@ -82,7 +82,7 @@ class LateReturn(ProcessTest):
         until(lambda: self.job(a, "db") and a.api("GET", "/v1/access")[1], "a knows both", a)
         b.kill()
         self.all_see([a], b, "agent-down")
-        for line in ("node forget b -y", "rm db -y", "access rm ci"):
+        for line in ("node forget b -y --abandon-volumes", "rm db -y", "access rm ci"):
             succeeds(a, line)
         for number in range(60):
             self.assertEqual(a.api("PUT", f"/v1/kv/{number}", {"value": "x"})[0], 200)

@@ -20,7 +20,8 @@ STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|li
                     r"|timeline|stats|services|backup|.*volumes|images.*|timezones/.*|routes|blocks|certificates.*"
                     r"|callers|gateway|rollouts/.*|runs/.*|apis.*|ui/.*|offers|failover)|\w+ /v1/sessions.*")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|releases/.*|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*|POST /v1/volumes/.*/restore")
+                    r"|releases/.*|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*|POST /v1/volumes/.*/restore"
+                    r"|POST /v1/backup/(now|list)")
 OF_A_PROJECT = re.compile(r"/(jobs|runs|diffs|rollbacks|rollouts|releases|logs|slots|kv|history|volumes|secrets)/")
 # These routes admit and revoke nodes, or inspect the host, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*|imports.*)")

@@ -73,7 +73,7 @@ class Alerts(FacesTest):
         self.add(a, "ops", receiver.url)
         self.apply(a, name="shop/web", image="example/web")
         until(lambda: self.healthy_on(a, "shop%2Fweb") == ["a"], "the first version runs", a)
-        self.apply(a, name="shop/web", image="fake/exit:3", update={"monitor_ms": 1000})
+        self.apply(a, name="shop/web", image="fake/exit:3", update={"monitor_ms": 1000, "failure_action": "pause"})
         self.receives(receiver, "release.failed")
         ran = a.cli("rollback", "-y", "shop/web")
         self.assertEqual(ran.code, 0, ran)

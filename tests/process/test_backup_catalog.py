@@ -40,7 +40,7 @@ class BackupCatalog(VolumeTest):
         until(lambda: other.standings()[holder.name] == "agent-down", "the holder is missed", other)
         until(lambda: "instead: shoal backup restore rows.0" in str(self.job(other, "db")), "the job names it", other)
         self.assertRegex(other.cli("node", "forget", holder.name).err,
-                         "rows.0 has no standby, so its data is lost; its backup is .* old: shoal backup restore")
+                         "rows.0 has no standby, so its data would be lost; its backup is .* old: shoal backup restore")
         shutil.rmtree(renamed)
         self.init(other, renamed, "--replace")
         self.assertIsNone(self.counted(other))

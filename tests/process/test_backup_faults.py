@@ -39,6 +39,18 @@ class BackupFaults(BackupTest):
         self.refused(a, ["now", "rows"], "No space left")
         until(lambda: not os.listdir(copies), "the incomplete copy is removed", a)
 
+    def test_a_backup_that_nobody_has_asked_for_does_not_fill_the_disk(self):
+        a, = self.joined(self.node("a", inside=[*UNSHARE, "--mount"]))
+        self.init(a, self.target)
+        self.run_job(a, "db", ["rows"])
+        self.backup(a, "now")
+        disk, = Path(a.data).glob("volumes/**/backup")
+        self.in_namespace(a, "mount", "-t", "tmpfs", "-o", "size=100m", "none", disk)
+        (self.path(a, "rows") / "large").write_bytes(bytes(91 << 20))
+        self.refused(a, ["now"], "the local copy failed")
+        self.warns(a, "rows.0")
+        self.assertFalse(Path(f"/proc/{a.process.pid}/root{disk}/local").exists())
+
     def test_a_lost_pack_fails_the_next_backup(self):
         a, = self.cluster("a")
         self.init(a, self.target)

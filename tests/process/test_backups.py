@@ -197,7 +197,7 @@ class Backups(BackupTest):
         self.apply(old, name="once", image="fake/exit:0", restart="never")
         until(lambda: "exit_code" in self.job(old, "once")["slots"][0], "it has run", old)
         (self.path(old, "rows") / "file").write_text("saved")
-        origin = self.backup(old, "now", "-o", "json").json()["backups"]
+        origin = self.backup(old, "now", "rows", "-o", "json").json()["backups"]
 
         a, b = self.cluster("a", "b")
         restore = ["restore", "--all", "--from", server.url, *keys]
@@ -216,7 +216,7 @@ class Backups(BackupTest):
         self.assertEqual(b.api("GET", "/v1/kv/colour")[1]["value"], "green")
         self.assertEqual([one["name"] for one in b.api("GET", "/v1/secrets")[1]], ["key"])
 
-        own = self.backup(a, "now", "-o", "json").json()["backups"]
+        own = self.backup(a, "now", "rows", "-o", "json").json()["backups"]
         self.assertEqual(self.backup(a, "ls", "-o", "json").json(), own + origin)
         self.assertEqual(self.backup(old, "ls", "-o", "json").json(), origin)
         for node in self.nodes:
@@ -279,7 +279,7 @@ class Backups(BackupTest):
         self.refused(a, ["try", "../rows"], "NAME.INDEX")
         self.refused(a, ["restore", "--all"], "--all needs --at or --id", code=2)
         self.refused(a, ["restore", "rows", "--from", self.target], "--all", code=2)
-        self.assertEqual(a.api("GET", "/v1/backup"), (200, {"configured": False}))
+        self.assertEqual(a.api("GET", "/v1/backup"), (200, {"configured": False, "by_default": False}))
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ class Canaries(ProcessTest):
     def test_a_failure_and_the_old_file_end_the_canaries(self):
         a, = self.cluster("a")
         good = self.begin(a)
-        self.assertIn("rolled back to release 1", self.up(a, shop("fake/exit:3", {"replicas": 1}), code=4).err)
+        self.assertIn("shop was rolled back", self.up(a, shop("fake/exit:3", {"replicas": 1}), code=4).err)
         self.up(a, shop("example/web:2", {"replicas": 2}), "-d")
         until(lambda: self.job(a, WEB)["release"]["canary"]["ready"] == 2, "both canaries are ready", a)
         self.up(a, shop("example/web", {"replicas": 2}), "-d")

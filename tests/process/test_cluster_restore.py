@@ -10,9 +10,9 @@ class ClusterRestore(BackupTest):
         return ran
 
     def save(self, node):
-        self.assertIn("nothing is scheduled", self.backup(node, "init", self.target, "--password-file", "-").err)
+        self.backup(node, "init", self.target, "--password-file", "-")
         self.assertIn("secrets have no backup", self.backup(node, "ls").err)
-        self.assertIn("saves only jobs, values and secrets", self.backup(node, "now").err)
+        self.assertIn("secrets are saved, but no volume", self.backup(node, "now").err)
         self.assertIn("secrets were saved at", self.backup(node, "ls").err)
 
     def restore(self, node):

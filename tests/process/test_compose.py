@@ -298,7 +298,7 @@ services:
         self.assertEqual(a.cli("init").code, 0)
         text = b"name: shop\nservices: {web: {image: example/web, restart: always}}\n"
         self.up(a, text)
-        ran = a.cli("up", "-y", "-", stdin=text.replace(b"example/web", b"fake/exit:3"))
+        ran = a.cli("up", "-y", "--no-rollback", "-", stdin=text.replace(b"example/web", b"fake/exit:3"))
         self.assertEqual(ran.code, 4, ran)
         self.assertIn("release 2 failed: shop/web.0 on a", ran.err)
         slot = self.job(a, "shop%2Fweb")["slots"][0]

@@ -29,7 +29,7 @@ services:
   vpn: {<<: *server, image: vpn, volumes: ["keys:/x"], cap_add: [NET_ADMIN], depends_on: [keys]}
 
   cache: {<<: *server, image: cache, volumes: ["cache:/x"], deploy: {replicas: 3}}
-volumes: {db: , files: , a: {name: first}, b: {name: second}, store: , keys: , cache: }
+volumes: {db: , files: , a: {name: first}, b: {name: second}, store: , keys: , cache: {x-shoal: {shared: false}}}
 """
 WITH_PROFILE = """
 name: shop

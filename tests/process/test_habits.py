@@ -1,9 +1,6 @@
 """What users of Docker Compose expect of `run`, `scale` and mounted directories, with the fake runtime."""
 import contextlib
 import json
-import os
-import pty
-import subprocess
 from pathlib import Path
 
 import releases
@@ -104,20 +101,6 @@ class Habits(ProcessTest):
         self.assertIn("belong to root until a change", err)
         self.assertEqual(up("old", image="web:2")[2:], (None, True))
         self.assertEqual(up("old", image="web:2", container_name="other")[2:], ("other", True))
-
-    def test_scale_warns_of_separate_volumes_and_asks_only_on_a_terminal(self):
-        self.shoal("up -d")
-        keyboard, terminal = pty.openpty()
-        self.addCleanup(os.close, keyboard)
-        self.addCleanup(os.close, terminal)
-        for answer, replicas in ((b"n\n", 1), (b"y\n", 2)):
-            os.write(keyboard, answer)
-            subprocess.run([SHOAL, "scale", "-d", "web=2"], stdin=terminal, stdout=terminal, stderr=terminal,
-                           env={"SHOAL_ADDR": "unix://" + self.agent.socket}, timeout=60, check=False)
-            self.assertEqual(self.job(self.agent, "shop/web")["replicas"], replicas)
-        self.assertIn("do not share shop_data", self.shoal("scale -d web=3").err)
-        self.assertNotIn("share", self.shoal("scale -d web=2").err)
-        self.assertIn("do not share shop_data", self.shoal("up -d -y --scale web=4").err)
 
     def test_empty_directories_alone_replace_no_container_of_a_release(self):
         Path("conf/empty").mkdir(parents=True)

@@ -28,7 +28,7 @@ class Handover(ProcessTest):
         self.deploy(a, shop("example/web:1"))
         ran = a.cli("up", "-y", "-", stdin=shop("fake/missing", "stop-first"))
         self.assertEqual(ran.code, 4, ran)
-        self.assertIn("shoal rollback", ran.err)
+        self.assertIn("was rolled back", ran.err)
         self.assertEqual((self.slot(a)["state"], self.slot(a)["epoch"]), ("healthy", 1))
 
     def test_a_drain_moves_the_last_good_version(self):

@@ -54,7 +54,7 @@ class Health(ProcessTest):
         until(lambda: self.slot(b, "web")["restarts"] > 0, "it is started again", b)
         # The reason is said between two starts, so it takes a replica that fails again and again.
         self.apply(a, name="ill", image="example/web", health=check(self.ready))
-        until(lambda: "its health check failed 2 times: there is no" in self.slot(b, "ill").get("detail", ""),
+        until(lambda: "raise start_period): there is no" in self.slot(b, "ill").get("detail", ""),
               "its reason is said", b)
         self.get_ready()
         for name in ("web", "ill"):

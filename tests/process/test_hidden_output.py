@@ -26,7 +26,8 @@ def reloading(content):
 
 # Each job, and what its events or its status still tell a reader.
 JOBS = {
-    "health": ({"health": CHECK, "restart": "never"}, "its health check failed 2 times: (hidden)"),
+    "health": ({"health": CHECK, "restart": "never"},
+               "its health check failed 2 times (if it is only slow to start, raise start_period): (hidden)"),
     "readiness": ({**probe("readiness"), "mounts": [{"type": "volume", "source": "shop_data", "target": "/data"}]},
                   "running; its readiness probe has not passed yet: (hidden)"),
     "liveness": (probe("liveness"), "starts again on a: its liveness probe failed 2 times: (hidden)"),
@@ -120,7 +121,7 @@ class HiddenOutput(TeamTest):
 
     def test_nor_does_one_about_the_replicas_of_an_earlier_release(self):
         self.start(releases.unpack("0.3.0", self.root))
-        self.check(JOBS)
+        self.check({**JOBS, "health": (JOBS["health"][0], "its health check failed 2 times: (hidden)")})
 
     def test_the_name_of_a_job_does_not_make_its_output_public(self):
         self.start()

@@ -66,7 +66,7 @@ class History(ProcessTest):
     def test_the_last_good_release_is_current_while_it_runs(self):
         a, = self.cluster("a")
         self.succeeds(a, "up", "-y", "-", stdin=project(web=("example/web", "1")))
-        self.assertEqual(a.cli("up", "-y", "-", stdin=project(web=("fake/exit:3", "1"))).code, 4)
+        self.assertEqual(a.cli("up", "-y", "--no-rollback", "-", stdin=project(web=("fake/exit:3", "1"))).code, 4)
         self.assertEqual(self.states(a), [("2", "failed"), ("1", "current")])
 
     def test_failed_pipelines_leave_the_previous_good_version(self):

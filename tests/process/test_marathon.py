@@ -255,7 +255,7 @@ class Marathon(FacesTest):
                    expose=["70"], aliases=["www"], labels={"shoal.name": "front", "old": "1"}, init=True,
                    constraints=["node.name", "node.name != z"], health={"test": ["CMD", "true"]},
                    files=[{"target": "/large", "content": "x" * 100000}],
-                   probes=[{"type": "readiness", "test": ["TCP", "80"]}],
+                   probes=[{"type": "readiness", "test": ["TCP", "80"]}], separate_volumes=True,
                    mounts=[{"type": "volume", "source": "data", "target": "/data"}, {"type": "tmpfs", "target": "/t"}])
 
         def settings():

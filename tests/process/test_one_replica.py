@@ -95,7 +95,8 @@ class OneReplica(VolumeTest):
     def test_a_volume_is_saved_although_no_job_asks_for_it(self):
         a, = self.cluster("a")
         self.init(a, self.target)
-        self.apply(a, name="blog/db", image="x", replicas=2, mounts=[mount("rows")])
+        self.apply(a, name="blog/db", image="x", replicas=2, mounts=[mount("rows")], separate_volumes=True,
+                   backup={"disabled": True})
         self.await_epochs(a, "blog/db", 1, 1)
         (self.path(a, "rows") / "file").write_text("saved")
         path = "/v1/backup/tasks/" + a.api("POST", "/v1/backup/now", {"volume": "rows"})[1]["id"]

@@ -88,7 +88,7 @@ class ProjectName(ProcessTest):
             self.assertIn("volume dev_data stays", self.shoal(a, "down -y -v -p new"))
         self.down_leaves(a, ["dev_data"])
         # Only this project has used the second replica's volume, which has the same name.
-        for line in ("up -y -", "scale new/db=2", "down -y -"):
+        for line in ("up -y -", "scale new/db=2 --separate-volumes", "down -y -"):
             self.shoal(a, line)
         self.down_leaves(a, ["dev_data"] * 2)
 

@@ -56,7 +56,7 @@ class Companions(Project):
         side = {"image": "fake/talk", "restart": "always", "network_mode": "service:web"}
         self.deploy(web=web, side=side)
         healthy_line = self.run_cli("logs", "shop/web", "-c", "side", "--json").out.splitlines()[0]
-        self.up("-d", web=web, side={**side, "image": CRASHES})
+        self.up("-d", "--no-rollback", web=web, side={**side, "image": CRASHES})
         self.ends("failed")
         said = self.run_cli("explain", "shop/web").out
         self.assertIn("last output", said)
@@ -67,7 +67,7 @@ class Removals(Project):
     def test_a_renamed_service_runs_until_its_successor_does_and_a_rollback_restores_it(self):
         self.a, = self.cluster("a")
         self.deploy(web=service(), db=service())
-        self.up("-d", api=service(2, deploy=NOWHERE), db=service())
+        self.up("-d", "--no-rollback", api=service(2, deploy=NOWHERE), db=service())
         self.assertEqual(self.versions(), {"web": 1, "api": 2, "db": 1})
         self.run_cli("abort", "shop")
         self.run_cli("abort", "shop", code=6)
@@ -177,7 +177,7 @@ class Failures(Project):
     def test_a_schedule_waits_for_its_service_and_scale_keeps_the_target_of_a_rollback(self):
         self.a, = self.cluster("a")
         automatic = {"update_config": {**QUICK, "failure_action": "rollback"}}
-        for version, image, state in (1, "x", "succeeded"), (2, "x", "succeeded"), (3, CRASHES, "failed"):
+        for version, image, state in (1, "x", "succeeded"), (2, "x", "succeeded"), (3, CRASHES, "rolled-back"):
             tick = {"image": "x", "environment": {"V": str(version)}, "triggers": {"schedule": ["@yearly"]}}
             self.top = {"jobs": {"tick": {**tick, "depends_on": ["web"]}}}
             self.up("-d", web=service(version, image, deploy=automatic))
@@ -212,8 +212,8 @@ class Failures(Project):
     def test_a_timeout_is_not_reported_as_a_failed_rollback(self):
         self.a, = self.cluster("a")
         self.deploy(web=service())
-        ran = self.up("--rollback", "--timeout", "3s", code=5, env={"SHOAL_TEST_STEADY_MS": "600000"},
-                      web=service(2, deploy={"update_config": {"monitor": "10m"}}))
+        ran = self.up("--rollback", "--timeout", "15s", code=4, env={"SHOAL_TEST_STEADY_MS": "600000"},
+                      web=service(2, CRASHES))
         self.assertIn("project shop is still rolling back to release 1", ran.err)
 
     def test_after_an_abort_earlier_jobs_still_run_and_no_hook_starts(self):
@@ -222,7 +222,8 @@ class Failures(Project):
         self.top = {"jobs": {"tick": tick, "old": tick}}
         self.deploy(web=service())
         self.top = {"jobs": {"tick": tick}}
-        self.up("-d", db=service(deploy=NOWHERE), web=service(2, depends_on=["db"], pre_start=[{"command": "true"}]))
+        self.up("-d", "--no-rollback", db=service(deploy=NOWHERE),
+                web=service(2, depends_on=["db"], pre_start=[{"command": "true"}]))
         self.assertIsNone(self.job(self.a, "shop%2Fold"))
         self.run_cli("abort", "shop")
         self.shows(self.a, ["ps", "shop/web/pre-1"], "to be resumed")
@@ -391,13 +392,13 @@ class UnfinishedSecretRelease(Project):
         self.up_reverts(self.web)
 
     def test_an_edit_of_one_service_reverts_it_for_all(self):
-        self.up_reverts(self.edited)
+        self.up_reverts(self.edited, "--no-rollback")
         self.run_cli("rollback", "-y", "-d", "--to", "1", "shop")
         self.ends("succeeded")
         self.read(b"old", "shop/web", "shop/api")
 
     def test_an_edit_that_needs_no_new_container_reverts_it(self):
-        self.up_reverts(self.web)
+        self.up_reverts(self.web, "--no-rollback")
 
     def test_a_single_job_that_needs_no_new_container_reverts_it(self):
         stored = self.job(self.a, "shop%2Fweb")
@@ -410,7 +411,7 @@ class UnfinishedSecretRelease(Project):
         self.up_reverts({**self.web, "image": CRASHES}, "--rollback", code=4)
 
     def test_it_succeeds_with_a_release_that_continues_it(self):
-        self.assertNotIn(self.WARNING, self.up("--rollback", web=self.edited, api=self.api).err)
+        self.assertNotIn(self.WARNING, self.up(web=self.edited, api=self.api).err)
         self.all_read(b"new")
 
 

@@ -10,6 +10,7 @@ from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
 from nacos_client import NacosClient
+from release_routes import ReleaseRouteExamples
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 from test_ui import serve_documents
 from webhook_receiver import Receiver
@@ -38,7 +39,7 @@ def manual_examples(text, routes):
         yield operation, schema, json.loads(found[1]), before.strip().split("\n\n")[-1]
 
 
-class Routes(DataRouteExamples, RouteTest):
+class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
     def any_call(self, node, operation, query=""):
         method, path = operation.split(" ")
         body = {} if method in ("POST", "PUT") else None
@@ -163,6 +164,7 @@ class Routes(DataRouteExamples, RouteTest):
         unseen.remove(("Volume", "target"))  # It needs an image with a VOLUME: see test_volume_recovery.py.
         unseen.remove(("VolumeGroup", "takeover_after_ms"))  # See test_volume_identity.py.
         unseen.remove(("JobSummary", "hook_data"))  # See test_takeovers.py.
+        unseen.remove(("Secret", "conflict"))  # See test_safe_defaults.py.
         unseen.remove(("RemainingReplica", "awaits"))  # See test_room_forecast.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
@@ -173,7 +175,7 @@ class Routes(DataRouteExamples, RouteTest):
 
     def jobs(self, a):
         job = {"name": "shop/web", "image": "fake/talk", "replicas": 1, "files": [{"target": "/f", "content": "x"}],
-               "memory_reservation": "16MiB",
+               "memory_reservation": "16MiB", "separate_volumes": True,
                "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
         self.ask(a, "PUT /v1/jobs/{name}", "shop/web", body=job)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 1, name="shop/web")
@@ -195,7 +197,7 @@ class Routes(DataRouteExamples, RouteTest):
         self.ask(a, "GET /v1/callers", query="?nodes=all")
         self.ask(a, "GET /v1/timeline", query="?nodes=all&since=1h")
         self.settles(a, "GET /v1/stats", lambda usage: usage["hosts"][0]["disks"], query="?hosts=true")
-        self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})
+        self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2, "separate_volumes": True})
         for verb in ("restart", "refresh", "stop", "start"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "shop/web", body={})
         self.ask(a, "DELETE /v1/jobs/{name}", "shop/web")
@@ -305,27 +307,6 @@ class Routes(DataRouteExamples, RouteTest):
         for route in ("releases", "diffs", "rollbacks"):
             self.ask(a, f"GET /v1/{route}/{{name}}", "past")
         self.ask(a, "POST /v1/rollbacks/{name}", "past", body={"to": "1"})
-
-    def project_release(self):
-        node, = self.joined(self.node("releases", flags=["--gateway", "off"]))
-
-        def release(value, **body):
-            secrets = [{"name": "key", "project": "shop", "value_base64": value}]
-            self.ask(node, "POST /v1/releases/{name}", "shop", body={"secrets": secrets, **body})
-        route = {"host": "shop.test", "port": 80, "tls": "off"}
-        web = {"name": "shop/web", "image": "x", "update": {"monitor_ms": 0}, "routes": [route]}
-        tick = {"name": "shop/tick", "image": "x", "restart": "never", "schedule": [{"cron": "@yearly"}]}
-        release("YQ==", jobs=[web, tick, {**web, "name": "shop/old", "routes": []}])
-        self.settles(node, "GET /v1/rollouts/{name}", lambda rollout: rollout["state"] == "succeeded", name="shop")
-        web.update(image="y", cpus=1000, routes=[{**route, "allow": ["192.0.2.0/24"]}])
-        release("Yg==", jobs=[web, {**tick, "image": "y"}], remove=["shop/old"], rollback=True)
-        self.assertTrue(self.ask(node, "GET /v1/jobs/{name}", "shop/tick")["release"]["deferred"])
-        self.assertTrue(self.ask(node, "GET /v1/jobs/{name}", "shop/old")["release"]["retires"])
-        self.assertEqual(self.ask(node, "GET /v1/rollbacks/{name}", "shop", "?to=1&secrets=true")["secrets"], ["key"])
-        self.ask(node, "POST /v1/releases/{name}/abort", "shop", body={})
-        self.settles(node, "GET /v1/rollouts/{name}", lambda rollout: "failure" in rollout, name="shop")
-        self.assertTrue(self.ask(node, "GET /v1/jobs/{name}", "shop/web")["release"]["removed_guards"])
-        node.kill()
 
     def values(self, a):
         self.ask(a, "PUT /v1/kv/{key}", "a/b", body={"value": "text"})
@@ -491,9 +472,9 @@ class Routes(DataRouteExamples, RouteTest):
         self.settles(a, "GET /v1/nodes/{name}", lambda node: node["verdict"] and node["verdict"]["votes"], name="c")
         self.settles(a, "GET /v1/status", lambda status: status["absent"])
         self.ask(a, "DELETE /v1/absent-services/{id}", "mail", "?holder=c")
-        self.ask(a, "DELETE /v1/nodes/{name}", "c")
+        self.ask(a, "DELETE /v1/nodes/{name}", "c", "?abandon_volumes=true")
         self.settles(b, "GET /v1/status", lambda status: status["seeds"])
-        self.ask(b, "POST /v1/leave", body={"now": True})
+        self.ask(b, "POST /v1/leave", body={"now": True, "abandon_volumes": True})
 
 
 if __name__ == "__main__":

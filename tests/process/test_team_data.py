@@ -23,11 +23,12 @@ class TeamData(VolumeTest):
 
     def test_a_team_goes_back_to_a_backup_and_cleans_up(self):
         a = self.run_job(self.a, "shop/db", ["rows"], {}, restart="always")
-        self.saved(a, "rows", "saved")
         file = self.path(a, "rows") / "file"
+        file.write_text("saved")
+        self.team("shop", "backup now rows")
         file.write_text("later")
-        self.team("shop", "backup now rows", "an administrator is needed")
-        self.team("shop", "backup restore -y rows", "without --as")
+        for command in ("backup now rows", "backup ls rows", "backup restore -y rows"):
+            self.team("blog", command, "may not")
         for spelling in ("cluster", "Cluster"):
             body = {"volume": "rows", "as": "shop_other", spelling: "1" * 32}
             self.assert_refused("shop", "POST /v1/backup/restore", body)
@@ -51,7 +52,7 @@ class TeamData(VolumeTest):
             self.team(name, "volume rm -y rows --node a --kept", "an administrator is needed")
         self.remove(a, "blog/reader")
         self.team("shop", "rm -y shop/db")
-        until(lambda: a.cli("volume", "rm", "-y", "rows").code == 0, "the volume is removed", a)
+        until(lambda: a.cli("volume", "rm", "-y", "--purge", "rows").code == 0, "the volume is removed", a)
         self.team("shop", "volume rm -y rows --node a --kept")
 
         # The name is free now, but its backups still have the data of shop.
@@ -60,6 +61,13 @@ class TeamData(VolumeTest):
         self.backup(a, "restore", "rows", "--as", "blog_before")
         self.assertIn("blog_before.0", self.team("blog", "volume ls -q"))
         self.assert_refused("blog", "GET /v1/backup/tasks/" + a.api("POST", "/v1/backup/list", {})[1]["id"])
+
+    def test_a_team_restores_in_place(self):
+        a = self.run_job(self.a, "shop/db", ["rows"], restart="always")
+        self.saved(a, "rows", "saved")
+        (self.path(a, "rows") / "file").write_text("later")
+        self.team("shop", "backup restore -y rows")
+        self.assertEqual((self.path(a, "rows") / "file").read_text(), "saved")
 
 
 if __name__ == "__main__":

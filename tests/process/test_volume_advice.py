@@ -67,7 +67,7 @@ class VolumeAdvice(ProcessTest):
         until(lambda: self.healthy_on(b, "shop/db") == ["a"], "it runs", a, b)
         a.kill()
         self.all_see([b], a, "agent-down")
-        self.said(b, "node", "forget", "-y", "a")
+        self.said(b, "node", "forget", "-y", "--abandon-volumes", "a")
         for words in (["ps", "shop"], ["explain", "shop/db"], ["status"]):
             self.shows(b, words, "volume shop.data.0", "it is a host directory", "run 'shoal up' there")
         self.up(b, "shop", service("./data:/data"), "-d")

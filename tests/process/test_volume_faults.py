@@ -131,7 +131,7 @@ class VolumeFaults(ProcessTest):
 
     def test_more_groups_than_senders_are_all_copied(self):
         self.shoal("node", "cordon", self.standby.name)
-        self.apply(self.holder, **self.spec, replicas=12)
+        self.apply(self.holder, **self.spec, replicas=12, separate_volumes=True)
         self.wait(lambda: len(self.healthy_on(self.holder, "db")) == 12, "all replicas run")
         self.shoal("node", "uncordon", self.standby.name)
         self.wait(lambda: all([one["state"] for one in volume(self.holder, f"data.{index}").get("standbys", [])]

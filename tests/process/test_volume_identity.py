@@ -172,7 +172,7 @@ class VolumeIdentity(VolumeTest):
         def rows():
             return [(one["node"], one["standing"]) for one in standby.api("GET", "/v1/volumes")[1]]
 
-        self.shoal(holder, "leave", "--now", "-y")
+        self.shoal(holder, "leave", "--now", "-y", "--abandon-volumes")
         until(lambda: rows() == [(holder.name, "left")], "the holder has left", standby)
         (copy_directories(standby)[0] / "round").unlink()  # A sound copy of 0.3.0 has none.
         self.shoal(standby, "volume", "use", "data", "--node", standby.name, "-y")
@@ -180,7 +180,7 @@ class VolumeIdentity(VolumeTest):
 
     def test_a_copy_of_0_3_0_that_has_missed_rounds_needs_consent(self):
         holder, standby = self.with_standby("a", "b")
-        self.shoal(holder, "leave", "--now", "-y")
+        self.shoal(holder, "leave", "--now", "-y", "--abandon-volumes")
         until(lambda: standby.standings()[holder.name] == "left", "the holder has left", standby)
         copy, = copy_directories(standby)
         (copy / "round").unlink()

@@ -113,14 +113,14 @@ class Volumes(ProcessTest):
     def test_who_leaves_with_a_volume_is_told_what_waits_and_how_it_goes_on(self):
         holder, (other,) = self.with_db("a", "b")
         name = holder.name
-        asked = holder.cli("leave")
+        asked = holder.cli("leave", "--abandon-volumes")
         self.assertEqual(asked.code, 2, asked)
         self.assertIn("shop/db.0 (volume shop_pg-data.0) will wait for this node indefinitely", asked.err)
-        self.assertEqual(holder.cli("leave", "-y").code, 0)
+        self.assertEqual(holder.cli("leave", "-y", "--abandon-volumes").code, 0)
         self.assertEqual(holder.process.wait(60), 0)
-        remedy = f"if it is gone for good, 'shoal node forget {name}' lets it start elsewhere"
+        remedy = f"if it is gone for good, 'shoal node forget --abandon-volumes {name}' lets it start elsewhere"
         until(lambda: remedy in " ".join(other.cli("ps", "shop/db").out.split()), "ps says what to do", other)
-        forgotten = other.cli("node", "forget", "-y", name)
+        forgotten = other.cli("node", "forget", "-y", "--abandon-volumes", name)
         self.assertEqual(forgotten.code, 0, forgotten)
         until(lambda: self.where(other) == other.name, "it starts anew", other)
 
@@ -128,7 +128,7 @@ class Volumes(ProcessTest):
         old, (new,) = self.with_db("a", "b")
         old.kill()
         self.all_see([new], old, "agent-down")
-        forgotten = new.cli("node", "forget", "-y", old.name)
+        forgotten = new.cli("node", "forget", "-y", "--abandon-volumes", old.name)
         self.assertEqual(forgotten.code, 0, forgotten)
         until(lambda: self.where(new) == new.name, "it starts with an empty volume", new)
         new.terminate()

@@ -83,7 +83,7 @@ describe("the release of a project", () => {
   });
 
   it("is not aborted by the dialog of an earlier one", async () => {
-    up({ web: WEB, api: UNPLACED }, "-d");
+    up({ web: WEB, api: UNPLACED }, "-d", "--no-rollback");
     await openDialog("Abort");
     await dialog.getByText("Release 3 fails, but is not rolled back").waitFor();
     await shoal("abort", "shop");

@@ -7,9 +7,10 @@ namespace shoal::api {
 
 struct BackupSetup {
     bool configured = false;
+    bool by_default = false;  // Volumes are saved although their jobs do not ask for it.
 };
 
-SHOAL_FIELDS(BackupSetup, ROW(configured));
+SHOAL_FIELDS(BackupSetup, ROW(configured), ROW(by_default).optional());
 
 inline constexpr Endpoint<BackupSetup> kShowBackupTarget{
     "GET", "/v1/backup", Permission::ViewState, "tells whether the cluster has a backup target"};
@@ -51,19 +52,27 @@ SHOAL_FIELDS(BackupInit, ROW(target).optional(false), ROW(replace).optional());
 inline constexpr Endpoint<Identifier, BackupInit> kInitBackups{
     "POST", "/v1/backup/init", Permission::Administer, "starts to set up the backup target"};
 
+struct BackupDefault : BackupRequest {};
+
+SHOAL_FIELDS(BackupDefault, ROW(dry_run).if_set());
+
+inline constexpr Endpoint<Identifier, BackupDefault> kEnableBackups{
+    "POST", "/v1/backup/enable", Permission::Administer,
+    "starts to include the volumes of jobs that do not ask for backups"};
+
 struct NewBackup : BackupRequest {};
 
 SHOAL_FIELDS(NewBackup, ROW(volume).if_set(), ROW(here).if_set());
 
 inline constexpr Endpoint<Identifier, NewBackup> kStartBackup{
-    "POST", "/v1/backup/now", Permission::Administer, "starts a backup"};
+    "POST", "/v1/backup/now", Permission::Deploy, "starts a backup"};
 
 struct BackupListing : BackupRequest {};
 
 SHOAL_FIELDS(BackupListing, ROW(volume).if_set(), ROW(cluster).if_set(), ROW(state).if_set());
 
 inline constexpr Endpoint<Identifier, BackupListing> kListBackups{
-    "POST", "/v1/backup/list", Permission::Administer, "starts to list the backups in the target"};
+    "POST", "/v1/backup/list", Permission::Deploy, "starts to list the backups in the target"};
 
 struct BackupTrial : BackupRequest {};
 

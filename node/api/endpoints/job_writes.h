@@ -40,9 +40,11 @@ inline constexpr Endpoint<WrittenName, None, WriteQuery> kRemoveJob{
 
 struct JobScale {
     std::optional<std::uint32_t> replicas{};
+    bool separate_volumes = false;
 };
 
-SHOAL_FIELDS(JobScale, ROW(replicas).optional(false).at_most(kReplicasMax));
+SHOAL_FIELDS(JobScale, ROW(replicas).optional(false).at_most(kReplicasMax),
+             ROW(separate_volumes).if_set());
 
 inline constexpr Endpoint<WrittenName, JobScale, CreateQuery> kScaleJob{
     "POST", "/v1/jobs/{name}/scale", Permission::ManageJob, "sets the number of replicas of a job"};

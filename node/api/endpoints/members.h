@@ -54,9 +54,11 @@ inline constexpr Endpoint<JoinedCluster, JoinBody> kJoinCluster{"POST",
 struct LeaveBody {
     bool now = false;
     std::optional<std::int64_t> deadline_ms{};
+    bool abandon_volumes = false;
 };
 
-SHOAL_FIELDS(LeaveBody, ROW(now).optional(), ROW(deadline_ms).duration().at_most(86'400'000));
+SHOAL_FIELDS(LeaveBody, ROW(now).optional(), ROW(deadline_ms).duration().at_most(86'400'000),
+             ROW(abandon_volumes).if_set());
 
 struct LeavingNode {
     std::string state{};

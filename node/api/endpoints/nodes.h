@@ -148,7 +148,14 @@ SHOAL_SCHEMA("NodeDetails", NodeDetails, BASE(Node), ROW(slots));
 inline constexpr Endpoint<NodeDetails> kShowNode{"GET", "/v1/nodes/{name}", Permission::ViewState,
                                                  "returns a node and its replicas"};
 
-inline constexpr Endpoint<WrittenName, None, WriteQuery> kForgetNode{
+struct ForgetQuery {
+    WriteQuery write{};
+    bool abandon_volumes = false;
+};
+
+SHOAL_FIELDS(ForgetQuery, FLAT(write), ROW(abandon_volumes).if_set());
+
+inline constexpr Endpoint<WrittenName, None, ForgetQuery> kForgetNode{
     "DELETE", "/v1/nodes/{name}", Permission::Administer, "forgets a node that will not come back"};
 
 struct Drain : Maintenance {

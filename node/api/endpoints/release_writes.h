@@ -25,7 +25,7 @@ struct NewRelease {
     bool restart_users = false;
     bool only_outdated = false;
     bool start_here = false;
-    bool rollback = false;
+    std::optional<bool> rollback{};  // nothing: as far as that is safe
     std::uint32_t deadline_ms = 0;
     std::optional<std::uint32_t> based_on{};
     std::optional<bool> dry_run{};
@@ -35,7 +35,7 @@ SHOAL_SCHEMA("NewRelease", NewRelease,
              ROW(jobs).refers_to("NewJob").if_set().expects(kExpectedReleaseList),
              ROW(restart).if_set(), ROW(remove).if_set(), ROW(keep).if_set(), ROW(secrets).if_set(),
              ROW(restart_users).if_set(), ROW(only_outdated).if_set(), ROW(start_here).if_set(),
-             ROW(rollback).optional(), ROW(deadline_ms).optional().at_most(kReleaseDeadlineMaxMs),
+             ROW(rollback), ROW(deadline_ms).optional().at_most(kReleaseDeadlineMaxMs),
              ROW(based_on), ROW(dry_run));
 
 // The submission ID is the ID of the release.

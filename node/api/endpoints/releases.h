@@ -86,11 +86,14 @@ struct Rollout {
     std::string job{};  // the one that has failed
     std::optional<ReleaseFailure> failure{};
     std::vector<std::string> removed_guards{};  // of the routes, by undoing its jobs
+    bool by_default = false;                    // of `rollback`
+    std::vector<std::string> paused{};          // the jobs that such a rollback has not taken back
 };
 
 SHOAL_SCHEMA("Rollout", Rollout, ROW(id), ROW(number), ROW(state), ROW(rollback), ROW(deadline_ms),
              ROW(decisive), ROW(jobs), ROW(job).names(Owner::Job).if_set(), ROW(failure),
-             ROW(removed_guards).if_set());
+             ROW(removed_guards).if_set(), ROW(by_default).if_set(),
+             ROW(paused).names(Owner::Job).if_set());
 
 struct RolloutQuery {
     std::string id{};  // by default, the newest release of the project

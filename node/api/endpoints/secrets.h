@@ -12,10 +12,11 @@ struct ListedSecret {
     std::vector<std::string> nodes{};
     std::vector<std::string> used_by{};
     std::string updated{};
+    bool conflict = false;  // Another value was stored at the same time, and has lost.
 };
 
 SHOAL_SCHEMA("Secret", ListedSecret, ROW(name), ROW(project).names(Owner::Project),
-             ROW(constraints), ROW(nodes), ROW(used_by), ROW(updated));
+             ROW(constraints), ROW(nodes), ROW(used_by), ROW(updated), ROW(conflict).if_set());
 
 struct SecretListQuery {
     std::optional<std::string> project{};

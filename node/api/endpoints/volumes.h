@@ -152,13 +152,21 @@ inline constexpr Endpoint<LinkedVolume, VolumeLink> kLinkVolume{
 struct RemovedVolume {
     std::string name{};
     bool removed = false;
+    std::uint64_t restorable_s =
+        0;  // how long the data stays in the trash if the disk gets no fuller
 };
 
-SHOAL_FIELDS(RemovedVolume, ROW(name), ROW(removed));
+SHOAL_FIELDS(RemovedVolume, ROW(name), ROW(removed), ROW(restorable_s).if_set());
 
-inline constexpr Endpoint<RemovedVolume> kDeleteVolume{
+struct VolumeRemovalQuery {
+    bool purge = false;  // Delete the data at once, with what the trash has of this volume.
+};
+
+SHOAL_FIELDS(VolumeRemovalQuery, ROW(purge).if_set());
+
+inline constexpr Endpoint<RemovedVolume, None, VolumeRemovalQuery> kDeleteVolume{
     "DELETE", "/v1/volumes/{name}", Permission::ManageVolume,
-    "removes a volume of this node and its data"};
+    "moves a volume of this node to the trash, or deletes its data"};
 
 struct AcceptedVolume {
     std::string name{};
@@ -192,9 +200,10 @@ inline constexpr Endpoint<std::vector<DeletedVolume>> kListDeletedVolumes{
 
 struct VolumeRestore {
     std::string as{};
+    bool deleted = false;  // Take the data from the trash, although a volume has its name again.
 };
 
-SHOAL_FIELDS(VolumeRestore, ROW(as).optional());
+SHOAL_FIELDS(VolumeRestore, ROW(as).optional(), ROW(deleted).if_set());
 
 struct RestoredVolume {
     std::string name{};

@@ -10,6 +10,7 @@
 #include "placement/controllers/volume_conditions.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
+#include "placement/rules/defaults/backup_rules.h"
 #include "placement/rules/release_report.h"
 
 #include <fmt/format.h>
@@ -266,14 +267,16 @@ void add_volume_problems(Samples& out, const placement::View& view, const job::V
                          WallTime now) {
     const auto add = [&](std::string_view name, placement::AlertKind kind, auto asks) {
         auto jobs = placement::jobs_mounting(view, {id});
-        std::erase_if(jobs, [&](const job::Spec* spec) { return !asks(*spec, id.name); });
+        std::erase_if(jobs, [&](const job::Spec* spec) { return !asks(*spec); });
         const bool fails = std::any_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
             return placement::volume_problem(view, *spec, id, kind, now).has_value();
         });
         if (!jobs.empty()) out.add(name, {{"volume", to_string(id)}}, fails ? 1 : 0);
     };
-    add("shoal_volume_standby_late", placement::AlertKind::StandbyLate, job::asks_for_standby);
-    add("shoal_volume_backup_failing", placement::AlertKind::BackupFailed, job::asks_for_backup);
+    add("shoal_volume_standby_late", placement::AlertKind::StandbyLate,
+        [&](const job::Spec& spec) { return job::asks_for_standby(spec, id.name); });
+    add("shoal_volume_backup_failing", placement::AlertKind::BackupFailed,
+        [&](const job::Spec& spec) { return placement::wants_backup(view, spec, id); });
 }
 
 // One node reports each volume. It need not be the holder, which may be down.

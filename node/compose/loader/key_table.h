@@ -85,6 +85,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"volumes.*", Treatment::Honoured},
     {"volumes.*.name", Treatment::Honoured},
     {"volumes.*.x-shoal", Treatment::Honoured},
+    {"volumes.*.x-shoal.shared", Treatment::Honoured},
     {"volumes.*.x-shoal.standby", Treatment::Honoured},
     {"volumes.*.x-shoal.backup", Treatment::Honoured},
     {"volumes.*.external.**", Treatment::Honoured},

@@ -133,9 +133,20 @@ void VolumeTrash::purge(const job::VolumeId& volume, Done done) {
     change(volume, work, std::move(done));
 }
 
-void VolumeTrash::move_into_copy(const job::VolumeId& volume, placement::CopyId copy,
+void VolumeTrash::time_left(const job::VolumeId& volume, std::function<void(std::uint64_t)> done) {
+    const auto work = [root = dependencies_.volume_root, volume, now = clock_.wall()] {
+        return trash_entries_of(root, volume).transform([&](const auto& entries) {
+            return volumes::time_left_in_trash(root, entries.back(), now);
+        });
+    };
+    dependencies_.disks->run({volumes::place_of(volume), "looking for a deleted volume"}, work,
+                             [done = std::move(done)](const Result<std::int64_t>& ms) {
+                                 done(static_cast<std::uint64_t>((ms.value_or(0) + 999) / 1000));
+                             });
+}
+
+void VolumeTrash::move_into_copy(const job::VolumeId& volume, bool is_live, placement::CopyId copy,
                                  const job::VolumeId& target, Done done) {
-    const bool is_live = dependencies_.cluster().volumes().find(volume) != nullptr;
     const auto work = [root = dependencies_.volume_root, volume, copy, target, is_live] {
         if (is_live)
             return copies::keep_as_copy(root, volumes::path_of(root, volume), copy, target);

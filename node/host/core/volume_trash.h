@@ -1,4 +1,4 @@
-// Keeps the volumes that were deleted with their jobs, and publishes them in this node's log.
+// Keeps deleted volumes for some days, and publishes them in this node's log.
 #pragma once
 
 #include "node/host/copies/dependencies.h"
@@ -36,8 +36,10 @@ public:
     void add(const job::VolumeId& volume, Done done);
     // Deletes the entries of the volume. It fails with NotFound if there are none.
     void purge(const job::VolumeId& volume, Done done);
+    // Tells for how many seconds the volume's newest entry stays; 0 if there is none.
+    void time_left(const job::VolumeId& volume, std::function<void(std::uint64_t)> done);
     // Moves the volume's directory, or else its newest entry, into a new copy of `target`.
-    void move_into_copy(const job::VolumeId& volume, placement::CopyId copy,
+    void move_into_copy(const job::VolumeId& volume, bool is_live, placement::CopyId copy,
                         const job::VolumeId& target, Done done);
 
 private:

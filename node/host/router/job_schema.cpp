@@ -164,7 +164,8 @@ json job_schemas() {
     json all = json::array();
     for (const auto& member : wanted["properties"].items()) {
         const auto& key = member.key();
-        const bool is_optional = key == "linger_ms" || key == "priority" || key == "preempts";
+        const bool is_optional = key == "linger_ms" || key == "priority" || key == "preempts" ||
+                                 key == "separate_volumes";
         if (!is_optional) all.push_back(key);
     }
     wanted["required"] = json::array({"name", "image"});

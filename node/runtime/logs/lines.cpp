@@ -70,7 +70,8 @@ std::vector<std::uint64_t> last_lines(const LogStream& stream, std::size_t count
         }
         end = begin;
     }
-    if (out.size() < count) out.push_back(first);
+    // Where the search has stopped in the middle of a line, that line is left out.
+    if (out.size() < count && (first == stream.begin() || out.empty())) out.push_back(first);
     std::reverse(out.begin(), out.end());
     return out;
 }

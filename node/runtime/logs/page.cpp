@@ -116,15 +116,22 @@ std::vector<ContainerId> chosen(const std::string& root, const Question& questio
     return all;
 }
 
-void start_at_cursor(Sources& sources, const Cursor& cursor, Page& page) {
+// Reports the output from `wanted` on that is no longer kept. The oldest line that is left has
+// probably lost its beginning, so it counts as dropped too.
+void skip_dropped(Source& source, std::uint64_t wanted, bool raw, Page& page) {
+    const auto& log = source.log();
+    if (wanted >= log.begin()) return;
+    const auto feed = raw ? std::string::npos : log.read(log.begin(), kLineMax + 1).find('\n');
+    source.begin_at(log.begin() + (feed == std::string::npos ? 0 : feed + 1));
+    page.gaps.push_back({source.id(), source.stream(), source.at() - wanted});
+}
+
+void start_at_cursor(Sources& sources, const Cursor& cursor, bool raw, Page& page) {
     for (auto& source : sources) {
         const auto found = cursor.find({source->id().slot.index, source->id().epoch});
-        if (found == cursor.end()) continue;  // New since then: all of it.
-        const auto wanted = found->second.at(source->stream());
+        const auto wanted = found == cursor.end() ? 0 : found->second.at(source->stream());
         source->begin_at(wanted);
-        if (wanted < source->at()) {
-            page.gaps.push_back({source->id(), source->stream(), source->at() - wanted});
-        }
+        skip_dropped(*source, wanted, raw, page);
     }
 }
 
@@ -217,10 +224,15 @@ Page read_page(const std::string& root, const Question& question, const Containe
         page.containers.push_back(std::move(known));
     }
     if (question.cursor) {
-        start_at_cursor(sources, *question.cursor, page);
+        start_at_cursor(sources, *question.cursor, question.raw, page);
     } else {
         if (question.since_ms) start_at_time(sources, *question.since_ms);
         if (question.tail) start_at_tails(sources, *question.tail, question.per_replica);
+        for (auto& source : sources) {
+            const auto& log = source->log();
+            const bool wants_older = source->at() == log.begin() && source->at() < log.end();
+            if (wants_older) skip_dropped(*source, 0, question.raw, page);
+        }
     }
     merge(sources, question, page);
     for (const auto& source : sources) {

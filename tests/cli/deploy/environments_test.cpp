@@ -59,7 +59,7 @@ TEST_F(Environments, ThePlanShowsZonesAndChains) {
     EXPECT_THAT(ran.out, AllOf(HasSubstr("schedule @hourly (Japan)\n"),
                                HasSubstr("schedule: @daily -> @hourly (Japan)\n"),
                                HasSubstr("runs     on request\n"),
-                               HasSubstr("after    shop/dump is started\n")))
+                               HasSubstr("after    shop/dump is complete\n")))
         << ran.err;
 }
 

@@ -251,12 +251,12 @@ TEST_F(Writes, LeaveNamesWhatWillWaitForThisNodeForEver) {
         {"name": "far.0", "node": "n2", "holder": true, "slots": ["far.0"]}])");
     node_.answers("GET /v1/jobs/shop%2Fdb", R"({"on_volume_node_loss": "wait"})");
     node_.answers("GET /v1/jobs/shop%2Fcache", R"({"on_volume_node_loss": "recreate"})");
-    const auto ran = run({"leave"});
+    const auto ran = run({"leave", "--abandon-volumes"});
     EXPECT_EQ(ran.exit, Exit::Usage) << "it still asks";
     EXPECT_TRUE(ran.err.starts_with(
         "warning: shop/db.0 (volume shop_data.0) will wait for this node "
-        "indefinitely; the volume data stays on its disk, so move it first "
-        "with 'shoal node drain n1 --volumes', or run 'shoal node forget n1' on another node "))
+        "indefinitely; the volume data stays on its disk. To start them from a standby or with "
+        "empty volumes, run 'shoal node forget --abandon-volumes n1' on another node"))
         << ran.err;
 }
 

@@ -19,7 +19,6 @@ TEST_F(Everyday, ScaleWritesAllAndWaitsForAll) {
     node_.answers("POST /v1/jobs/db/scale", write_answer("db", 2));
     node_.answers("POST /v1/jobs/web/scale", write_answer("web"));
     job_becomes(node_, "db", {}, 2);
-    job_becomes(node_, "web", {{.state = "healthy"}});
     job_becomes(node_, "web", {{.state = "healthy"}, {.state = "starting"}});
     job_becomes(node_, "web", {{.state = "healthy"}, {.state = "healthy"}});
     const auto ran = run({"scale", "db=0", "web=2"});
@@ -32,7 +31,7 @@ TEST_F(Everyday, ScaleWritesAllAndWaitsForAll) {
               "web.1 healthy on a\n"
               "db, web: 2 of 2 replicas healthy; confirming for 5 s\n");
     EXPECT_GE(now_, std::chrono::seconds{5});
-    EXPECT_EQ(json::parse(node_.asked()[2].body), (json{{"replicas", 2}}));
+    EXPECT_EQ(json::parse(node_.asked()[1].body), (json{{"replicas", 2}}));
     EXPECT_EQ(json::parse(run({"scale", "web=2", "-o", "json"}).out)[0]["name"], "web");
     EXPECT_EQ(run({"scale", "web=2", "db=0", "-q"}).out, "web\ndb\n");
 }

@@ -55,6 +55,19 @@ TEST_F(SavedContextTest, TheFlagWinsThenTheAddressThenTheVariableThenTheCurrentO
     EXPECT_EQ(run({"context", "ls", "-q"}).out, "default\nstage\n");
 }
 
+TEST_F(SavedContextTest, TheCurrentOneIsNotEnoughToTakeANodeOutOfItsCluster) {
+    add("prod", prod_);
+    ASSERT_EQ(run({"context", "use", "prod"}).exit, Exit::Ok);
+    environment_.erase("SHOAL_ADDR");
+    const auto requests = prod_.asked().size();
+    for (const char* command : {"leave", "reset"}) {
+        const auto ran = run({command, "-y"});
+        EXPECT_EQ(ran.exit, Exit::Usage);
+        EXPECT_THAT(ran.err, HasSubstr("--context prod"));
+    }
+    EXPECT_EQ(prod_.asked().size(), requests);
+}
+
 TEST_F(SavedContextTest, AnotherClusterGetsNoRequest) {
     add("prod", prod_);
     prod_.answers("GET /v1/status", R"({"cluster": "c2"})");

@@ -126,7 +126,7 @@ def lose_machine(run, project, draw):
     run.discard(node)
     for one in run.held_by(node):
         one.checker().allow_older(one.copied if one.standby else (), lost_node=node.name)
-    run.shoal("node", "forget", "-y", node.name)
+    run.shoal("node", "forget", "-y", "--abandon-volumes", node.name)
     for one in run.held_by(node):
         if not one.standby:
             run.follow_advice(one, run.fleet.members[0], draw)

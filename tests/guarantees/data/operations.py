@@ -136,7 +136,7 @@ def leave_and_return(run, project, _draw):
     stopped = [one for one in run.held_by(node) if not one.standby]
     for one in stopped:
         run.shoal("stop", "-y", one.name)
-    run.leave(node)
+    run.leave(node, "--abandon-volumes")
     node.agent.start()
     run.join(node)
     for one in stopped:

@@ -48,7 +48,7 @@ def partition(run, project, draw):
 
 @action(nodes(2, 3), storage("anonymous"), lambda run, _: time.time() + LONG_ABSENCE < run.end, weight=0.05)
 def long_absence(run, project, draw):
-    """The container keeps writing for longer than an anonymous volume waits for a dead node."""
+    """The container keeps writing for minutes, and no other node may start it with an empty anonymous volume."""
     faults = [("agent restart", project.holder)]
     if len(run.fleet.members) == 3:
         faults += [("cut", node) for node in run.fleet.members if not run.held_by(node)]

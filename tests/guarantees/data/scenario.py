@@ -167,8 +167,8 @@ class Data:
         if self.shoal("node", "drain", "-y", node.name, *flags, codes=self.load.drain_codes()).code != 0:
             self.load.check_drained(node)
 
-    def leave(self, node):
-        self.shoal("leave", "-y", at=node)
+    def leave(self, node, *flags):
+        self.shoal("leave", "-y", *flags, at=node)
         node.agent.process.wait(DEADLINE)
         node.agent.kill()
 

@@ -210,10 +210,23 @@ TEST_F(LogPages, AReaderThatWasAwayForTwoGenerationsIsToldOfTheGap) {
     }
     folder_.write(container(0), "kept\n");
     const auto next = after(page);
-    EXPECT_THAT(texts(next), ElementsAre("also lost", "kept"));
+    EXPECT_THAT(texts(next), ElementsAre("kept"));
     ASSERT_THAT(next.gaps, SizeIs(1));
-    EXPECT_EQ(next.gaps[0].bytes, 10U);
+    EXPECT_EQ(next.gaps[0].bytes, 20U);
     EXPECT_THAT(after(next).gaps, IsEmpty());
+}
+
+TEST_F(LogPages, ANewReaderIsToldOfDroppedOutputAndGetsWholeLines) {
+    for (const auto* text : {"first\nsec", "ond\nthird\n"}) {
+        folder_.write(container(0), text);
+        LogStream{folder_.path(container(0))}.tend(5);
+    }
+    for (const auto& page : {read({.job = "web"}), read({.job = "web", .tail = 9})}) {
+        EXPECT_THAT(texts(page), ElementsAre("third"));
+        ASSERT_THAT(page.gaps, SizeIs(1));
+        EXPECT_EQ(page.gaps[0].bytes, 13U);
+    }
+    EXPECT_THAT(read({.job = "web", .tail = 1}).gaps, IsEmpty());
 }
 
 TEST_F(LogPages, AnUnfinishedLineWaitsWhileItsProgramMayGoOn) {

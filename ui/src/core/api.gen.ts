@@ -16,6 +16,7 @@ export type Responses = {
       node: string;
     };
     "/v1/backup": {
+      by_default?: boolean;
       configured: boolean;
     };
     "/v1/backup/tasks/{id}": {
@@ -172,6 +173,9 @@ export type Responses = {
     };
     "/v1/addresses/{name}/take": {
       address: string;
+    };
+    "/v1/backup/enable": {
+      id: string;
     };
     "/v1/backup/init": {
       id: string;
@@ -493,6 +497,7 @@ export type Responses = {
     "/v1/volumes/{name}": {
       name: string;
       removed: boolean;
+      restorable_s?: number;
     };
   };
 };
@@ -1070,6 +1075,7 @@ export type NewJob = {
   }[];
   aliases?: string[];
   backup?: {
+    disabled?: boolean;
     enabled?: boolean;
     exclude?: string[];
     from?: "copy" | "running";
@@ -1221,7 +1227,7 @@ export type NewJob = {
     check?: string[];
     signal?: string;
   };
-  on_partition?: "replace" | "keep";
+  on_partition?: "replace" | "keep" | "run";
   on_volume_node_loss?: "wait" | "recreate" | "standby";
   ordered_start?: boolean;
   ports?: string[];
@@ -1373,6 +1379,7 @@ export type NewJob = {
     uid?: number;
     user_owned?: boolean;
   }[];
+  separate_volumes?: boolean;
   services?: {
     headless?: boolean;
     name?: string;
@@ -1647,6 +1654,7 @@ export type RollbackWrite = Written & {
 };
 
 export type Rollout = {
+  by_default?: boolean;
   deadline_ms: number;
   decisive: boolean;
   failure?: ReleaseFailure;
@@ -1654,6 +1662,7 @@ export type Rollout = {
   job?: string;
   jobs: RolloutJob[];
   number: number;
+  paused?: string[];
   removed_guards?: string[];
   rollback: boolean;
   state: string;
@@ -1784,6 +1793,7 @@ export type RunSteps = {
 };
 
 export type Secret = {
+  conflict?: boolean;
   constraints: string[];
   name: string;
   nodes: string[];

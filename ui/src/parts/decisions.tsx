@@ -54,11 +54,9 @@ function situationOf(volume: Volume): [cause: string, advice: string] | undefine
   const cause = `${node} holds ${group}, and ${standing === "left" ? "has" : "is"} ${standing}.`;
   if (standing === "agent-down") return [cause, "Its containers may still run, so start its agent if you can."];
   if (copies.some(canUse) || hasBackup(volume)) return [cause, ""];
-  // An anonymous volume is replaced without a decision.
-  if (volume.job) return undefined;
   return [
     cause,
-    `No copy is available. Bring the node back, or give up its data with "${command("node", "forget", node)}".`,
+    `No copy is available. Bring the node back, or give up its data with "${command("node", "forget", "--abandon-volumes", node)}".`,
   ];
 }
 

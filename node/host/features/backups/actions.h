@@ -76,13 +76,16 @@ struct Report {
     [[nodiscard]] json to_json() const;
 };
 
-inline constexpr const char* kUnscheduledNote =
-    "no job asks for a backup of an existing volume, so nothing is scheduled for volumes, and the "
-    "daily backup saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run "
-    "--backup";
+// "a.0, b.0, c.0, d.0 and 2 more"
+[[nodiscard]] std::string show_some_volumes(const std::vector<VolumeId>& volumes);
+// Names the unsaved_volumes(), and the command that saves them.
+[[nodiscard]] std::string describe_unsaved(const std::vector<VolumeId>& volumes);
 
 // catalog.cpp
 Result<json> init_target(const Task& task);
+// Stores the task's target. The cluster's first one also turns on the default of backups.
+[[nodiscard]] Result<void> store_target(const Task& task, const Target& target);
+Result<json> enable_backups(const Task& task);
 Result<json> list_backups(const Task& task);
 // Fails if the task names a volume that no node has.
 [[nodiscard]] Result<void> check_volume_exists(const Task& task);

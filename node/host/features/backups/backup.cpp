@@ -1,11 +1,13 @@
 // Backs up a group on its holder, tests the result, and publishes the records.
 #include "node/host/copies/copies.h"
+#include "node/host/core/space_watch.h"
 #include "node/host/core/volume_monitor.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
 #include "node/host/features/backups/link_targets.h"
 #include "node/host/features/backups/source.h"
 #include "node/host/features/backups/state_schedule.h"
+#include "node/host/features/backups/team_restore.h"
 #include "node/platform/sys/files.h"
 #include "node/volumes/copier/copier.h"
 #include "node/volumes/directories.h"
@@ -32,7 +34,8 @@ Result<std::vector<Plan>> plans_of(const Task& task) {
     return task.worker->on_loop<std::vector<Plan>>([&](Member& member) {
         auto all = requested_plans(member.cluster().view(), task.volume);
         std::erase_if(all, [&](const Plan& plan) {
-            return task.here && plan.holder != member.cluster().self();
+            return (task.here && plan.holder != member.cluster().self()) ||
+                   !may_back_up(member.cluster(), task.caller.grant, plan.volumes);
         });
         return all;
     });
@@ -107,6 +110,28 @@ Result<bool> are_volumes_sound(const ClusterView& cluster, const std::vector<Vol
     return is_sound;
 }
 
+// Those of `select`'s volumes that the caller may back up.
+Result<std::vector<VolumeId>> callers_volumes(const Task& task, auto select) {
+    return task.worker->on_loop<std::vector<VolumeId>>([&](Member& member) {
+        auto all = select(member.cluster().view());
+        std::erase_if(all, [&](const VolumeId& id) {
+            return !may_back_up(member.cluster(), task.caller.grant, {id});
+        });
+        return all;
+    });
+}
+
+void report_unsaved(const Task& task, Report& report) {
+    const auto unsaved = callers_volumes(task, unsaved_volumes);
+    if (!unsaved) return report.problems.push_back(unsaved.error().detail);
+    if (!unsaved->empty()) report.problems.push_back(describe_unsaved(*unsaved));
+    const auto unmounted = callers_volumes(task, unmounted_volumes);
+    if (!unmounted || unmounted->empty()) return;
+    report.note(
+        fmt::format("backups leave out {}, which no job mounts; to save one: shoal backup now {}",
+                    show_some_volumes(*unmounted), job::to_string(unmounted->front())));
+}
+
 class GroupBackup {
 public:
     GroupBackup(const Task& task, const Plan& plan, Records& records)
@@ -171,7 +196,8 @@ private:
             if (done) done = check_no_mounts_below(volumes::path_of(volume_root_, id));
         }
         if (!done || plan_.options.from == job::BackupSource::Running) return done;
-        if (!keep_only_complete_copy()) done = check_room_for_copy();
+        const bool has_copy = keep_only_complete_copy();
+        if (!has_copy || plan_.by_default) done = check_room_for_copy();
         if (done) done = update_copy();
         if (!done) (void)keep_only_complete_copy();
         return done;
@@ -185,12 +211,19 @@ private:
         return false;
     }
 
+    // A backup that nobody has asked for must not make the node warn of its disk.
+    [[nodiscard]] Result<void> check_room_for(std::uint64_t bytes) const {
+        return check_room(task_.worker->directory, bytes,
+                          plan_.by_default ? SpaceWatch::kRelievedPercent : 0);
+    }
+
     [[nodiscard]] Result<void> check_room_for_copy() const {
         std::uint64_t bytes = 0;
         for (const auto& id : plan_.volumes) {
             bytes += allocated_bytes(volumes::path_of(volume_root_, id));
         }
-        const auto room = check_room(task_.worker->directory, bytes);
+        bytes -= std::min(bytes, allocated_bytes(local_copy()));
+        const auto room = check_room_for(bytes);
         if (room) return {};
         return fail(room.error().code, "the local copy failed: " + room.error().detail);
     }
@@ -292,6 +325,11 @@ private:
         for (const auto& backup : saved_) {
             BackupRecord& record = records_[backup.volume];
             if (!is_test_due(backup.volume)) continue;
+            if (plan_.by_default) {
+                const auto room =
+                    check_room_for(allocated_bytes(volumes::path_of(volume_root_, backup.volume)));
+                if (!room) return fail(Errc::Io, kTestFailed + room.error().detail);
+            }
             if (auto tested = test_restore(task_, backup, record); !tested) return tested;
         }
         for (const auto& backup : saved_) {
@@ -319,7 +357,8 @@ private:
 Result<json> back_up_state(const Task& task) {
     const auto exports = task.exports().snapshots();
     const auto done = exports ? export_cluster(task, *exports, {}) : fail(exports.error());
-    if (done) return Report{.notes = {kUnscheduledNote}}.to_json();
+    if (done)
+        return Report{.notes = {"jobs, values and secrets are saved, but no volume"}}.to_json();
     publish_export_result(task, done.error().detail);
     return fail(done.error());
 }
@@ -327,14 +366,23 @@ Result<json> back_up_state(const Task& task) {
 Result<json> back_up(const Task& task) {
     const auto all = plans_of(task);
     if (!all) return fail(all.error());
-    if (all->empty() && task.volume.empty()) return back_up_state(task);
-    if (all->empty()) {
+    const bool is_admin = task.caller.grant.is_admin();
+    if (all->empty() && !task.volume.empty()) {
+        if (!is_admin) return deny_backup(task.caller.grant, task.volume);
         if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
         return fail(Errc::NotFound,
                     "volume " + task.volume +
                         (task.here ? " has no data on this node" : " has no data yet"));
     }
     Report report;
+    if (all->empty() && is_admin) {
+        const auto saved = back_up_state(task);
+        if (!saved) return saved;
+        report.add("the cluster state", saved);
+    }
+    if (task.volume.empty()) report_unsaved(task, report);
+    if (all->empty() && !is_admin && report.problems.empty())
+        return fail(Errc::NotFound, "the projects of this token have no volume to save");
     for (const auto& plan : *all) {
         Task one = task;
         one.volume = job::to_string(plan.volumes.front());
@@ -352,6 +400,7 @@ Result<json> back_up(const Task& task) {
         publish_records(task, *records, done ? "" : done.error().detail);
         if (!done) report.add(placement::show_volumes(plan.volumes), fail(done.error()));
     }
+    if (!is_admin) std::ranges::transform(report.problems, report.problems.begin(), public_part);
     return report.to_json();
 }
 

@@ -3,7 +3,10 @@
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
+#include "node/host/features/backups/team_restore.h"
+#include "placement/model/backup_default.h"
 #include "placement/model/copy_index.h"
+#include "placement/model/level.h"
 #include "placement/model/state_backup.h"
 
 #include <fmt/format.h>
@@ -196,6 +199,34 @@ void prefer_current_lineage(const Task& task, const VolumeId& volume, Backups& b
     }
 }
 
+// The name of a member that does not know the default of backups; empty if there is none.
+std::string older_member(const Member& member) {
+    const auto& view = member.cluster().view();
+    const auto common = placement::common_level(view, member.clock().now());
+    return common.held_by && common.level < kSafeDefaultsLevel ? view.name_of(*common.held_by) : "";
+}
+
+Result<void> turn_on_default(const Task& task) {
+    return task.worker->write(std::string{placement::kBackupDefaultKey}, to_blob("on"));
+}
+
+// Problems and notes describe the target and other projects, so a team gets neither.
+Result<json> list_team_backups(const Task& task) {
+    const auto lineages = team_lineages(task);
+    if (!lineages) return fail(lineages.error());
+    Report report;
+    Report hidden;
+    Catalog catalog{task, hidden};
+    for (const auto& [volume, own] : *lineages) {
+        const auto& found = catalog.backups_of(volume);
+        if (!found) report.problems.push_back(unreadable_for_team(volume));
+        for (const auto& backup : found.value_or(Backups{})) {
+            if (own.contains(backup.snapshot.value("since"))) report.add(backup);
+        }
+    }
+    return report.to_json();
+}
+
 Result<json> list_exports(const Task& task) {
     const auto known = task.exports().snapshots();
     if (!known) return fail(known.error());
@@ -208,23 +239,59 @@ Result<json> list_exports(const Task& task) {
 
 }  // namespace
 
+std::string show_some_volumes(const std::vector<VolumeId>& volumes) {
+    constexpr std::ptrdiff_t kShownMax = 4;
+    if (std::ssize(volumes) <= kShownMax) return placement::show_volumes(volumes);
+    return fmt::format("{} and {} more",
+                       placement::show_volumes({volumes.begin(), volumes.begin() + kShownMax}),
+                       std::ssize(volumes) - kShownMax);
+}
+
+std::string describe_unsaved(const std::vector<VolumeId>& volumes) {
+    return "backups leave out " + show_some_volumes(volumes) +
+           "; to save every volume without 'backup: false': shoal backup enable";
+}
+
+Result<void> store_target(const Task& task, const Target& target) {
+    const auto is_first = task.worker->on_loop<bool>([](Member& member) {
+        return !find_target(member.cluster()) && older_member(member).empty();
+    });
+    if (!is_first) return fail(is_first.error());
+    auto done = task.worker->write(agent::secret_key(kTargetSecret), encode_target(target));
+    return done && *is_first ? turn_on_default(task) : done;
+}
+
+Result<json> enable_backups(const Task& task) {
+    const auto older =
+        task.worker->on_loop<std::string>([](Member& member) { return older_member(member); });
+    if (!older) return fail(older.error());
+    if (!older->empty()) {
+        return fail(Errc::Conflict,
+                    "node " + *older +
+                        " runs an older shoal, which saves only the volumes of jobs "
+                        "that ask for it; upgrade it first");
+    }
+    if (task.dry_run) return Report{}.to_json();
+    return turn_on_default(task).transform([] { return Report{}.to_json(); });
+}
+
 Result<json> init_target(const Task& task) {
     if (const auto made = task.exports().create(); !made) return fail(made.error());
     const auto id = task.exports().id();
     if (!id) return fail(id.error());
     Report report;
     Catalog{task, report}.note_other_clusters();
-    const auto is_unscheduled = task.worker->on_loop<bool>(
-        [](Member& member) { return plans(member.cluster().view()).empty(); });
-    if (is_unscheduled.value_or(false)) report.note(kUnscheduledNote);
     Target target = task.target;
     target.id = *id;
-    const auto saved = task.worker->write(agent::secret_key(kTargetSecret), encode_target(target));
-    if (!saved) return fail(saved.error());
+    if (const auto saved = store_target(task, target); !saved) return fail(saved.error());
+    const auto unsaved = task.worker->on_loop<std::vector<VolumeId>>(
+        [](Member& member) { return unsaved_volumes(member.cluster().view()); });
+    if (unsaved && !unsaved->empty()) report.note(describe_unsaved(*unsaved));
     return report.to_json();
 }
 
 Result<json> list_backups(const Task& task) {
+    if (!task.caller.grant.is_admin()) return list_team_backups(task);
     if (task.state) return list_exports(task);
     Report report;
     Catalog catalog{task, report};

@@ -84,10 +84,7 @@ public:
             add_rebalance_setting(member.cluster());
             return Result<void>{};
         });
-        if (done && !is_own_ && !task_.dry_run) {
-            done =
-                task_.worker->write(agent::secret_key(kTargetSecret), encode_target(task_.target));
-        }
+        if (done && !is_own_ && !task_.dry_run) done = store_target(task_, task_.target);
         write_entries(false, done);
         if (!done) return fail(done.error());
         restore_volumes();
@@ -300,10 +297,10 @@ private:
 
     void note_deleted_data(const VolumeId& id) {
         if (!deleted_.contains(id)) return;
-        report_.note(fmt::format(
-            "the deleted volume {0} may have later data than its backup; to "
-            "use it, remove the job and the restored volume, and run: shoal volume restore {0}",
-            job::to_string(id)));
+        report_.note(
+            fmt::format("the deleted volume {0} may have later data than its backup; to "
+                        "use it instead: shoal volume restore {0}",
+                        job::to_string(id)));
     }
 
     // A group may have changed between its backups, so the newest runs go first.

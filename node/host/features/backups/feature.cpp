@@ -14,7 +14,8 @@ namespace shoal::host {
 namespace {
 
 void show_backup_target(const CallOf<api::kShowBackupTarget>& call) {
-    call.reply({.configured = backup::find_target(call.member().cluster()).has_value()});
+    call.reply({.configured = backup::find_target(call.member().cluster()).has_value(),
+                .by_default = call.member().cluster().view().backs_up_by_default});
 }
 
 std::string backup_action(const std::string& path) {
@@ -33,6 +34,7 @@ void show_backup_task(const Call& call) {
 constexpr std::array kBackupRoutes{
     route<api::kShowBackupTarget, show_backup_target>(),
     route<api::kInitBackups, start_backup_task<api::kInitBackups>>(),
+    route<api::kEnableBackups, start_backup_task<api::kEnableBackups>>(),
     route<api::kStartBackup, start_backup_task<api::kStartBackup>>(),
     route<api::kListBackups, start_backup_task<api::kListBackups>>(),
     route<api::kTryBackup, start_backup_task<api::kTryBackup>>(),
@@ -97,6 +99,10 @@ api::Warnings BackupsFeature::warnings(const Member& member) const {
             }
         }
     }
+    if (backup::find_target(member.cluster())) {
+        if (const auto unsaved = backup::unsaved_volumes(view); !unsaved.empty())
+            out.push_back({"backup-incomplete", backup::describe_unsaved(unsaved)});
+    }
     if (auto warning = backup::export_warning(member)) out.push_back({"state-backup", *warning});
     return out;
 }
@@ -106,13 +112,14 @@ void BackupsFeature::start_task(const Call& call, const Result<api::BackupReques
     const auto action = backup_action(call.request.path);
     const auto& grant = call.caller.grant;
     if (!body) return call.respond(error(body.error()));
-    const auto may = backup::check_team_restore(call.member().cluster(), grant, *body);
+    const auto may = backup::check_team_task(call.member().cluster(), grant, action, *body);
     if (!may) return call.respond(error(may.error()));
     const auto is_own_running = [&](const auto& one) {
         return one->grant == grant && !one->result;
     };
     if (!grant.is_admin() && std::ranges::any_of(tasks_, is_own_running)) {
-        return call.respond(error(Errc::Conflict, "another restore of this token is in progress"));
+        return call.respond(
+            error(Errc::Conflict, "another backup or restore of this token is in progress"));
     }
     auto task = backup::parse_task(call.member(), call.caller, action, *body);
     if (!task) return call.respond(error(task.error()));

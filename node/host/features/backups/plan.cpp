@@ -4,6 +4,7 @@
 #include "node/job/cron.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
+#include "placement/rules/defaults/backup_rules.h"
 #include "store/shared_map.h"
 
 #include <algorithm>
@@ -13,13 +14,19 @@ namespace {
 
 bool excludes(const job::Spec& spec, const VolumeId& id) {
     const auto& names = spec.backup.exclude;
-    return std::find(names.begin(), names.end(), id.name) != names.end();
+    return spec.backup.disabled || std::find(names.begin(), names.end(), id.name) != names.end();
+}
+
+bool saves_any(const placement::View& view, const job::Spec& spec, const Plan& plan) {
+    return spec.backup.enabled || std::ranges::any_of(plan.volumes, [&](const VolumeId& id) {
+               return placement::wants_backup(view, spec, id);
+           });
 }
 
 bool is_asked_for(const placement::View& view, const VolumeId& id) {
     const auto jobs = placement::jobs_mounting(view, {id});
     return std::any_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
-        return spec->backup.enabled && !excludes(*spec, id);
+        return placement::wants_backup(view, *spec, id);
     });
 }
 
@@ -33,10 +40,15 @@ Plan plan_around(const placement::View& view, const NodeId& holder, const Volume
     }
     plan.max_pause_ms = std::numeric_limits<std::uint32_t>::max();
     auto& merged = plan.options;
-    for (const job::Spec* spec : placement::jobs_mounting(view, plan.volumes)) {
-        if (!spec->backup.enabled) continue;
+    const auto jobs = placement::jobs_mounting(view, plan.volumes);
+    const bool is_default = plan.by_default =
+        std::ranges::none_of(jobs, [](const job::Spec* spec) { return spec->backup.enabled; });
+    for (const job::Spec* spec : jobs) {
+        // The default neither lengthens a retention nor replaces a source that a job has chosen.
+        if (is_default ? !saves_any(view, *spec, plan) : !spec->backup.enabled) continue;
         plan.max_pause_ms = std::min(plan.max_pause_ms, spec->standby.max_pause_ms);
         if (!merged.enabled) merged = spec->backup;
+        merged.enabled = true;
         merged.keep_daily = std::max(merged.keep_daily, spec->backup.keep_daily);
         merged.keep_weekly = std::max(merged.keep_weekly, spec->backup.keep_weekly);
         merged.keep_monthly = std::max(merged.keep_monthly, spec->backup.keep_monthly);
@@ -58,7 +70,8 @@ WallTime scheduled_after(const placement::View& view, const Plan& plan, WallTime
     WallTime next{std::numeric_limits<std::int64_t>::max()};
     for (const job::Spec* spec : placement::jobs_mounting(view, plan.volumes)) {
         const auto cron = job::parse_cron(spec->backup.schedule);
-        if (!spec->backup.enabled || !cron) continue;
+        if (!cron || (plan.by_default ? !saves_any(view, *spec, plan) : !spec->backup.enabled))
+            continue;
         // A node whose tzdata lacks the zone uses UTC, which is better than no backup.
         const auto zone = read_time_zone(spec->backup.timezone, time).value_or(job::ZoneTable{});
         next.ms = std::min(next.ms, job::tick_after(*cron, zone, time.ms / 1000) * 1000);
@@ -88,9 +101,45 @@ bool is_named(const VolumeId& id, const std::string& text) {
 
 bool is_excluded(const placement::View& view, const VolumeId& id) {
     const auto jobs = placement::jobs_mounting(view, {id});
+    // The default leaves out a directory of the system, although no job excludes it.
     return !is_asked_for(view, id) &&
-           std::any_of(jobs.begin(), jobs.end(),
-                       [&](const job::Spec* spec) { return excludes(*spec, id); });
+           std::any_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
+               return excludes(*spec, id) || placement::has_backups(view, *spec);
+           });
+}
+
+std::vector<VolumeId> unsaved_volumes(const placement::View& view) {
+    if (view.backs_up_by_default) return {};
+    std::set<VolumeId> saved;
+    for (const Plan& plan : plans(view)) {
+        saved.insert_range(plan.volumes);
+    }
+    std::vector<VolumeId> out;
+    for (const auto& [id, records] : view.volumes) {
+        const auto would_save = [&](const job::Spec* spec) {
+            return placement::is_saved_by_default(view, *spec, id);
+        };
+        if (!saved.contains(id) &&
+            std::ranges::any_of(placement::jobs_mounting(view, {id}), would_save) &&
+            records.at(*view.holder(id)).used) {
+            out.push_back(id);
+        }
+    }
+    return out;
+}
+
+std::vector<VolumeId> unmounted_volumes(const placement::View& view) {
+    std::vector<VolumeId> out;
+    for (const auto& [id, records] : view.volumes) {
+        const auto holder = view.holder(id);
+        if (!holder || view.users.contains(id.name)) continue;
+        const auto& record = records.at(*holder);
+        if (record.used && record.job.empty() && record.path.empty() &&
+            record.expires == WallTime{}) {
+            out.push_back(id);
+        }
+    }
+    return out;
 }
 
 std::vector<Plan> plans(const placement::View& view, const std::string& volume) {

@@ -27,6 +27,7 @@ struct Plan {
     std::vector<WallTime> lineages{};  // VolumeRecord::since of each of `volumes`
     job::BackupOptions options{};      // the longest retention and the safest source of its jobs
     std::uint32_t max_pause_ms = 0;
+    bool by_default = false;  // No job has asked for it.
 
     // Names the local copy. It changes when a volume is added, removed or replaced.
     [[nodiscard]] std::string key() const;
@@ -39,6 +40,13 @@ struct Plan {
 
 // True if a job excludes the volume, and none asks for it.
 [[nodiscard]] bool is_excluded(const placement::View& view, const VolumeId& id);
+
+// The volumes with data that nobody has excluded, and that are not saved because the cluster's
+// default is off.
+[[nodiscard]] std::vector<VolumeId> unsaved_volumes(const placement::View& view);
+
+// The named volumes with data that no job mounts, and that no schedule therefore saves.
+[[nodiscard]] std::vector<VolumeId> unmounted_volumes(const placement::View& view);
 
 // The groups of all nodes, or only those that save a volume of that name.
 [[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});

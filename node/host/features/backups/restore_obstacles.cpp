@@ -52,7 +52,8 @@ std::string saved_volume_obstacle(const ClusterView& cluster, const ClusterExpor
     }
     if (!view.is_present(*holder)) {
         return fmt::format(
-            "volume {0} is on {1}, which is absent; start that node, or shoal node forget {1}",
+            "volume {0} is on {1}, which is absent; start that node, or shoal node forget "
+            "--abandon-volumes {1}",
             name, view.name_of(*holder));
     }
     const auto& record = view.volumes.at(id).at(*holder);

@@ -2,6 +2,7 @@
 
 #include "node/agent/secret_content.h"
 #include "node/host/features/backups/tasks.h"
+#include "placement/model/backup_default.h"
 #include "placement/model/copy_index.h"
 #include "placement/model/state_backup.h"
 
@@ -33,12 +34,12 @@ agent::HostFacts changed_backup_records(const placement::View& view) {
 }  // namespace
 
 void Scheduler::watch(Changes& changes) {
-    changes.await(
-        {std::string{agent::kJobPrefix}, std::string{agent::kVolumePrefix},
-         std::string{placement::kBackupPrefix}, agent::secret_key(kTargetSecret), "node/"},
-        changes.now(), std::chrono::years{100}, [weak = weak_from_this(), &changes] {
-            if (const auto self = weak.lock()) self->watch(changes);
-        });
+    changes.await({std::string{agent::kJobPrefix}, std::string{agent::kVolumePrefix},
+                   std::string{placement::kBackupPrefix}, agent::secret_key(kTargetSecret),
+                   std::string{placement::kBackupDefaultKey}, "node/"},
+                  changes.now(), std::chrono::years{100}, [weak = weak_from_this(), &changes] {
+                      if (const auto self = weak.lock()) self->watch(changes);
+                  });
     check();
 }
 
@@ -62,7 +63,7 @@ void Scheduler::check() {
     if (is_busy_) return;
     alarm_.call_off();
     const auto& view = member_.cluster().view();
-    auto own = is_any_job_asking() ? plans(view) : std::vector<Plan>{};
+    auto own = is_any_job_asking() || view.backs_up_by_default ? plans(view) : std::vector<Plan>{};
     std::erase_if(own, [&](const Plan& plan) { return plan.holder != view.self || view.excluded; });
     const bool is_used = !own.empty() || local_copies_ || find_target(member_.cluster());
     if (!is_used) return;

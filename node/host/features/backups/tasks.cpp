@@ -146,10 +146,15 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
 void run_task(const Member& member, const std::string& action, Task task, Reply<json> done) {
     // Tasks of one queue run in order. One that only passes work on waits in none.
     static const std::map<std::string, std::pair<Result<json> (*)(const Task&), std::string>> kAll{
-        {"init", {init_target, "target"}},       {"restore-all", {restore_cluster, "target"}},
-        {"list", {list_backups, "list"}},        {"now", {back_up, "backup"}},
-        {"try", {try_backup, "backup"}},         {"tidy", {remove_unwanted_copies, "backup"}},
-        {"restore", {restore_group, "restore"}}, {"export", {back_up_state, "backup"}}};
+        {"init", {init_target, "target"}},
+        {"restore-all", {restore_cluster, "target"}},
+        {"enable", {enable_backups, "target"}},
+        {"list", {list_backups, "list"}},
+        {"now", {back_up, "backup"}},
+        {"try", {try_backup, "backup"}},
+        {"tidy", {remove_unwanted_copies, "backup"}},
+        {"restore", {restore_group, "restore"}},
+        {"export", {back_up_state, "backup"}}};
     const auto& known = kAll.at(action);
     const bool waits = task.here || known.second == "target" || known.second == "list";
     member.birth().disks->run(

@@ -130,11 +130,13 @@ void Scratch::remove_stale(const Worker& worker) {
     }
 }
 
-Result<void> check_room(const std::string& directory, std::uint64_t bytes) {
+Result<void> check_room(const std::string& directory, std::uint64_t bytes, double free_percent) {
     std::error_code failure;
     const auto space = std::filesystem::space(directory, failure);
     if (failure) return fail(io_error("measuring", directory));
-    const auto reserve = std::min(space.capacity / 10, std::uintmax_t{1} << 30U);
+    const auto share = static_cast<double>(space.capacity) * free_percent / 100;
+    const auto reserve = std::max(std::min(space.capacity / 10, std::uintmax_t{1} << 30U),
+                                  static_cast<std::uintmax_t>(share));
     if (space.available >= reserve && space.available - reserve >= bytes) return {};
     return fail(
         Errc::Full,

@@ -89,6 +89,7 @@ public:
 };
 
 // Fails unless the file system keeps its reserve after that many more bytes.
-[[nodiscard]] Result<void> check_room(const std::string& directory, std::uint64_t bytes);
+[[nodiscard]] Result<void> check_room(const std::string& directory, std::uint64_t bytes,
+                                      double free_percent = 0);
 
 }  // namespace shoal::host::backup

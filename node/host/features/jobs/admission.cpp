@@ -1,11 +1,13 @@
 #include "node/host/features/jobs/admission.h"
 
 #include "node/access/shared_names.h"
+#include "node/base/ascii.h"
 #include "node/gateway/admission.h"
 #include "node/host/features/gateway/secret_checks.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/job/route_rules.h"
+#include "placement/rules/defaults/split_volumes.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/waiting.h"
 
@@ -16,6 +18,22 @@
 namespace shoal::host::jobs {
 namespace {
 
+OperationResult<void> admit_volumes(const placement::View& view, const job::Spec& spec) {
+    const auto split = placement::unasked_splits(view, spec);
+    if (split.empty()) return {};
+    const bool is_from_file = spec.container.labels.contains(placement::kComposeJobLabel);
+    return reject(
+        Errc::Conflict,
+        fmt::format("its {} replicas would not see the same files in {}: each would get a volume "
+                    "of its own, which is empty when new",
+                    spec.replicas, shoal::join(split, ", ")),
+        is_from_file
+            ? "add 'x-shoal: {shared: true}' to the volume in the file, so that all replicas use "
+              "it on its node, or 'x-shoal: {shared: false}' for one each; then run 'shoal up'"
+            : "for one volume that all replicas use on its node: shoal run --mount "
+              "src=NAME,dst=PATH,shared; for one each, add --separate-volumes");
+}
+
 OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view,
                                   const access::Grant& grant, const job::Spec& written,
                                   WriteKind kind) {
@@ -24,6 +42,9 @@ OperationResult<void> admit_write(const ClusterView& cluster, const placement::V
                           : written;
     if (const auto owned = access::check_job(grant, inventory_of(cluster, &view), spec); !owned) {
         return reject(owned.error());
+    }
+    if (kind != WriteKind::Backup && kind != WriteKind::Renewal) {
+        if (auto good = admit_volumes(view, spec); !good) return good;
     }
     const auto settings = gateway::read_settings(cluster);
     const bool is_change = kind == WriteKind::Change || kind == WriteKind::Renewal;
@@ -51,7 +72,8 @@ OperationResult<void> admit_adoptions(const placement::View& view, const access:
                                       const agent::ClientRelease& release) {
     for (const auto& name : view.jobs_of(release.project)) {
         const job::Spec& stored = *view.stored(name);
-        if (!release.rollback || !placement::may_roll_back(view, placement::release_name(stored)))
+        const bool may_adopt = release.rollback || release.rolls_back_by_default;
+        if (!may_adopt || !placement::may_roll_back(view, placement::release_name(stored)))
             continue;
         if (const auto good = access::check_host_access(grant, view, stored); !good)
             return reject(good.error());

@@ -10,6 +10,7 @@
 #include "node/host/features/jobs/release_routes.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
+#include "node/host/features/jobs/slow_starts.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "placement/failover/shared_nodes.h"
@@ -96,6 +97,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     append(out, reverted_secret_warnings(sight.cluster));
     append(out, jobs::conflict_warnings(sight.cluster));
     append(out, older_node_warnings(sight.cluster, sight.now));
+    append(out, slow_start_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, volume_warnings(sight.cluster));
     for (auto& shared : placement::shared_nodes(sight.cluster.view())) {
         out.push_back(shared_node_warning(sight.cluster, std::move(shared)));

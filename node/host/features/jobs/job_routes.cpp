@@ -137,8 +137,10 @@ void scale_job(const CallOf<api::kScaleJob>& call) {
     if (!options) return call.respond(error(options.error()));
     // The operation refuses a missing number after it has found the job.
     const auto body = call.read_body({.is_exact = true});
-    const jobs::ChangeRequest request{call.name, jobs::Action::Scale,
-                                      body ? body->replicas : std::nullopt};
+    const jobs::ChangeRequest request{.name = call.name,
+                                      .action = jobs::Action::Scale,
+                                      .replicas = body ? body->replicas : std::nullopt,
+                                      .separate_volumes = body && body->separate_volumes};
     jobs::change(call.member(), call.caller, request, *options,
                  call.reply.after_write({.name = call.name}));
 }

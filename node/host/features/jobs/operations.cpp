@@ -14,6 +14,7 @@
 #include "node/host/features/jobs/preparation.h"
 #include "node/host/features/jobs/resume.h"
 #include "node/job/route_rules.h"
+#include "placement/rules/defaults/cut_off.h"
 #include "placement/rules/hooks/hook_jobs.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_rules.h"
@@ -114,6 +115,7 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
                                                    std::to_string(job::kReplicasMax));
             }
             spec.replicas = *request.replicas;
+            spec.separate_volumes = spec.separate_volumes || request.separate_volumes;
             labels.erase(api::kStoppedLabel);
             break;
         case Action::Stop:
@@ -159,6 +161,12 @@ OperationResult<job::Spec> runnable_spec(const placement::View& view, const job:
     if (spec.manual == job::ManualStart::Forbidden) return conflict("forbids manual runs", "");
     if (view.is_expired(spec)) return conflict("has expired", "to renew its project: shoal up");
     if (job::is_suspended(spec)) return conflict("is stopped", "shoal start " + spec.name);
+    if (placement::leaves_runs_to_others(view, spec)) {
+        return reject(
+            Errc::Unavailable,
+            placement::describe_reach(view) + ", and the others may run the job too",
+            std::string{"run the command on another node, "} + placement::kWayOutOfIsolation);
+    }
     if (placement::has_pending_request(spec, view.notes.joined(spec.name))) {
         return conflict("has a requested run that has not started yet", cancel);
     }
@@ -282,7 +290,8 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
         spec = with_resumed_run(member.sight(), std::move(*spec));
     }
     if (!spec) return done(reject(spec.error()));
-    if (auto refused = request.moves_sticky ? refuse_newer(member.sight(), *spec) : std::nullopt) {
+    const bool needs_level = request.moves_sticky || request.separate_volumes;
+    if (auto refused = needs_level ? refuse_newer(member.sight(), *spec) : std::nullopt) {
         return done(reject(std::move(*refused)));
     }
     spec->release = agent::release_of(cluster.store(), *spec);

@@ -57,6 +57,7 @@ struct ChangeRequest {
     job::RunRequest run{};                    // for Action::Run; its time is set here
     RouteWeights weights{};                   // for Action::Weigh
     bool moves_sticky = false;                // for Action::Weigh
+    bool separate_volumes = false;            // for Action::Scale
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:

@@ -96,6 +96,7 @@ OperationResult<agent::ClientJob> prepare_submission(const Member& member, job::
     if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
         publish = job::Publish::Usual;
     }
+    if (common.level < kSafeDefaultsLevel) spec.separate_volumes = false;  // Nothing asks for it.
     if (common.level < kReservationLevel) job::expand_port_ranges(spec);
     if (auto refused = refuse_newer(member.sight(), spec)) {
         return reject(std::move(*refused));

@@ -80,7 +80,8 @@ public:
         auto& release = out_.release;
         release.removals = body.remove;
         release.kept = body.keep;
-        release.rollback = body.rollback;
+        release.rollback = body.rollback.value_or(false);
+        release.rolls_back_by_default = !body.rollback;
         release.deadline_ms = body.deadline_ms;
         release.info.starts_here = body.start_here;
         out_.based_on = body.based_on;

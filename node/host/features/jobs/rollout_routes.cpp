@@ -71,7 +71,8 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
                      .number = record.info.number,
                      .rollback = record.rollback,
                      .deadline_ms = record.deadline_ms,
-                     .decisive = !record.secrets.empty()};
+                     .decisive = !record.secrets.empty(),
+                     .by_default = record.by_default};
     for (const placement::ReleaseMember& member : record.members) {
         const auto progress = placement::member_progress(view, name, member);
         auto& shown = out.jobs.emplace_back(api::RolloutJob{member.job, "keep",
@@ -81,6 +82,10 @@ api::Rollout view_rollout(const ClusterView& cluster, const std::string& name) {
         if (marked == nullptr || placement::release_name(*marked) != name) continue;
         shown.action = action_of(*marked->marks);
         if (placement::is_undone(*marked, outcome.result)) shown.state = "rolled-back";
+        if (record.by_default && outcome.result == ReleaseResult::Failed &&
+            marked->marks->role == job::MemberRole::Changed && !marked->marks->reverts) {
+            out.paused.push_back(member.job);
+        }
         out.decisive = out.decisive || marked->marks->reverts || marked->marks->deferred;
     }
     out.decisive = out.decisive && placement::is_open(outcome.result, record.rollback);

@@ -235,7 +235,13 @@ api::Slot view_slot(const ClusterView& agent, const std::string& job, std::uint3
     const auto& claim = held->claim;
     const bool over = spec != nullptr && placement::is_over(claim, *spec);
     if (!over && !view.is_present(held->node)) {
-        describe_absent(agent, *held, volume_away(agent, job, index), out);
+        const bool is_final =
+            spec != nullptr && job::runs_at_most_once(*spec) && is_live(claim.state);
+        describe_absent(agent, *held, is_final ? "" : volume_away(agent, job, index), out);
+        if (is_final) {
+            out.detail =
+                own_words(out.detail.text + "; it is not started again", Cause::OutcomeUnknown);
+        }
         return out;
     }
     out = {view_claim(agent, spec, *held), index};

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/core/volume_trash.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
@@ -24,7 +25,7 @@ std::string advice_for_absent(const std::string& node, Standing standing, bool i
     if (standing == Standing::AgentDown) {
         return "its containers may still be running; start the agent on " + node;
     }
-    return "if it is gone for good, 'shoal node forget " + node +
+    return "if it is gone for good, 'shoal node forget --abandon-volumes " + node +
            (is_external ? "' lets you provide the volume on another node"
                         : "' lets it start elsewhere, with an empty one");
 }
@@ -95,7 +96,7 @@ std::string outsider_reason(const ClusterView& cluster, const job::Spec& spec,
 // A run needs nothing that an earlier run has left in an anonymous volume.
 bool is_scratch_of_runs(const placement::View& view, const placement::VolumeRecord& record) {
     const job::Spec* owner = view.spec(record.job);
-    return owner != nullptr && (job::has_trigger(*owner) || job::is_hook(*owner));
+    return owner != nullptr && placement::starts_afresh(*owner);
 }
 
 // Adds a sentence for each stale copy of the volume that is on a present node. A machine that
@@ -203,8 +204,11 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
     if (spec == nullptr) return {};
     for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
         const auto holder = view.holder(id);
-        if (const auto missing = missing_volume(view, *spec, id); !missing.empty())
+        if (auto missing = missing_volume(view, *spec, id); !missing.empty()) {
+            if (!holder && volumes_in_trash(agent).contains(id))
+                missing += "; to get its deleted data back: shoal volume restore " + to_string(id);
             return "waiting for " + missing;
+        }
         if (!holder) continue;
         const auto name = display_name(agent, *holder);
         if (!spec->global && is_past_drain_deadline(view, *holder)) {
@@ -216,7 +220,9 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         if (auto reason = outsider_reason(agent, *spec, id); !reason.empty()) return reason;
         if (view.is_present(*holder)) continue;
         if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
-            return std::string{"waiting for "}.append(reason);
+            const auto is_elsewhere = [&](const auto& copy) { return copy.node != *holder; };
+            const bool has_other = std::ranges::any_of(usable_copies(view, id), is_elsewhere);
+            return "waiting for " + reason + (has_other ? "" : backup_advice(view, *spec, index));
         }
         if (placement::may_recreate(view, *spec, id)) continue;
         if (has_shut_down(agent, *holder)) {

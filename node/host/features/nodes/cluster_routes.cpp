@@ -11,6 +11,8 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/feature.h"
 #include "node/host/router/openapi.h"
+#include "placement/model/copy_records.h"
+#include "placement/rules/defaults/only_copies.h"
 
 #include <asio/steady_timer.hpp>
 
@@ -71,6 +73,19 @@ void leave_cluster(const CallOf<api::kLeaveCluster>& call) {
     if (!body) {
         return call.respond(error(
             Errc::Malformed, "expected {\"now\": true or false, \"deadline_ms\": up to a day}"));
+    }
+    if (call.node.member() != nullptr && !body->abandon_volumes) {
+        const auto& view = call.member().cluster().view();
+        // The last member ends its cluster, and has nowhere to move anything.
+        const auto stranded = placement::stranded_by_leaving(view, !body->now);
+        if (!stranded.empty() && view.members() > 1 && !view.excluded) {
+            return call.respond(
+                error(Errc::Conflict,
+                      "the cluster would lose data that is on this node: " +
+                          placement::show_volumes(stranded),
+                      "move it first: shoal node drain " + view.name_of(view.self) +
+                          " --volumes; to leave with it: shoal leave --abandon-volumes"));
+        }
     }
     Duration limit = kNoLeaveDeadline;
     if (body->deadline_ms) limit = std::chrono::milliseconds{*body->deadline_ms};

@@ -11,6 +11,7 @@
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/host/features/nodes/memory_warnings.h"
 #include "node/host/features/nodes/waiting_deletions.h"
+#include "placement/rules/defaults/cut_off.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -72,6 +73,10 @@ api::Warnings NodesFeature::warnings(const Member& member) const {
     api::Warnings out;
     if (!address_warning().empty()) out.push_back({"address", address_warning()});
     const auto& view = member.cluster().view();
+    if (view.is_cut_off()) {
+        out.push_back(
+            {"cut-off", placement::describe_reach(view) + placement::effects_of_isolation()});
+    }
     for (const auto& [node, facts] : view.facts) {
         if (!is_running_short(facts) || !view.is_present(node)) continue;
         const auto name = display_name(member.cluster(), node);

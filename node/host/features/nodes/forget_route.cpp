@@ -5,6 +5,8 @@
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "placement/model/copy_records.h"
+#include "placement/rules/defaults/only_copies.h"
 #include "placement/rules/volume_identity.h"
 
 #include <utility>
@@ -44,6 +46,17 @@ void forget_node(const CallOf<api::kForgetNode>& call) {
             *node == cluster.self() ? "a node cannot forget itself"
                                     : "node " + shown + " is not down, so it cannot be forgotten",
             "to take it out of the cluster: shoal leave, on that node"));
+    }
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    const auto lost = placement::only_copies(cluster.view(), *node);
+    if (!lost.empty() && !query->abandon_volumes) {
+        return call.respond(error(
+            Errc::Conflict,
+            "node " + shown + " has the only copy of " + placement::show_volumes(lost),
+            "bring the node back, or restore a backup; to give up that data: shoal node forget "
+            "--abandon-volumes " +
+                call.name));
     }
     const auto gone = known.value_or(membership::Member{.claim = {.about = *node}});
     auto burial = agent::burial_of(agent::grave_of(gone, cluster.store()), cluster.view());

@@ -11,6 +11,8 @@
 #include "node/job/provider_name.h"
 #include "node/job/route_rules.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -127,7 +129,8 @@ void list_secrets(const CallOf<api::kListSecrets>& call) {
                        .constraints = secret_constraints(*record),
                        .nodes = secret_nodes(cluster, *record),
                        .used_by = secret_users(cluster, name, *record),
-                       .updated = show_time(cluster.store().find(agent::secret_key(name))->wall)});
+                       .updated = show_time(cluster.store().find(agent::secret_key(name))->wall),
+                       .conflict = cluster.store().map().conflict(agent::secret_key(name))});
     }
     call.reply(std::move(out));
 }
@@ -189,5 +192,24 @@ constexpr std::array kSecretRoutes{
 }  // namespace
 
 SecretsFeature::SecretsFeature() : Feature(kSecretRoutes) {}
+
+api::Warnings SecretsFeature::warnings(const Member& member) const {
+    const auto& cluster = member.cluster();
+    api::Warnings out;
+    for (const auto& [name, scope] : cluster.view().secrets.all()) {
+        if (name.starts_with(job::kReservedSecretPrefix) ||
+            !cluster.store().map().conflict(agent::secret_key(name))) {
+            continue;
+        }
+        const auto users = cluster.view().secrets.users(name);
+        out.push_back(
+            {.kind = "secret-conflict",
+             .text = fmt::format("secret '{0}' was changed on two nodes at the same time, and one "
+                                 "value is lost; store the intended one: shoal secret put {0}{1}",
+                                 name, scope.project.empty() ? "" : " --project " + scope.project),
+             .job = users.empty() ? std::string{} : *users.begin()});
+    }
+    return out;
+}
 
 }  // namespace shoal::host

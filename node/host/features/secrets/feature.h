@@ -8,6 +8,8 @@ namespace shoal::host {
 class SecretsFeature : public Feature {
 public:
     SecretsFeature();
+
+    [[nodiscard]] api::Warnings warnings(const Member& member) const override;
 };
 
 }  // namespace shoal::host

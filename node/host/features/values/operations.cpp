@@ -1,6 +1,7 @@
 #include "node/host/features/values/operations.h"
 
 #include "node/api/endpoints/values.h"
+#include "placement/rules/defaults/cut_off.h"
 
 #include <utility>
 
@@ -32,6 +33,19 @@ OperationResult<void> check_generation(const ClusterView& cluster, const PutRequ
                   "read the value again, then retry with its current generation");
 }
 
+// The other side of a network partition would accept the same condition.
+OperationResult<void> check_contact(const ClusterView& cluster, const PutRequest& request,
+                                    const WriteOptions& options) {
+    const bool is_conditional = request.if_generation || options.if_absent;
+    if (!is_conditional || !cluster.view().is_cut_off() ||
+        was_written(cluster, stored_key(request.key), options.submission)) {
+        return {};
+    }
+    return reject(Errc::Unavailable,
+                  placement::describe_reach(cluster.view()) + ", so it cannot check a condition",
+                  std::string{"write through another node, "} + placement::kWayOutOfIsolation);
+}
+
 void write_value(Member& member, const std::string& key, std::optional<Blob> body,
                  const WriteOptions& options, const WriteCallback& done) {
     member.write({.key = stored_key(key),
@@ -50,6 +64,7 @@ void put(Member& member, const Caller& caller, PutRequest request, const WriteOp
     auto valid = allow(caller, api::kPutValue, request.key);
     if (valid) valid = check_size("key", request.key.size(), kKeyMax);
     if (valid) valid = check_size("value", request.value.size(), kValueMax);
+    if (valid) valid = check_contact(member.cluster(), request, options);
     if (valid) valid = check_generation(member.cluster(), request, options.submission);
     if (!valid) return done(reject(valid.error()));
     write_value(member, request.key, Blob{std::move(request.value)}, options, done);

@@ -143,7 +143,8 @@ void restore_volume(const CallOf<api::kRestoreVolume>& call) {
     const auto may =
         access::check_restore(call.caller.grant, inventory, source->name, target->name);
     if (!may) return call.respond(error(may.error()));
-    auto conflict = restore_source_conflict(member.cluster(), *source, *target);
+    auto conflict =
+        body->deleted ? "" : restore_source_conflict(member.cluster(), *source, *target);
     if (conflict.empty()) conflict = restore_target_conflict(member, *target);
     if (!conflict.empty()) return call.respond(error(Errc::Conflict, conflict));
     const auto owner = access::owner_of_restored(inventory, source->name, target->name);
@@ -155,11 +156,12 @@ void restore_volume(const CallOf<api::kRestoreVolume>& call) {
                      [](const store::WriteDone& /*written*/) {});
     }
     const auto copy = copies::Copies::new_id();
+    const bool is_live = !body->deleted && member.cluster().volumes().find(*source) != nullptr;
     member.trash().move_into_copy(
-        *source, copy, *target,
-        [&member, source, target, copy, reply = call.reply](const Result<void>& moved) {
+        *source, is_live, copy, *target,
+        [&member, source, is_live, target, copy, reply = call.reply](const Result<void>& moved) {
             if (!moved) return reply.respond(error(moved.error()));
-            if (source != target) member.set_volume({.volume = *source});
+            if (is_live) member.set_volume({.volume = *source});
             install_restored(member, copy, *target, reply);
         });
 }

@@ -24,13 +24,24 @@ Response no_such_volume(const std::string& name) {
                      "shoal volume ls shows its node; select that node with --node NAME");
 }
 
-void purge_deleted_volume(const CallOf<api::kDeleteVolume>& call, const VolumeId& id) {
-    call.member().trash().purge(id, [&member = call.member(), name = call.name,
-                                     reply = call.reply](const Result<void>& purged) {
-        member.volumes().empty();
-        if (purged) return reply({.name = name, .removed = true});
-        reply.respond(purged.error().code == Errc::NotFound ? no_such_volume(name)
-                                                            : error(purged.error()));
+// `has_removed`: this request has also removed an existing volume of that name.
+void purge_deleted_volume(Member& member, const VolumeId& id, bool has_removed,
+                          const Reply<api::RemovedVolume>& reply) {
+    member.trash().purge(
+        id, [&member, name = to_string(id), has_removed, reply](const Result<void>& purged) {
+            member.volumes().empty();
+            const bool had_none = !purged && purged.error().code == Errc::NotFound;
+            if (purged || (had_none && has_removed)) return reply({.name = name, .removed = true});
+            reply.respond(had_none ? no_such_volume(name) : error(purged.error()));
+        });
+}
+
+// A repeated request gets the same answer, and so deletes nothing more.
+void report_deleted_volume(Member& member, const VolumeId& id, bool has_removed,
+                           const Reply<api::RemovedVolume>& reply) {
+    member.trash().time_left(id, [name = to_string(id), has_removed, reply](std::uint64_t seconds) {
+        if (seconds == 0 && !has_removed) return reply.respond(no_such_volume(name));
+        reply({.name = name, .removed = true, .restorable_s = seconds});
     });
 }
 
@@ -143,17 +154,27 @@ void link_volume(const CallOf<api::kLinkVolume>& call) {
 
 // Removes a volume of this node. Others are asked through the node that has them.
 void delete_volume(const CallOf<api::kDeleteVolume>& call) {
+    const auto query = call.read_query();
+    if (!query) return call.respond(error(query.error()));
+    if (query->purge && !call.caller.grant.is_admin()) {
+        const auto denied = access::deny(
+            call.caller.grant, "delete data at once; leave out --purge, or ask an administrator");
+        return call.respond(error(denied.error()));
+    }
+    Member& member = call.member();
     const auto id = parse_volume_name(call.name);
-    if (id && call.member().cluster().volumes().find(*id) == nullptr)
-        return purge_deleted_volume(call, *id);
-    if (const auto refused = refuse_to_remove(call.member().cluster(), call.name, id)) {
+    const auto finish = query->purge ? purge_deleted_volume : report_deleted_volume;
+    const auto* record = id ? member.cluster().volumes().find(*id) : nullptr;
+    if (id && record == nullptr) return finish(member, *id, false, call.reply);
+    if (const auto refused = refuse_to_remove(member.cluster(), call.name, id)) {
         return call.respond(*refused);
     }
-    call.member().set_volume({.volume = *id});
-    call.member().volumes().is_there(*id, [name = call.name, reply = call.reply](bool there) {
-        if (!there) return reply({.name = name, .removed = true});
-        reply.respond(
-            error(Errc::Io, "volume " + name + " could not be removed; the events say why"));
+    const bool keeps_data = !query->purge && placement::goes_to_trash(*record);
+    member.set_volume({.volume = *id, .recoverable = keeps_data});
+    member.volumes().is_there(*id, [&member, id = *id, finish, reply = call.reply](bool there) {
+        if (!there) return finish(member, id, true, reply);
+        reply.respond(error(
+            Errc::Io, "volume " + to_string(id) + " could not be removed; the events say why"));
     });
 }
 

@@ -1,5 +1,6 @@
 #include "node/host/features/volumes/volume_views.h"
 
+#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
 #include "placement/rules/copy_rules.h"
@@ -58,9 +59,9 @@ api::Volume view_volume(const ClusterView& cluster, const VolumeId& id, const No
     out.since = show_time(record.since);
     out.job = record.job;
     out.slots = slots_using(cluster, id);
-    // A node of 0.3.0 has no trash, and records no owner.
-    out.recoverable =
-        !record.job.empty() && !record.owner.is_zero() && record.expires == WallTime{};
+    // A node of 0.3.0 has no trash, and records no owner. Up to 0.5.0, it takes no named volumes.
+    out.recoverable = placement::goes_to_trash(record) && !record.owner.is_zero() &&
+                      (!record.job.empty() || !view.is_below(node, kSafeDefaultsLevel));
     if (const auto* owner = view.spec(record.job)) {
         for (const auto& mount : owner->container.mounts) {
             if (mount.implied && mount.source == id.name) out.target = mount.target;
