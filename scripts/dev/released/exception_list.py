@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 PATH = Path("tests/fixtures/released/exceptions.toml")
-KINDS = ("corrected", "text", "internal", "race", "superseded")
+KINDS = ("corrected", "default", "text", "internal", "race", "superseded")
 
 
 class Unusable(Exception):
