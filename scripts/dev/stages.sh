@@ -128,7 +128,7 @@ every_folder_is_registered() {
     listed=$(ctest --test-dir "$root/build/$1" -N)
     for folder in tests/*/; do
         name=$(basename "$folder")
-        [ -n "$(find "$folder" -maxdepth 2 -name '*_test.cpp')" ] || compgen -G "${folder}test_*.py" >/dev/null || continue
+        [ -n "$(find "$folder" -maxdepth 2 -name '*_test.cpp' -o -name 'test_*.py')" ] || continue
         grep -q ": $name\." <<<"$listed" || die "$folder has tests, and ctest knows none of them"
     done
 }

@@ -10,8 +10,8 @@ import time
 
 from harness import DEADLINE, main
 from nacos_client import NacosClient
-from test_nacos import APP
-from test_nacos_grpc import NOTICE, GrpcTest, registration
+from compat.test_nacos import APP
+from compat.test_nacos_grpc import NOTICE, GrpcTest, registration
 from usage import Meter, memory_mib
 
 CONNECTIONS, ROUNDS = 1000, 6

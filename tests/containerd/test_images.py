@@ -10,7 +10,7 @@ import make_image
 from containerd_process import Containerd
 from debian import Registry
 from harness import BRIEF_WATCH, DEADLINE, ProcessTest, free_port, main, until
-from test_offers import FRAMEWORK
+from placement.test_offers import FRAMEWORK
 
 IMAGE = os.environ["SHOAL_TEST_IMAGE"]
 SAVED = os.environ["SHOAL_TEST_SAVED_IMAGE"]

@@ -76,7 +76,7 @@ class Plan(Checkout):
         self.assertEqual(unmatched, [], "correct scripts/dev/deep_paths")
 
     def test_stages_are_skipped_if_nothing_that_they_cover_has_changed(self):
-        for path in ("docs/reference/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/test_api.py"):
+        for path in ("docs/reference/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/api/test_api.py"):
             self.write(path, "changed\n")
         self.assertEqual(self.skipped(), PURE_STAGES)
         self.assertIn("nothing that it covers has changed since", self.plan()["sim"][1])

@@ -20,7 +20,7 @@ try:
 except ImportError:
     validate = None  # Debian has none; RouteList.unsound() looks for the faults that are likely.
 
-MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/reference/api.md")
+MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/reference/api.md")
 # Shapes that take a partition, a truncated log, a compatible API, or real containers and images.
 ELSEWHERE = {"RouteSettings",
              "AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort",

@@ -33,8 +33,8 @@ class Prometheus(FacesTest):
         status, text, _ = self.ask(a.prometheus, "GET", "/metrics")
         self.assertEqual((status, promtool("check", "metrics", stdin=text.encode())), (200, ""))
         here = os.path.dirname(os.path.abspath(__file__))
-        shutil.copy(os.path.join(here, "../../docs/examples/shoal-rules.yml"), self.root)
-        tests = shutil.copy(os.path.join(here, "../fixtures/prometheus/rules_test.yml"), self.root)
+        shutil.copy(os.path.join(here, "../../../docs/examples/shoal-rules.yml"), self.root)
+        tests = shutil.copy(os.path.join(here, "../../fixtures/prometheus/rules_test.yml"), self.root)
         self.assertEqual(promtool("test", "rules", tests), "")
 
     def test_prometheus_goes_on_when_a_node_that_it_asks_is_killed(self):

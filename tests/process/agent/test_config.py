@@ -54,7 +54,7 @@ class Config(ProcessTest):
         self.assertIn(self.root + "/none: No such file", ran.err)
 
     def test_the_file_of_the_package_is_one(self):
-        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../cmake/package/agent.yaml")
+        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../cmake/package/agent.yaml")
         with open(source, encoding="utf-8") as file:
             text = file.read()
         # Also what it only suggests.

@@ -7,7 +7,7 @@ import subprocess
 import releases
 from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
 
-MANY_FIELDS = pathlib.Path(__file__).parents[1] / "fixtures/released/many-fields.yaml"
+MANY_FIELDS = pathlib.Path(__file__).parents[2] / "fixtures/released/many-fields.yaml"
 
 
 class Mixed:

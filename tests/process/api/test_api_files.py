@@ -5,7 +5,7 @@ import unittest
 
 from harness import main
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "scripts/api"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "scripts/api"))
 from api_files import generate  # noqa: E402
 
 

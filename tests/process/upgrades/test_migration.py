@@ -15,7 +15,7 @@ from harness import AGENT, DEADLINE, SHOAL, ProcessTest, main, until
 
 LOGINS = b'{"registry.example": {"user": "ann", "password": "pw-4c1f9e07", "identity_token": ""}}\n'
 BACKUP = "backup-format-1"
-GUIDE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/start/upgrade.md")
+GUIDE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/start/upgrade.md")
 
 
 def restore_backup(node):

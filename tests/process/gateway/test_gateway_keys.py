@@ -11,7 +11,7 @@ from clients import NodeProgram, node_program
 from gateway_fixture import GatewayTest, bearer, openssl, url_base64
 from harness import free_port, main
 
-REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference/gateway.md"
+REFERENCE = pathlib.Path(__file__).parents[3] / "docs/reference/gateway.md"
 PORTS = {name: free_port() for name in ("other", "https", "h2c", "h2")}
 FORWARD = {"service": "next", "port": PORTS["other"], "path": "/verify", "headers": ["Remote-User", "X-Token"]}
 METHODS = {"basic": "users", "bearer": "tokens", "jwt": {"keys": "public"}, "forward": FORWARD}

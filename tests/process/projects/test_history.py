@@ -6,7 +6,7 @@ import subprocess
 import releases
 from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
 
-SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/examples/deploy.sh")
+SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/examples/deploy.sh")
 QUICK = {"parallelism": 0, "delay": "0s", "monitor": "1s"}
 
 

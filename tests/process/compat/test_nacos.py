@@ -10,7 +10,7 @@ import releases
 from clients import NodeProgram, node_program
 from faces import WEB, FacesTest
 from harness import AGENT, free_port, main, until
-from test_face_tables import examples
+from compat.test_face_tables import examples
 
 ORDERS = {"serviceName": "orders", "ip": "192.0.2.1", "port": 9100}
 APP = {"dataId": "app.yml", "group": "DEFAULT_GROUP"}

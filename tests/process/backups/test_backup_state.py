@@ -3,7 +3,7 @@ import shutil
 from pathlib import Path
 
 from harness import free_port, main, until
-from test_hooks import PASSES, shop
+from projects.test_hooks import PASSES, shop
 from volume_case import VolumeTest
 from webhook_receiver import Receiver
 

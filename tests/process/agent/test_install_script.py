@@ -10,7 +10,7 @@ import unittest
 
 from harness import DEADLINE, main
 
-SOURCE = pathlib.Path(__file__).resolve().parents[2]
+SOURCE = pathlib.Path(__file__).resolve().parents[3]
 PRELUDE = f"""
 shoal_functions_only=yes
 . {SOURCE}/cli/install/install.sh

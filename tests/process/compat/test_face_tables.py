@@ -8,7 +8,7 @@ import urllib.parse
 from faces import FacesTest
 from harness import main, until
 
-DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs")
+DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs")
 REGISTER = "/v1/agent/service/register?replace-existing-checks"
 CHECK_KINDS = {"HTTP", "TCP", "TTL", "GRPC", "H2PING"}
 

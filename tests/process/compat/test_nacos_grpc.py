@@ -4,7 +4,7 @@ import socket
 
 from harness import main, until
 from nacos_client import NacosClient, framed, message
-from test_nacos import APP, ORDERS, NacosTest
+from compat.test_nacos import APP, ORDERS, NacosTest
 
 SERVICE = {"namespace": "public", "groupName": "DEFAULT_GROUP", "serviceName": "orders"}
 MAPPING = {"dataId": "org.example.Greeter", "group": "mapping", "tenant": ""}

@@ -12,7 +12,7 @@ import uuid
 
 from harness import DEADLINE, ProcessTest, free_port, main, until
 
-FRAMEWORK = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/examples/framework.py")
+FRAMEWORK = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/examples/framework.py")
 
 
 def accept(via, node, name, query="", headers=None, **more):
