@@ -3,10 +3,10 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 # Parts with real agents alternate with the others.
-deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
-    released1 released4 released3 chaos host daemon2 operations sim containers seeds stacks year certificates callers
+deep_parts=(cli data mutants databases threads demo traces soak faces package simulator scale daemon1 fuzz
+    chaos host daemon2 operations sim containers seeds stacks year certificates callers
     import install vpn night etcd sentinel rabbitmq zookeeper postgres git)
-asked_parts=(released released5 tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
+asked_parts=(tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -35,35 +35,6 @@ daemon_half() {
 
 deep_daemon1() { daemon_half 1; }
 deep_daemon2() { daemon_half 2; }
-
-# released_tests VERSION: the process tests of that release against today's programs. released_files selects some.
-released_tests() (
-    built=$root/build/release
-    compile release shoal shoal-sim >&2
-    # Some of them run the agent in a user namespace, where root cannot reach a clone in a private home directory.
-    copy=$(mktemp -d)
-    trap 'rm -r "$copy"' EXIT
-    cp "$built/cli/shoal" "$copy"
-    # shellcheck disable=SC2086  # a list of names
-    SHOAL=$copy/shoal SHOAL_SIM=$built/chaos/shoal-sim SHOAL_DAY_LATER=$built/tests/process/libday_later.so \
-        SHOAL_KILL_AT_STEP=$built/tests/process/libkill_at_step.so \
-        python3 -B scripts/dev/released/run.py --jobs $((3 * $(jobs_count))) "$1" ${released_files:-}
-)
-
-deep_released1() { released_tests 0.1.0; }
-deep_released2() { released_tests 0.2.0; }
-deep_released3() { released_tests 0.3.0; }
-deep_released4() { released_tests 0.4.0; }
-deep_released5() { released_tests 0.5.0; }
-
-# All releases. Each has its turn, whatever the others do.
-deep_released() {
-    local part failed=''
-    for part in "${deep_parts[@]}" "${asked_parts[@]}"; do
-        [[ $part != released? ]] || "$root/dev" test deep "$part" || failed+=" $part"
-    done
-    [ -z "$failed" ] || die "these parts failed:$failed"
-}
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {

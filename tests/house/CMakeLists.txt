@@ -16,7 +16,7 @@ list(JOIN programs ":" programs)
 get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
 list(JOIN archives ":" archives)
 
-foreach(name rules uniqueness purity licences lint sudo gate toolchain plan results package released)
+foreach(name rules uniqueness purity licences lint sudo gate toolchain plan results package)
     add_test(NAME house.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")

@@ -7,8 +7,7 @@ import unittest
 from checkout import ROOT, Checkout
 
 PURE_STAGES = ["sanitized", "sim", "mutants", "fuzz"]
-ON_REQUEST = {"released", "released5", "tidy", "consul", "docker", "compose", "openapi", "s3", "java", "hadoop",
-              "monitoring", "arm64"}
+ON_REQUEST = {"tidy", "consul", "docker", "compose", "openapi", "s3", "java", "hadoop", "monitoring", "arm64"}
 
 
 class Plan(Checkout):
