@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The last landing, as .ci/landing records it: its commit is the base that changes are compared with, and its
-# counter chooses the rotating tests. Neither changes with further commits.
+# counter chooses the rotating tests. It also lists the files that clang-tidy has yet to read. None of this changes with
+# further commits.
 
 landing_file=.ci/landing
 
@@ -37,7 +38,7 @@ changed_since() {
 
 # landed [COMMIT]: the first step after a landing.
 landed() {
-    local commit counter
+    local commit counter base unlinted=''
     commit=$(git rev-parse --quiet --verify "${1:-HEAD}^{commit}") || usage "'${1:-HEAD}' is not a commit"
     git merge-base --is-ancestor "$commit" HEAD || usage "${1:-HEAD} is not in the history of HEAD"
     counter=$(landing_counter) || exit
@@ -47,7 +48,12 @@ landed() {
     fi
     git diff --quiet "$commit" -- "$landing_file" ||
         die "$landing_file has changed since ${1:-HEAD}: either that is not the last landing, or it is recorded"
+    base=$(DEV_BASE='' base_commit)
+    # A file without a verdict on this machine counts as unread.
+    [ -z "$base" ] || unlinted=$(tidy_changes unknown "$base" | sed 's/^/unlinted /') ||
+        die 'could not find out which files clang-tidy has read'
     printf '%s\n' '# The last commit that passed CI and landed. Update it with: ./dev landed' \
-        "commit $commit" "counter $((counter + 1))" >"$landing_file"
+        "commit $commit" "counter $((counter + 1))" ${unlinted:+"$unlinted"} >"$landing_file"
+    [ -z "$unlinted" ] || say "files that clang-tidy has not read: $(wc -l <<<"$unlinted"); ./dev lint and the gate read them first"
     say "recorded ${commit:0:7} in $landing_file; commit that file."
 }

@@ -74,21 +74,31 @@ run_tsc() { (cd ui && node_modules/.bin/tsc); }
 
 run_biome() { (cd ui && node_modules/.bin/biome ci --error-on-warnings --colors=off --reporter=concise .); }
 
+# tidy_changes VERB COMMIT ARGUMENT..: gives tidy/changed.py the C++ files that have changed since the commit, and those
+# that earlier changes have left unread.
+tidy_changes() {
+    local commit path
+    {
+        changed_since "$2" | sed -nE "\#^cmake/#d; \#$cpp_files#p"
+        while read -r commit path; do
+            ! git cat-file -e "$commit" 2>/dev/null || say "unlinted $commit $path"
+        done < <(recorded unlinted)
+    } | python3 -B "$root/scripts/dev/tidy/changed.py" "$1" "$kept/tidy" "${@:2}"
+}
+
 run_clang_tidy() {
-    local files unknown verdicts=$kept/tidy tidy=$root/scripts/dev/tidy/changed.py
+    local unknown
     mkdir -p "$root/build"
     if [ -z "$since" ]; then
         say 'clang-tidy: NOT RUN, because only changed lines count; over everything: ./dev lint all' | tee "$tidy_summary"
         return
     fi
-    files=$(grep -E "$cpp_files" | grep -v '^cmake/') || true
-    unknown=$(python3 -B "$tidy" unknown "$verdicts" "$since" <<<"$files") || return
+    unknown=$(tidy_changes unknown "$since") || return
     if [ -n "$unknown" ]; then
         # Not a build: only what says how each source is compiled, and what protoc makes of containerd's API.
         (configure release) || return
         locked_cmake release --build "$root/build/release" --target shoal_containerd_api_generated >/dev/null || return
     fi
-    python3 -B "$tidy" check "$verdicts" "$since" "$root/build/release" "$tidy_seconds" <<<"$files" |
-        tee "$tidy_summary.log" || return
+    tidy_changes check "$since" "$root/build/release" "$tidy_seconds" | tee "$tidy_summary.log" || return
     tail -n 1 "$tidy_summary.log" >"$tidy_summary"
 }

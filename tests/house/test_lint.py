@@ -39,12 +39,15 @@ class Lint(Checkout):
         super().setUp()
         for path, text in PROJECT.items():
             self.write(path, text)
+        # These read whole folders, which would take most of each case's time.
+        self.replace('[ -n "${ALL_TOOLS:-}" ] || { run_mypy() { :; }; run_tsc() { :; }; run_biome() { :; }; }')
         self.land()
 
     def lint(self, code, **more):
         return self.dev("lint", code=code, **more)
 
     def test_each_tool_finds_what_is_planted_and_says_how_to_ask_again(self):
+        self.lint(0, ALL_TOOLS="1")
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int Wrong() { return 3; }\n")
         self.write("node/one.cpp", PROJECT["node/one.cpp"] + ANALYSED)
         self.write("node/one.h", PROJECT["node/one.h"] + "inline int Wrong_Too() { return 4; }\n")
@@ -53,7 +56,7 @@ class Lint(Checkout):
         self.write("tests/planted.py", "import os\n")
         self.write("scripts/lab/planted.py", "def wrong(a):\n    return a\n")
         self.write("ui/src/planted.ts", 'export const count: number = "";\ndebugger;\n')
-        said = self.lint(1)
+        said = self.lint(1, ALL_TOOLS="1")
         for line in ("node/two.cpp:3:5: error: invalid case style for function 'Wrong'",
                      "node/one.cpp:9:12: error: Dereference of null pointer (loaded from variable 'at')",
                      "node/one.h:3:12: error: invalid case style for function 'Wrong_Too'",
@@ -100,7 +103,7 @@ class Lint(Checkout):
     def test_an_exported_tree_has_its_scripts_looked_at_and_says_what_is_not(self):
         shutil.rmtree(os.path.join(self.tree, ".git"))
         self.write("tests/planted.py", "import os\n")
-        said = self.lint(1)
+        said = self.lint(1, ALL_TOOLS="1")
         self.assertIn("clang-tidy: NOT RUN", said)
         self.assertIn("tests/planted.py:1:8: unused-import", said)
 
@@ -124,6 +127,26 @@ class Lint(Checkout):
         self.assertIn("no time was left for node/young.cpp\nclang-tidy: no time was left for node/old.cpp", said)
         self.assertIn("2 LEFT", said)
         self.assertIn("function 'Wrong'", self.dev("ci", "style", code=1))
+
+    def test_a_file_that_landed_unread_is_read_later_even_after_a_move_and_on_another_machine(self):
+        self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int Wrong();\n")
+        self.land()
+        self.git("mv", "node/old.cpp", "node/moved.cpp")
+        self.land()
+        self.write("node/young.cpp", "int fine() { return 0; }\n")
+        self.assertIn("left for node/moved.cpp\nclang-tidy: no time was left for node/young.cpp",
+                      self.dev("ci", "style", DEV_TIDY_SECONDS="0"))
+        shutil.rmtree(os.path.join(self.root, "cache/shoal/tidy"))
+        said = self.dev("ci", "style", code=1)
+        self.assertIn("node/moved.cpp:2:5: error: invalid case style for function 'Wrong'", said)
+        self.assertNotIn("'Old'", said)
+
+    def test_a_landing_forgets_the_files_that_have_been_read(self):
+        self.write("node/young.cpp", "int fine() { return 0; }\n")
+        self.land()
+        self.assertIn("1 looked at", self.lint(0))
+        self.land()
+        self.assertNotIn("unlinted", self.command("cat", ".ci/landing"))
 
     def test_moved_files_and_changed_includes_are_not_read(self):
         self.git("mv", "node/old.cpp", "node/moved.cpp")
@@ -153,7 +176,7 @@ class Lint(Checkout):
     def test_a_fault_counts_until_it_has_landed(self):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int Wrong() { return 3; }\n")
         self.commit()
-        self.write("README.md", "# A later commit\n")
+        self.write("notes.txt", "A later commit\n")
         self.commit(GIT_COMMITTER_DATE="2099-01-01T12:00:00Z")
         self.assertIn("function 'Wrong'", self.lint(1))
 

@@ -1,10 +1,12 @@
 """clang-tidy over some files, many at a time; `./dev lint` names them.
 
-    changed.py unknown VERDICTS SINCE <FILES               those whose verdict is not remembered
+    changed.py unknown VERDICTS SINCE <FILES               those whose verdict is not remembered, each after the
+                                                           commit since which its lines count
     changed.py check VERDICTS SINCE BUILD SECONDS <FILES   findings in FILES, in lines that changed since that
                                                            commit; 1 if there are any
 
-New files are read first. What is not read within SECONDS is listed, and is no failure.
+Among FILES, a line `unlinted COMMIT PATH` is a file that an earlier change has left unread. Those are read first, and
+then new files. What is not read within SECONDS is listed, and is no failure.
 
 Most of clang-tidy's time goes into headers that all sources share. So some files are read as one, which
 takes a third of the time; those whose names collide go into the next round. The analyser looks less deep
@@ -31,6 +33,7 @@ SHALLOW = ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")
 FINDING = re.compile(r"^(?P<path>/[^:\n]+):(?P<line>\d+):\d+: (?:error|warning|fatal error): .*$", re.MULTILINE)
 ANALYSED = "[clang-analyzer-"
 BROKEN = "[clang-diagnostic-error]"
+OWED = "unlinted "
 
 # path -> what was found in it, each with its notes
 Findings = dict[str, list[str]]
@@ -176,11 +179,14 @@ def check(tidy: Tidy, paths: Sequence[str], verdicts: Verdicts) -> tuple[set[str
 def main() -> None:
     verb, folder, since, *more = sys.argv[1:]
     changes = Changes(since)
-    files = changes.worth_reading(path for path in sys.stdin.read().splitlines() if path)
+    lines = sys.stdin.read().splitlines()
+    changes.add_owed(line.removeprefix(OWED) for line in lines if line.startswith(OWED))
+    files = changes.worth_reading(path for path in lines if path)
     verdicts = Verdicts(folder, changes.lines)
     unknown = [path for path in files if not verdicts.clean(path)]
     if verb == "unknown":
-        print("\n".join(unknown))
+        for path in sorted(unknown):
+            print(changes.owed.get(path, since), path)
         return
     verdicts.forget_old()
     build, seconds = more
@@ -193,7 +199,7 @@ def main() -> None:
         print(f"clang-tidy: no time was left for {path}")
     print(f"clang-tidy: {len(files)} files changed, {len(files) - len(unknown)} known to be clean, "
           f"{len(unknown) - len(left)} looked at in {time.monotonic() - began:.0f} s, {len(wrong)} with findings"
-          + (f"; {len(left)} LEFT, which ./dev lint reads" if left else ""))
+          + (f"; {len(left)} LEFT for ./dev lint, or for the next change" if left else ""))
     sys.exit(1 if wrong else 0)
 
 

@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import time
 from collections.abc import Iterable, Iterator
@@ -61,7 +62,8 @@ class Verdicts:
         self.folder = folder
         self.lines = lines
         # Part of every key: verdicts of another tool are no verdicts.
-        self.tool = subprocess.run((TOOL, "--version"), stdout=subprocess.PIPE, text=True, check=True).stdout
+        self.tool = shutil.which(TOOL) and subprocess.run((TOOL, "--version"), stdout=subprocess.PIPE, text=True,
+                                                          check=True).stdout
         os.makedirs(folder, exist_ok=True)
 
     def _place(self, path: str) -> str:
