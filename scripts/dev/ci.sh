@@ -11,16 +11,19 @@ at_idle_priority=(setsid sh -c 'echo 19 2>/dev/null >/proc/self/autogroup; exec 
 # This limit only ends a stage that hangs: the longest needs about an hour on two slow cores with an empty cache.
 stage_seconds_max=${DEV_STAGE_SECONDS:-14400}
 
-# ci [plan | STAGE]
+# ci [all | plan | STAGE]
 ci() {
     if [ $# = 0 ]; then
+        run_gate
+    elif [ "$*" = all ]; then
+        export DEV_BASE=none
         run_gate
     elif [ "$*" = plan ]; then
         show_plan
     elif is_among "$*" "${ci_stages[@]}"; then
         run_one_stage "$1"
     else
-        usage "ci takes nothing, 'plan' or one of: ${ci_stages[*]}"
+        usage "ci takes nothing, 'all', 'plan' or one of: ${ci_stages[*]}"
     fi
 }
 
@@ -35,10 +38,13 @@ run_gate() {
     local stages stage action remark rows background='' failed
     [[ $stage_seconds_max:${DEV_TOTAL_SECONDS:-1} =~ ^[1-9][0-9]*:[1-9][0-9]*$ ]] ||
         usage 'DEV_STAGE_SECONDS and DEV_TOTAL_SECONDS must be positive numbers'
-    stages=$(plan) || exit
+    chosen_part >/dev/null # It refuses a wrong base or counter.
     become_root 'the gate, with its real containers and networks,' ci
     describe_base
     need ci
+    make_choice
+    stages=$(plan) || exit
+    describe_choice
     # Each stage leaves its row of the summary there, and those in the background their output too.
     rows=$root/build/ci
     rm -rf "$rows" && as_owner mkdir -p "$rows"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev ci` has one part (plan.sh).
 
-# A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
+# A part takes at most eight minutes with a full compiler cache, so that the gate takes 45. Split one that outgrows that.
 # Parts with real agents alternate with the others.
-deep_parts=(cli data mutants databases threads demo traces soak faces package simulator scale daemon1 fuzz
-    chaos host daemon2 operations sim containers seeds stacks year certificates callers
+deep_parts=(cli data mutants databases threads demo traces soak faces package simulator daemon1 scale daemon2 fuzz
+    chaos host daemon3 scenarios operations sim containers seeds stacks year certificates callers features daemon4
     import install vpn night etcd sentinel rabbitmq zookeeper postgres git)
 asked_parts=(tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
 
@@ -29,12 +29,14 @@ deep() {
 # The tests of real processes, with the daemon's own code under the sanitizers. Two of them are about the allocator,
 # which a sanitizer replaces: `mishaps` makes it fail, and `contents` bounds the memory that it keeps.
 # `many_instances` does not finish within its ten minutes on two cores with unoptimised agents.
-daemon_half() {
-    with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|many_instances|mishaps)$' -I "$1,,2"
+daemon_quarter() {
+    with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|many_instances|mishaps)$' -I "$1,,4"
 }
 
-deep_daemon1() { daemon_half 1; }
-deep_daemon2() { daemon_half 2; }
+deep_daemon1() { daemon_quarter 1; }
+deep_daemon2() { daemon_quarter 2; }
+deep_daemon3() { daemon_quarter 3; }
+deep_daemon4() { daemon_quarter 4; }
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {
@@ -112,8 +114,10 @@ deep_threads() {
 # The other compiler's optimiser must not change the order of anything.
 deep_traces() { same_traces clang; }
 
-deep_sim() {
-    sweep 20 100
+deep_sim() { sweep 20 100; }
+
+deep_scenarios() {
+    compile release shoal-sim >&2
     both 'sim --scenario all --keep-going --seeds 10' 'sim --scenario all --keep-going --first-seed 11 --seeds 10'
 }
 
@@ -251,12 +255,17 @@ deep_soak() {
 }
 
 # The guarantees under random operations and faults: half of chaos_minutes on five nodes, and half on one to three.
-# Short runs with two teams, pauses, an address, releases, takeovers, dependencies and images follow.
 deep_chaos() {
     local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half" --nodes 5 --actions $((2 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --minutes "$half"
+}
+
+# Short runs with two teams, pauses, an address, releases, takeovers, dependencies and images. chaos_minutes scales them.
+deep_features() {
+    local half=$(((${chaos_minutes:-30} + 1) / 2)) seed=${first_seed:-$(date +%s)}
+    compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --teams --actions $((4 * half))
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --pauses "$half"
     SHOAL=$root/build/release/cli/shoal chaos --seed "$seed" --address --actions $((2 * half))

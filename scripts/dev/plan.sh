@@ -1,20 +1,5 @@
-# shellcheck shell=bash disable=SC2154  # root comes from ./dev, the lists from ci.sh and deep.sh
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, the lists from ci.sh and deep.sh, choice from reach.sh
 # What the gate runs for this change. `./dev ci plan` prints it.
-
-# These stages build only the pure libraries and the simulator.
-pure_stages=(sanitized fuzz sim mutants)
-# The files that they do not read. Any other change, a file of a new kind included, runs them.
-outside_pure_stages='\.md$|^(docs|cli|ui|cmake/package|scripts/(demo|lab|machine|play))/'
-outside_pure_stages+='|^node/(api|compat|compose|containerd|daemon|host|images|manifests|network|os|platform|runtime|volumes)/'
-outside_pure_stages+='|^tests/(api|bench|cli|compose|containerd|copier|fixtures|host|house|images|manifests|network|process|registry)/'
-outside_pure_stages+='|^tests/(guarantees|os|rocks|soak)/|^tests/fuzz/(seeds/|faces/)?(api|compose|copier|host|manifests|registry)_|^\.ci/(landing|test-seconds)$'
-
-# Prints the paths that differ from the base, or nothing if there is none.
-changed_paths() {
-    local base
-    base=$(base_commit) || exit
-    [ -z "$base" ] || changed_since "$base"
-}
 
 # Prints the three deep parts that cover the most changed files, and those that tie with the third.
 covering_parts() {
@@ -37,22 +22,27 @@ chosen_part() {
     echo "${parts[counter % ${#parts[@]}]}"
 }
 
-# Prints a line for each stage: its name, then `run` or `skip`, then a remark.
+# Prints a line for each stage: its name, then `run` or `skip`, then a remark. It needs `choice` (reach.sh).
 plan() {
-    local base stage part covering skips=''
+    local base stage part covering remark deep=''
     base=$(base_commit) || exit
     part=$(chosen_part) || exit
     covering=$(covering_parts | xargs)
-    if [ -n "$base" ] && ! grep -qvE "$outside_pure_stages|^$" <<<"$(changed_paths)"; then skips=yes; fi
+    if [ -n "$covering" ]; then
+        deep="part $part, of those that cover the change: $covering"
+    elif [ -n "$(reason_for deep)" ]; then
+        deep="part $part, in turn${base:+, because none covers the change}"
+    fi
     for stage in "${ci_stages[@]}"; do
-        if [ -n "$skips" ] && is_among "$stage" "${pure_stages[@]}"; then
-            say "$stage skip nothing that it covers has changed since ${base:0:7}"
-        elif [ "$stage" != deep ]; then
+        remark=$(reason_for "$stage")
+        [ "$stage" != release ] || remark=${remark:-${deep:+the deep part needs it}}
+        [ "$stage" != deep ] || remark=$deep
+        if is_among "$stage" style ctest || [[ $choice = all* && $stage != deep ]]; then
             say "$stage run"
-        elif [ -n "$covering" ]; then
-            say "$stage run part $part, of those that cover the change: $covering"
+        elif [ -n "$remark" ]; then
+            say "$stage run $remark"
         else
-            say "$stage run part $part, in turn${base:+, because none covers the change}"
+            say "$stage skip nothing that it covers has changed since ${base:0:7}"
         fi
     done
 }
@@ -70,9 +60,13 @@ describe_base() {
 
 show_plan() {
     local stages stage action remark
+    make_choice
     stages=$(plan) || exit
     describe_base
     while read -r stage action remark; do
         printf '%-9s %-4s%s\n' "$stage" "$action" "${remark:+  $remark}"
     done <<<"$stages"
+    say
+    describe_choice
+    awk -F '\t' '$1 == "test" && $3 == "run" { printf "  %-32s %s\n", $2, $4 }' <<<"$choice"
 }

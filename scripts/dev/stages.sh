@@ -93,15 +93,20 @@ stage_deep() {
     local part
     part=$(chosen_part) || exit
     # New seeds, too, follow from the counter: what fails fails again.
-    soak_minutes=8 chaos_minutes=6 year_options='--days 200 --keep-deletions 30' \
+    soak_minutes=7 chaos_minutes=6 year_options='--days 200 --keep-deletions 30' \
         first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
 }
 
 # What exists as source and is not registered would be missing without a word: look first.
 stage_ctest() {
-    compile release
-    every_folder_is_registered release
-    run_waiting_tests -LE deep
+    make_choice
+    describe_choice
+    exclude_unreached
+    if [ -n "$(reason_for release)" ]; then
+        compile release
+        every_folder_is_registered release
+    fi
+    run_waiting_tests -LE deep "${unreached[@]}"
     python3 -B scripts/dev/results.py seconds "$root/build/release/results.xml" >"$root/build/test-seconds"
     say 'The slowest tests, in seconds (build/test-seconds has more):'
     head -n 5 "$root/build/test-seconds"

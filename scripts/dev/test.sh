@@ -1,17 +1,27 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The tests for daily work. They use the unoptimised build, and need root only to install packages.
 
-# Runs the tests with the labels unit, house and quick.
+# test_quickly [changed]: runs the tests with the labels unit, house and quick, or those that the change reaches.
 test_quickly() {
-    local began status=0 results=$root/build/dev/results.xml times
+    local began status=0 results=$root/build/dev/results.xml times unreached=()
     need test
     hide_caller_from_tests
+    if [ $# -gt 0 ]; then
+        make_choice
+        describe_choice
+        exclude_unreached
+    fi
     began=$SECONDS times="setup $SECONDS s"
-    compile dev quick_test_programs
+    if [ $# = 0 ] || [ -n "$(reason_for dev)" ]; then
+        compile dev quick_test_programs
+    else
+        compile dev build.ninja
+    fi
     times+=", build $((SECONDS - began)) s" began=$SECONDS
     rm -f "$results"
     # Unoptimised, the scenarios take longer than all other tests. The gate runs them.
-    GTEST_FILTER=-ScenarioRuns.KeepAllInvariants run_and_record dev $((2 * $(jobs_count))) -L '^(unit|house|quick)$' || status=1
+    GTEST_FILTER=-ScenarioRuns.KeepAllInvariants run_and_record dev $((2 * $(jobs_count))) -L '^(unit|house|quick)$' \
+        "${unreached[@]}" || status=1
     say
     say "$times, tests $((SECONDS - began)) s"
     python3 -B scripts/dev/results.py counts "$results"

@@ -42,6 +42,9 @@ set_tests_properties(containerd.web_page PROPERTIES LABELS containerd TIMEOUT 60
 add_test(NAME containerd.web_outage COMMAND ${PROJECT_SOURCE_DIR}/dev play 3 -- node ${PROJECT_SOURCE_DIR}/ui/tests/outage.mjs)
 add_test(NAME containerd.web_release COMMAND ${PROJECT_SOURCE_DIR}/dev play 1 -- node ${PROJECT_SOURCE_DIR}/ui/tests/release.mjs)
 set_tests_properties(containerd.web_outage containerd.web_release PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT SHOAL=$<TARGET_FILE:shoal>)
+# The gate does not follow `./dev`, so it must be told which script these run.
+set_tests_properties(containerd.web_page containerd.web_outage containerd.web_release
+    PROPERTIES REQUIRED_FILES ${PROJECT_SOURCE_DIR}/scripts/play/play.py)
 
 # Alone: no request may fail that a host with time for it would answer.
 set_tests_properties(containerd.flows containerd.gateway containerd.maintenance containerd.operations containerd.real_operations

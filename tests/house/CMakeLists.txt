@@ -16,11 +16,16 @@ list(JOIN programs ":" programs)
 get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
 list(JOIN archives ":" archives)
 
-foreach(name rules uniqueness purity licences lint sudo gate toolchain plan results package)
+# The gate chooses a test by the paths in its environment, so only the tests that read the build get them.
+foreach(name rules uniqueness purity licences lint sudo gate toolchain plan reach results package)
     add_test(NAME house.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
-        "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")
+        "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
 endforeach()
+set_property(TEST house.purity house.licences APPEND PROPERTY ENVIRONMENT SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR}
+    SHOAL_CXX=${CMAKE_CXX_COMPILER} SHOAL_PROGRAMS=${programs} SHOAL_ARCHIVES=${archives})
+# These read every file, so the gate runs them for every change.
+set_tests_properties(house.rules house.uniqueness PROPERTIES LABELS "house;tree")
 # The limits are those of the program that ships.
 if(TARGET shoal AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_test(NAME house.build COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_build.py)

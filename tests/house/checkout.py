@@ -50,6 +50,10 @@ class Checkout(unittest.TestCase):
         with open(os.path.join(self.tree, "scripts/dev/play.sh"), "a", encoding="utf-8") as last_script:
             last_script.write(shell + "\n")
 
+    def skip_tool_checks(self):
+        """Saves half the time of each call. test_toolchain.py tests these checks."""
+        self.replace("use_toolchain() { :; }")
+
     def programs(self, **scripts):
         """Writes shell scripts that stand in for programs, and returns a PATH that has them first."""
         for name, text in scripts.items():

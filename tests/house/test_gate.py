@@ -16,10 +16,11 @@ stage_style() { echo none >$tidy_summary; }"""
 class Stages(Checkout):
     def setUp(self):
         super().setUp()
+        self.skip_tool_checks()
         self.replace(PASSING_STAGES)
 
     def test_the_summary_names_what_was_skipped_and_what_failed(self):
-        self.replace("stage_ctest() { false; }")
+        self.replace("stage_ctest() { false; }; trace_change() { printf 'stage\\t%s\\trun\\tx\\n' release demo; }")
         self.land()
         summary = self.dev("ci", code=1)
         for row in (r"release +\d+ s", "sim +skipped +nothing that it covers has changed", "ctest +FAILED",

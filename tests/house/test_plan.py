@@ -1,28 +1,24 @@
-"""Which stages and which deep part the gate runs for a change."""
+"""Which deep part the gate runs for a change."""
 import os
 import re
-import shutil
 import unittest
 
 from checkout import ROOT, Checkout
 
-PURE_STAGES = ["sanitized", "sim", "mutants", "fuzz"]
 ON_REQUEST = {"tidy", "consul", "docker", "compose", "openapi", "s3", "java", "hadoop", "monitoring", "arm64"}
 
 
 class Plan(Checkout):
     def setUp(self):
         super().setUp()
-        self.write("store/store.cpp", "// A pure source.\n")
+        self.skip_tool_checks()
+        self.replace("trace_change() { printf 'all\\tall\\trun\\tof this test'; }")
         self.land()
 
     def plan(self, **more):
         """stage -> (action, remark)"""
-        rows = [line.split(None, 2) + [""] for line in self.dev("ci", "plan", **more).splitlines()[1:]]
+        rows = [line.split(None, 2) + [""] for line in self.dev("ci", "plan", **more).splitlines()[1:] if line]
         return {row[0]: (row[1], row[2]) for row in rows}
-
-    def skipped(self, **more):
-        return [stage for stage, (action, _) in self.plan(**more).items() if action == "skip"]
 
     def part(self):
         return self.plan()["deep"][1].split()[1].rstrip(",")
@@ -62,7 +58,7 @@ class Plan(Checkout):
         for folder, count in (("soak", 4), ("install", 3), ("chaos", 2), ("guarantees", 2), ("host", 1)):
             for number in range(count):
                 self.write(f"tests/{folder}/{number}.py", "changed\n")
-        self.assertEqual(self.parts_in(6), {"soak", "install", "simulator", "chaos"})
+        self.assertEqual(self.parts_in(6), {"soak", "install", "simulator", "chaos", "features"})
 
     def test_every_part_names_paths_that_exist(self):
         with open(os.path.join(ROOT, "scripts/dev/deep_paths"), encoding="utf-8") as table:
@@ -73,37 +69,6 @@ class Plan(Checkout):
         unmatched = [path for row in rows for path in row[1:]
                      if not re.search("^" + path.replace("*", ".*"), files, re.MULTILINE)]
         self.assertEqual(unmatched, [], "correct scripts/dev/deep_paths")
-
-    def test_stages_are_skipped_if_nothing_that_they_cover_has_changed(self):
-        for path in ("docs/reference/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/api/test_api.py"):
-            self.write(path, "changed\n")
-        self.assertEqual(self.skipped(), PURE_STAGES)
-        self.assertIn("nothing that it covers has changed since", self.plan()["sim"][1])
-
-    def test_nothing_is_skipped_after_a_change_that_may_concern_them(self):
-        for path in ("store/store.cpp", "node/catalog/new.h", "chaos/world.cpp", "tests/support/arbitrary.h",
-                     "tests/fuzz/store_rows_fuzz.cpp", "cmake/flags.cmake", "CMakeLists.txt", "trust/new.cpp"):
-            with self.subTest(path):
-                self.write(path, "changed\n")
-                self.assertEqual(self.skipped(), [])
-                self.commit()
-                self.commit()
-                self.assertEqual(self.skipped(), [])
-                self.git("reset", "-q", "--hard", "HEAD~2")
-
-    def test_a_source_that_moves_out_of_a_pure_folder_is_a_change_of_it(self):
-        os.mkdir(os.path.join(self.tree, "cli"))
-        self.git("mv", "store/store.cpp", "cli/store.cpp")
-        self.assertEqual(self.skipped(), [])
-
-    def test_without_a_base_every_stage_runs(self):
-        self.assertEqual(self.skipped(), PURE_STAGES)
-        self.assertEqual(self.skipped(DEV_BASE="none"), [])
-        self.write(".ci/landing", f"commit {'1' * 40}\ncounter 1\n")  # As in a shallow clone.
-        self.assertEqual(self.skipped(), [])
-        shutil.rmtree(os.path.join(self.tree, ".git"))
-        self.assertEqual(self.skipped(), [])
-        self.assertIn("no base to compare with", self.dev("ci", "plan"))
 
 
 if __name__ == "__main__":
