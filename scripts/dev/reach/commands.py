@@ -7,8 +7,8 @@ from tree import closure, included, text
 
 # Every command runs these.
 SHARED = re.compile(r"cli/((frame|client|text)/|[^/]*$)")
-# These print the texts of all commands.
-HELP = frozenset(("help", "--help", "completion", "__complete", "__manual"))
+# These print the texts of all commands. So does the help, which the unit tests of the CLI check.
+HELP = frozenset(("__complete", "__manual"))
 # The name is empty if it is not a literal.
 TOP_LEVEL = re.compile(rb'(?:program\s*\.group\(|\.command\(\s*(?:program\.root\(\)|root),)\s*(?:"([\w-]+)")?')
 ANONYMOUS = re.compile(rb"^namespace \{$.*?^\}  // namespace", re.MULTILINE | re.DOTALL)
