@@ -2,6 +2,7 @@
 
 #include "chaos/narrator.h"
 #include "node/agent/facts.h"
+#include "node/base/level.h"
 #include "node/base/overloaded.h"
 #include "node/job/wire_codecs.h"
 

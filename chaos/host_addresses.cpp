@@ -52,8 +52,7 @@ bool misses_published(std::uint32_t address, const Meanings& own,
 
 }  // namespace
 
-void HostAddresses::update(const Machine& m, const agent::SubnetClaim& subnet, bool is_mixed,
-                           Oracles& oracles) {
+void HostAddresses::update(const Machine& m, const agent::SubnetClaim& subnet, Oracles& oracles) {
     if (std::exchange(instance_, m.instance) != m.instance) {
         slots_ = {{subnet.base, 1U << (32 - subnet.prefix)}, slots_.remembered()};
         for (const auto& [id, address] : containers_) {
@@ -77,7 +76,7 @@ void HostAddresses::update(const Machine& m, const agent::SubnetClaim& subnet, b
     for (const auto& [id, container] : m.containers) {
         if (!containers_.contains(id)) start(id, oracles);
     }
-    update_services(m, is_mixed, oracles);
+    update_services(m, oracles);
 }
 
 void HostAddresses::start(const placement::ContainerId& id, Oracles& oracles) {
@@ -94,13 +93,12 @@ void HostAddresses::start(const placement::ContainerId& id, Oracles& oracles) {
     containers_[id] = address;
 }
 
-void HostAddresses::update_services(const Machine& m, bool is_mixed, Oracles& oracles) {
+void HostAddresses::update_services(const Machine& m, Oracles& oracles) {
     const auto wanted = wanted_names(m);
     if (wanted == wanted_) return;
     wanted_ = wanted;
     agent::PublishedAddresses published;
     agent::update_published(published, m.agent->store(), m.agent->placement().view());
-    published.is_complete &= !is_mixed;
     auto before = meanings_of(services_);
     std::erase_if(before, [&](const auto& one) { return !wanted.contains(one.second.first); });
     (void)agent::assign_virtual_addresses(services_, kVirtualRange, wanted, published);
@@ -109,7 +107,7 @@ void HostAddresses::update_services(const Machine& m, bool is_mixed, Oracles& or
         return oracles.fail("S160", m.facts.name + " changes the meaning of a virtual address");
     }
     for (const auto& [address, name] : after) {
-        if (!published.is_complete || before.contains(address)) continue;
+        if (before.contains(address)) continue;
         if (!misses_published(address, after, published)) continue;
         oracles.fail("S161", m.facts.name + " ignores a published address of " + name.first);
     }

@@ -14,17 +14,15 @@ namespace shoal::chaos {
 
 class HostAddresses {
 public:
-    // Follows the machine's containers, and checks S160 to S162. With `is_mixed`, it behaves as if
-    // a member were too old to publish addresses.
-    void update(const Machine& machine, const agent::SubnetClaim& subnet, bool is_mixed,
-                Oracles& oracles);
+    // Follows the machine's containers, and checks S160 to S162.
+    void update(const Machine& machine, const agent::SubnetClaim& subnet, Oracles& oracles);
 
     [[nodiscard]] const agent::ContainerAddresses& containers() const { return containers_; }
 
     [[nodiscard]] const agent::VirtualAddresses& services() const { return services_; }
 
 private:
-    void update_services(const Machine& machine, bool is_mixed, Oracles& oracles);
+    void update_services(const Machine& machine, Oracles& oracles);
     void start(const placement::ContainerId& id, Oracles& oracles);
 
     std::optional<std::uint64_t> instance_;

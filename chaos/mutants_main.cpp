@@ -136,7 +136,6 @@ const std::vector<Case>& cases() {
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
         {Mutant::ShareWithAnyJob, "ShareWithAnyJob", {"S43"}},
         in_scenario("older-node", Mutant::NeverSeal, "NeverSeal", {"S46"}),
-        in_scenario("older-node", Mutant::NeverSealLate, "NeverSealLate", {"S46"}),
         in_scenario("older-node", Mutant::WaitForOlder, "WaitForOlder", {"L14"}),
         {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
         in_scenario("batches", Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}),

@@ -1,5 +1,6 @@
 // Invariants of restraint: S22, S23 and S24.
 #include "chaos/oracles.h"
+#include "node/base/cause.h"
 
 #include <algorithm>
 

@@ -59,11 +59,7 @@ std::optional<std::string> wrong_owner(const Machine& m, const SubnetClaims& cla
 }  // namespace
 
 Subnets::Subnets(Cluster& cluster, Oracles& oracles, Random random)
-    : cluster_(cluster),
-      oracles_(oracles),
-      random_(random),
-      hosts_(cluster.machines().size()),
-      upgraded_at_(cluster.now() + kUpgradeAfter) {
+    : cluster_(cluster), oracles_(oracles), random_(random), hosts_(cluster.machines().size()) {
     for (OfHost& host : hosts_) {
         host.subnet = nth_subnet(random_.below(hosts_.size()));
     }
@@ -100,7 +96,7 @@ void Subnets::tend(Machine& m) {
         }
     }
     HostAddresses& addresses = hosts_[m.host].addresses;
-    addresses.update(m, of(m.host), cluster_.now() < upgraded_at_, oracles_);
+    addresses.update(m, of(m.host), oracles_);
     auto facts = agent::network_facts(m.agent->store(), m.id, of(m.host), addresses.containers(),
                                       addresses.services());
     if (!facts.empty()) cluster_.feed(m.host, agent::HostFacts{std::move(facts)});

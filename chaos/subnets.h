@@ -56,7 +56,6 @@ private:
     Random random_;
     std::vector<OfHost> hosts_;
     Instant mix_up_until_{};
-    Instant upgraded_at_;  // Until then, hosts assign virtual addresses as in a mixed cluster.
 };
 
 }  // namespace shoal::chaos

@@ -123,7 +123,7 @@ set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "apparmor, haproxy, restic, openssh-client")
 # For kernels without WireGuard. Debian's have it. The provider rfc2136 needs knot-dnsutils.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "wireguard-go, knot-dnsutils")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
-set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${parts}/postinst ${parts}/prerm ${parts}/postrm ${made}/conffiles)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${parts}/preinst ${parts}/postinst ${parts}/prerm ${parts}/postrm ${made}/conffiles)
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "container scheduler and service registry with no master
 Every node of a cluster runs the same daemon. Nodes find each other from
 one seed address, track which nodes are alive, replicate the cluster state,

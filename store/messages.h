@@ -130,7 +130,7 @@ auto fields(Is<DigestDone> auto& v) {
     return std::tie(v.round, v.more);
 }
 
-// ---- The messages of large clusters, which only nodes of level 4 read. See overlay.h and
+// ---- The messages of large clusters. See overlay.h and
 // sketch.h.
 
 using News = std::variant<Delta, Entry>;

@@ -36,15 +36,8 @@ void Overlay::set_present(const NodeId& peer, bool is_present) {
     children_.clear();
 }
 
-void Overlay::set_older(const NodeId& peer, bool is_older) {
-    older_.erase(peer);
-    if (is_older) older_.insert(peer);
-}
-
 bool Overlay::is_tree() const {
-    return present_.size() >= tree_above_ &&
-           std::none_of(older_.begin(), older_.end(),
-                        [this](const NodeId& peer) { return is_present(peer); });
+    return present_.size() >= tree_above_;
 }
 
 bool Overlay::precedes(const NodeId& a, const NodeId& b) const {

@@ -15,18 +15,16 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
-#include <set>
 #include <vector>
 
 namespace shoal::store {
 
 class Overlay {
 public:
-    // There is a tree if more than `tree_above` members are present, and none of them is older.
+    // There is a tree if more than `tree_above` members are present.
     Overlay(NodeId self, std::size_t tree_above) : self_(self), tree_above_(tree_above) {}
 
     void set_present(const NodeId& peer, bool is_present);
-    void set_older(const NodeId& peer, bool is_older);
 
     [[nodiscard]] bool is_tree() const;
 
@@ -81,7 +79,6 @@ private:
     NodeId self_;
     std::size_t tree_above_;
     std::vector<NodeId> present_;
-    std::set<NodeId> older_;
     mutable std::vector<NodeId> children_;  // a cache; empty after a change
     // A change is announced in the interval after that of its arrival, when the tree has delivered
     // it.

@@ -92,14 +92,10 @@ Effects Store::step(Instant now, const Input& input) {
     SHOAL_CHECK(now >= last_step_);
     last_step_ = now;
     Effects out;
-    std::visit(
-        Overloaded{[&](const PeerVersion& told) { overlay_.set_older(told.peer, told.is_older); },
-                   [&](const Write& write) {
-                       on(now, std::span{&write, 1}, out);
-                   },
-                   [&](const WriteBatch& batch) { on(now, std::span{batch.writes}, out); },
-                   [&](const auto& event) { on(now, event, out); }},
-        input);
+    std::visit(Overloaded{[&](const Write& write) { on(now, std::span{&write, 1}, out); },
+                          [&](const WriteBatch& batch) { on(now, std::span{batch.writes}, out); },
+                          [&](const auto& event) { on(now, event, out); }},
+               input);
     if (overlay_.may_publish(now) && started_ && own_.ready()) stage_facts(now, out);
     if (started_ && !writes_ && !write_queue_.empty()) stage_writes(now, out);
     answer_finished(now, out);

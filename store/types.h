@@ -161,16 +161,6 @@ auto fields(Is<HandOver> auto& /*v*/) {
     return std::tie();
 }
 
-// Whether a member is too old for the messages of large clusters.
-struct PeerVersion {
-    NodeId peer{};
-    bool is_older = false;
-};
-
-auto fields(Is<PeerVersion> auto& v) {
-    return std::tie(v.peer, v.is_older);
-}
-
 // Something waits for an exchange with this member. In a small cluster, one begins anyway.
 struct SyncWith {
     NodeId peer{};
@@ -180,9 +170,8 @@ auto fields(Is<SyncWith> auto& v) {
     return std::tie(v.peer);
 }
 
-using Input =
-    Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
-                        PersistFailed, Tick, Bury, HandOver, PeerVersion, SyncWith, WriteBatch>>;
+using Input = Choice<std::variant<Start, Publish, Write, Receive, PeerChanged, PeerReset, Persisted,
+                                  PersistFailed, Tick, Bury, HandOver, SyncWith, WriteBatch>>;
 
 // ---- effects
 

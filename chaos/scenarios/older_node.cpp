@@ -1,10 +1,11 @@
 // A cluster with one node of an older level, which returns or joins after jobs with newer fields
 // were written (S46, L14).
 //
-// The older node runs today's code at a lower level, so it cannot open sealed jobs. Like release
-// 0.1.0, it drops the newer fields of a job that it rewrites.
+// The older node runs today's code at a lower level, so it cannot open sealed jobs. It drops
+// the newer fields of a job that it rewrites.
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
+#include "node/base/level.h"
 
 #include <map>
 #include <string>
@@ -21,7 +22,7 @@ class OlderNodeRun final : public ScenarioRun {
 public:
     explicit OlderNodeRun(const ScenarioOptions& options)
         : ScenarioRun{kOlder + 1, options},
-          level_(options.seed % 2 == 0 ? kFirstLevel : kOneNetworkLevel),
+          level_(options.seed % 2 == 0 ? kSupportedLevel : kSupportedLevel - 1),
           returns_(options.seed % 4 < 2) {
         cluster().machine(kOlder).facts.level = level_;
     }
@@ -47,13 +48,10 @@ public:
 private:
     static std::string name_of_job(std::uint32_t number) { return "web-" + std::to_string(number); }
 
-    // Sets or drops a field of the next level.
+    // Sets or drops a field of the open level. A known node that is older than the last release
+    // must get no job even without one.
     void set_field(job::Spec& spec, bool newer) const {
-        if (level_ == kFirstLevel) {
-            spec.naming.networks.assign(newer ? 1 : 0, "back");
-        } else {
-            spec.container.reservation.memory_bytes = newer ? 16ULL << 20U : 0;
-        }
+        spec.separate_volumes = newer && (level_ == kSupportedLevel || !returns_);
     }
 
     void submit_all(bool newer, std::uint32_t replicas) {

@@ -3,6 +3,7 @@
 
 #include "cli/client/client.h"
 #include "node/api/access_token.h"
+#include "node/base/cause.h"
 
 #include <string>
 #include <utility>

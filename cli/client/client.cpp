@@ -4,7 +4,6 @@
 #include "cli/text/utf8_check.h"
 #include "node/api/access_token.h"
 #include "node/api/endpoints/status.h"
-#include "node/api/released_texts.h"
 
 #include <fmt/format.h>
 
@@ -174,8 +173,7 @@ Outcome<Answer> Client::understand(const Request& request, const HttpResponse& r
 }
 
 Failure failure_of(const std::string& wanted, const api::ErrorDetails& error) {
-    Cause cause = parse_cause(error.cause);
-    if (cause == Cause::Unknown && !error.field) cause = api::released_error_cause(error.message);
+    const Cause cause = parse_cause(error.cause);
     return {exit_of(error.code), wanted, error.message, error.hint, cause, error.code};
 }
 

@@ -3,6 +3,7 @@
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/exec_talk.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

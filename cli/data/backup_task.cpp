@@ -1,6 +1,5 @@
 #include "cli/data/backup_task.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/text/duration.h"
 #include "cli/text/files.h"
@@ -144,7 +143,7 @@ Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
     body.cluster = arguments.cluster;
     body.state = arguments.state;
     const auto started = context.client.call(task.request(task.wanted, body));
-    if (!started) return failed(naming_older_agent(started.error()));
+    if (!started) return failed(started.error());
     return api::read_response<api::Identifier>(started->body).id;
 }
 

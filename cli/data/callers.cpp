@@ -1,6 +1,5 @@
 #include "cli/data/callers.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/callers.h"
@@ -22,8 +21,7 @@ constexpr const char* kUnrecorded =
 Outcome<Received<api::Callers>> fetch_callers(Context& context) {
     api::CallerQuery query;
     if (context.flags.node.empty()) query.nodes = "all";
-    return context.client.call(api::kListCallers, {.wanted = kListCallers, .query = query})
-        .transform_error(naming_older_agent);
+    return context.client.call(api::kListCallers, {.wanted = kListCallers, .query = query});
 }
 
 // `name` is that of a job, of a project, or of a service without its project.

@@ -1,6 +1,5 @@
 #include "cli/data/folder_edits.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
@@ -29,7 +28,7 @@ struct Originals {
     std::optional<Failure> failure{};
 };
 
-// Only the node of an original knows of it, so all nodes are asked. An older agent has none.
+// Only the node of an original knows of it, so all nodes are asked.
 Originals find_originals(Context& context, const std::string& wanted, const std::string& name) {
     const auto nodes = fetch_nodes(context.client, wanted);
     if (!nodes) return {.failure = nodes.error()};
@@ -37,8 +36,7 @@ Originals find_originals(Context& context, const std::string& wanted, const std:
     for (const auto& node : *nodes) {
         if (!api::is_present(node.standing)) continue;
         auto answer = context.client.call_at(node.id, api::kListOriginalEdits, {wanted, name});
-        if (!answer && naming_older_agent(answer.error()) == answer.error())
-            out.failure = answer.error();
+        if (!answer) out.failure = answer.error();
         if (!answer || answer->path.empty()) continue;
         answer->json["node"] = node.name;
         answer->json["node_id"] = node.id;
@@ -72,7 +70,7 @@ struct VolumeEditsArguments {
 };
 
 // Finds a conflict before the first patch changes the volume. Any other failure is left to the
-// transfer, because nodes of 0.4.0 refuse these requests.
+// transfer.
 Outcome<void> refuse_conflicting_edits(Context& context, const std::string& wanted,
                                        const Volume& volume, const std::string& source) {
     for (std::uint64_t piece = 0;;) {

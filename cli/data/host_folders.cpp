@@ -251,10 +251,7 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
     if (std::ranges::none_of(jobs, has_bind_mount)) return std::vector<HostFolder>{};
     const auto nodes = fetch_nodes(context.client);
     if (!nodes) return failed(nodes.error());
-    // An older agent says nothing of that, and knows no volumes that are folders.
-    if (nodes->empty() || !nodes->front().json.contains("binds")) {
-        return std::vector<HostFolder>{};
-    }
+    if (nodes->empty()) return std::vector<HostFolder>{};
     const auto volumes = fetch_volumes(context.client, "look up the host directories");
     if (!volumes) return failed(volumes.error());
     if (owner.project.empty()) owner.project = nodes->front().name + ".";

@@ -2,6 +2,7 @@
 
 #include "cli/text/text.h"
 #include "node/api/endpoints/services.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

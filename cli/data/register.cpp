@@ -1,6 +1,5 @@
 #include "cli/data/register.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/services.h"
@@ -67,7 +66,7 @@ Outcome<void> check_http_flags(const Wish& wish, const std::string& wanted) {
     return {};
 }
 
-// Returns one check for each flag, or one of the kind "none". An older agent runs only the first.
+// Returns one check for each flag, or one of the kind "none".
 Outcome<std::vector<api::ServiceCheck>> checks_of(const Wish& wish, const std::string& wanted) {
     std::vector<Outcome<api::ServiceCheck>> read;
     if (!wish.http.empty()) read.push_back(check_of("http", wish.http, wish.every, wanted));
@@ -103,16 +102,11 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     const auto answer = context.client.call(
         api::kRegisterService,
         {.wanted = wanted, .name = id, .body = std::move(body), .repeatable = true});
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    const bool has_all_checks = checks->size() == 1 || answer->checks.has_value();
-    if (!has_all_checks) {
-        warn(context, fmt::format("the agent runs an older shoal, which applies only {}",
-                                  wish.http.empty() ? "--check-tcp" : "--check-http"));
-    }
+    if (!answer) return failed(answer.error());
     if (wish.has_every && wish.http.empty() && wish.tcp.empty())
         warn(context, "--every has no effect without --check-http or --check-tcp");
     auto text = fmt::format("'{}' registered with ID {}\n", printable(wish.name), printable(id));
-    if (!wish.ttl.empty() && has_all_checks) {
+    if (!wish.ttl.empty()) {
         text += fmt::format(
             "It is critical unless it reports its health to this node at least every {}:\n"
             "  POST {} with {{\"health\": \"passing\"}} as application/json\n",

@@ -6,6 +6,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/volume_copies.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

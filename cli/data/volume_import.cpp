@@ -1,6 +1,5 @@
 #include "cli/data/volume_import.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/host_folders.h"
 #include "cli/text/text.h"
 
@@ -94,7 +93,7 @@ Outcome<api::ImportReport> run_import_step(Context& context, api::NewImportStep 
     body.step = step;
     const auto begun =
         context.client.call(api::kStartImportStep, {.wanted = wanted, .body = std::move(body)});
-    if (!begun) return failed(naming_older_agent(begun.error()));
+    if (!begun) return failed(begun.error());
     const auto poll = request_for(api::kShowImportStep,
                                   {.wanted = wanted,
                                    .name = begun->id,

@@ -5,7 +5,6 @@
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/volume_copies.h"
-#include "node/api/released_texts.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
@@ -29,12 +28,11 @@ Failure holder_lost(const std::string& wanted, const Volume& volume) {
 Outcome<void> check_volume_move(const std::string& wanted, const Volume& volume,
                                 CopyTaskWatch& tasks) {
     if (!volume.move.active) {
-        return failed(
-            {Exit::Failed,
-             wanted,
-             volume.move.error + "; the volume stays on " + volume.node,
-             {},
-             api::with_code({volume.move.error, {parse_cause(volume.move.cause)}}).code.cause});
+        return failed({Exit::Failed,
+                       wanted,
+                       volume.move.error + "; the volume stays on " + volume.node,
+                       {},
+                       parse_cause(volume.move.cause)});
     }
     if (volume.group.phase == "transferred") {
         if (auto going = tasks.check(volume, volume.move.to_id); !going) return going;

@@ -1,6 +1,5 @@
 #include "cli/data/volume_recovery.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/volume.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
@@ -91,7 +90,7 @@ Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments&
                                 .name = source->name,
                                 .body = {.as = *target, .deleted = source->has_namesake},
                                 .timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout)});
-    if (!begun) return failed(naming_older_agent(begun.error()));
+    if (!begun) return failed(begun.error());
     const auto now = await_installed(context, wanted, *target, node, begun->copy);
     if (!now) return failed(now.error());
     if (now->backup)
@@ -106,7 +105,6 @@ Outcome<std::vector<Volume>> deleted_volumes(Context& context) {
     const auto answer =
         context.client.call(request_for(api::kListDeletedVolumes, {"list the deleted volumes"}));
     if (answer) return read_list<Volume>(answer->body);
-    if (naming_older_agent(answer.error()) != answer.error()) return std::vector<Volume>{};
     return failed(answer.error());
 }
 

@@ -8,7 +8,7 @@
 
 namespace shoal::cli {
 
-// The rows of api::kListDeletedVolumes. An agent of 0.3.0 has none.
+// The rows of api::kListDeletedVolumes.
 [[nodiscard]] Outcome<std::vector<Volume>> deleted_volumes(Context& context);
 
 // The anonymous volumes of these jobs, with their sizes. It is empty if they cannot be listed.

@@ -1,8 +1,8 @@
 #include "cli/data/volume_wait.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/volume_text.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -63,7 +63,6 @@ Outcome<std::vector<Volume>> find_volumes(Context& context, const std::string& w
                        "shoal volume ls, which also shows the names of host directories; shares "
                        "stay on their servers"});
     }
-    if (volumes->front().state.empty()) return failed(older_agent_failure(wanted));
     return volumes;
 }
 
@@ -87,7 +86,7 @@ Outcome<Answer> call_volume_holder(Context& context, const Volume& volume, Reque
     }
     if (!request.body) request.body.emplace(Json::object());
     auto answer = context.client.call_at(volume.node_id, request);
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     return answer;
 }
 

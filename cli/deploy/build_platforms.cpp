@@ -31,9 +31,9 @@ job::Architectures architectures_to_build(const compose::Service& service,
 Outcome<void> check_built_platforms(const Json& images, const job::Architectures& architectures,
                                     const std::string& wanted) {
     for (const auto& image : images) {
-        const auto built = texts_at(image, "platforms");  // An older agent reports none.
+        const auto built = texts_at(image, "platforms");
         for (const auto& platform : job::platform_names(architectures)) {
-            if (built.empty() || std::ranges::count(built, platform) != 0) continue;
+            if (std::ranges::count(built, platform) != 0) continue;
             return failed({Exit::Failed, wanted, "the build tool has made no image for " + platform,
                            "remove '--platform' from the last FROM of the Dockerfile, or select "
                            "another tool with SHOAL_BUILDER"});

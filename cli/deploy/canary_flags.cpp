@@ -1,6 +1,5 @@
 #include "cli/deploy/canary_flags.h"
 
-#include "cli/deploy/older_nodes.h"
 #include "cli/jobs/hooks.h"
 #include "cli/jobs/release.h"
 #include "cli/text/human.h"
@@ -167,8 +166,7 @@ Outcome<void> plan_canaries(Context& context, const compose::Project& project,
                        "release that service without canaries first: shoal up --canary 0 SERVICE"});
     }
     if (!has_any) return report_unused_canary_flags(context, flags, has_other_release);
-    if (!asks_for_canaries(flags)) return {};
-    return require_current_nodes(context, wanted, "--canary");
+    return {};
 }
 
 }  // namespace shoal::cli

@@ -16,6 +16,7 @@
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/access.h"
+#include "node/base/cause.h"
 #include "node/compose/render.h"
 #include "node/job/one_off.h"
 

@@ -54,9 +54,8 @@ Cell release_state_cell(const std::string& state) {
 }
 
 Outcome<Exit> show_releases(Context& context, const std::string& subject) {
-    const auto releases =
-        ask_history(context, api::kListReleases,
-                    {"list the releases of '" + subject_name(subject) + "'", subject});
+    const auto releases = context.client.call(
+        api::kListReleases, {"list the releases of '" + subject_name(subject) + "'", subject});
     if (!releases) return failed(releases.error());
     Table table{{"RELEASE", "AGE", "BY", "STATE", "CHANGED", "MESSAGE"}};
     table.wrap_last_column(context.width());
@@ -111,7 +110,7 @@ Outcome<Exit> diff_command(Context& context, const HistoryArguments& arguments) 
     api::DiffQuery query{.show_values = arguments.show_values};
     if (!arguments.from.empty()) query.from = arguments.from;
     if (!arguments.to.empty()) query.to = arguments.to;
-    const auto diff = ask_history(context, api::kDiffReleases, {wanted, *subject, query});
+    const auto diff = context.client.call(api::kDiffReleases, {wanted, *subject, query});
     if (!diff) return failed(diff.error());
     auto text = printable(fmt::format("{}, from release {} to release {}", subject_name(*subject),
                                       diff->from, diff->to));
@@ -137,14 +136,6 @@ Outcome<std::string> release_subject(Context& context, const std::string& word,
 
 std::string subject_name(const std::string& subject) {
     return subject.ends_with('/') ? subject.substr(0, subject.size() - 1) : subject;
-}
-
-Outcome<Answer> ask_history(Context& context, const Request& request) {
-    auto answer = context.client.call(request);
-    if (answer || answer.error().cause != Cause::NoSuchRoute) return answer;
-    return failed({Exit::Conflict, request.wanted,
-                   "the agent runs an older shoal, which keeps no history of releases",
-                   "upgrade it, or use another node"});
 }
 
 std::string job_change_lines(const std::vector<api::RollbackStep>& jobs) {

@@ -15,14 +15,6 @@ Outcome<std::string> release_subject(Context& context, const std::string& word,
 // "shop" for "shop/".
 [[nodiscard]] std::string subject_name(const std::string& subject);
 
-// Sends a request about releases, and explains the answer of an agent that keeps no history.
-Outcome<Answer> ask_history(Context& context, const Request& request);
-
-template <class Endpoint>
-auto ask_history(Context& context, const Endpoint& endpoint, CallArguments<Endpoint> arguments) {
-    return response_of(endpoint, ask_history(context, request_for(endpoint, std::move(arguments))));
-}
-
 // For each job of a diff or of a rollback plan: its action, and one line for each change.
 [[nodiscard]] std::string job_change_lines(const std::vector<api::RollbackStep>& jobs);
 

@@ -5,7 +5,6 @@
 #include "cli/text/text.h"
 #include "node/api/content.h"
 #include "node/api/limits.h"
-#include "node/base/level.h"
 
 #include <algorithm>
 
@@ -62,15 +61,6 @@ Outcome<Received<api::WrittenRelease>> post_whole_release(Context& context,
                        .happened = "the project has more than 500 jobs or 12 MiB",
                        .code = kOversizedRelease});
     }
-    const Failure older{Exit::Conflict, request.wanted, "the agent runs an older shoal",
-                        "upgrade it", Cause::OlderNode};
-    // An older agent would refuse a large body, or deny the unknown route to an access token.
-    const auto nodes = fetch_nodes(context.client, request.wanted);
-    if (!nodes) return failed(nodes.error().code == "not-found" ? older : nodes.error());
-    const auto is_new = [](const auto& node) {
-        return node.self && node.level >= kProjectReleaseLevel;
-    };
-    if (std::ranges::none_of(*nodes, is_new)) return failed(older);
     return response_of(api::kReleaseProject,
                        context.client.call(write_request(context, std::move(request))));
 }
@@ -121,7 +111,7 @@ Outcome<Done> send_release(Context& context, const WholeRelease& release) {
 }
 
 bool needs_single_writes(const Failure& failure) {
-    return failure.cause == Cause::OlderNode || failure.code == kOversizedRelease;
+    return failure.code == kOversizedRelease;
 }
 
 }  // namespace shoal::cli

@@ -1,6 +1,5 @@
 #include "cli/deploy/project_upgrade.h"
 
-#include "cli/deploy/older_nodes.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/compose/mounts.h"
@@ -50,11 +49,25 @@ bool keeps_containers(const Json& job, const compose::Project& project,
            !replaces_containers(steps->front());
 }
 
-bool has_node_without_companion_policies(Context& context) {
-    const auto nodes = fetch_nodes(context.client);
-    return nodes && std::ranges::any_of(*nodes, [](const ClusterNode& node) {
-               return node.counts_for_level && node.level < job::kCompanionOrderLevel;
-           });
+Json without_user_owned_files(Json job) {
+    for (const char* list : {"files", "secrets"}) {
+        if (!job.contains(list)) continue;
+        for (Json& file : job[list]) {
+            file.erase("user_owned");
+        }
+    }
+    return job;
+}
+
+bool has_user_owned_files(const Json& job) {
+    return without_user_owned_files(job) != job;
+}
+
+// True if `job` has `user_owned` files, and is not stored with any.
+bool gains_user_owned_files(const Json& job, const std::vector<Job>& existing) {
+    if (!has_user_owned_files(job)) return false;
+    const auto stored = std::ranges::find(existing, Job(job).name, &Job::name);
+    return stored == existing.end() || !has_user_owned_files(stored->json);
 }
 
 }  // namespace
@@ -79,12 +92,9 @@ Json with_released_companions(Context& context, Json job, const compose::Project
         return keeps_containers(wanted, project, existing, digests) ||
                keeps_containers(without_user_owned_files(wanted), project, existing, digests);
     };
-    if (names.empty() || is_stored(job)) return job;
-    const bool is_unchanged = is_stored(released);
-    if (!is_unchanged && !has_node_without_companion_policies(context)) return job;
-    warn(context, name + " restarts " + join(names, ", ") + " even after an exit with status 0, " +
-                      (is_unchanged ? "until a change replaces its containers"
-                                    : "because a node runs an older shoal"));
+    if (names.empty() || is_stored(job) || !is_stored(released)) return job;
+    warn(context, name + " restarts " + join(names, ", ") +
+                      " even after an exit with status 0, until a change replaces its containers");
     return released;
 }
 

@@ -15,7 +15,7 @@ namespace shoal::cli {
                                         const std::vector<Job>& existing, const Digests& digests);
 
 // Releases gave a companion without `restart` the policy `always` of its job. `job` stays that way
-// until something else replaces its containers, and while a node of such a release is a member.
+// until something else replaces its containers.
 [[nodiscard]] Json with_released_companions(Context& context, Json job,
                                             const compose::Project& project,
                                             const std::vector<Job>& existing,

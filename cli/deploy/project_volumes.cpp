@@ -5,6 +5,7 @@
 #include "cli/jobs/job.h"
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

@@ -59,7 +59,6 @@ std::string consequence(const std::vector<Step>& steps) {
 }
 
 Json submitted_job(const Step& step) {
-    // An older node rejects fields that it does not know, so default values are left out.
     Json job = Json::object();
     for (const auto& member : step.job.json.items()) {
         if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();

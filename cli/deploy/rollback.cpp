@@ -149,7 +149,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     const auto wanted = wanted_rollback(*subject);
     api::RollbackQuery query{.show_values = arguments.show_values, .secrets = arguments.secrets};
     if (arguments.has_to) query.to = arguments.to;
-    const auto plan = ask_history(context, api::kShowRollback, {wanted, *subject, query});
+    const auto plan = context.client.call(api::kShowRollback, {wanted, *subject, query});
     if (!plan) return failed(plan.error());
     const auto text = rollback_plan_text(*subject, *plan);
     const auto changes = rollback_consequence(*plan);
@@ -178,7 +178,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
 // Returns a sentence that says what was done.
 Outcome<std::string> undo_release(Context& context, const std::string& subject,
                                   const std::string& release_id) {
-    const auto plan = ask_history(context, api::kShowRollback, {wanted_rollback(subject), subject});
+    const auto plan = context.client.call(api::kShowRollback, {wanted_rollback(subject), subject});
     if (!plan) return failed(plan.error());
     if (plan->from_id != release_id) {
         return std::string{"nothing was rolled back: the newest release is not from this command"};
@@ -203,7 +203,7 @@ Outcome<std::string> undo_release(Context& context, const std::string& subject,
 // and appears in the history. Returns the target, or an empty string if it is not known.
 std::string confirm_rollback(Context& context, const RolloutId& rollout) {
     const auto subject = rollout.project + "/";
-    const auto plan = ask_history(context, api::kShowRollback, {wanted_rollback(subject), subject});
+    const auto plan = context.client.call(api::kShowRollback, {wanted_rollback(subject), subject});
     if (!plan || plan->from_id != rollout.id) return {};
     if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
     const auto sent = send_rollback(context, subject, *plan, {}, context.world.draw_id());

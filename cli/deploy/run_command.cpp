@@ -6,7 +6,6 @@
 #include "cli/deploy/docker_guard.h"
 #include "cli/deploy/flag_values.h"
 #include "cli/deploy/neighbours.h"
-#include "cli/deploy/older_nodes.h"
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/run_job.h"
 #include "cli/deploy/run_once.h"
@@ -27,6 +26,7 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
 #include "node/api/attached.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -154,8 +154,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (!job) return failed(job.error());
     if (auto text = check_utf8(*job, "run the job"); !text) return failed(text.error());
     if (words.input) {
-        if (auto done = attach_input(context, "run the job", *job); !done)
-            return failed(done.error());
+        if (auto done = attach_input("run the job", *job); !done) return failed(done.error());
     }
     if (words.routes_from_labels) {
         if (auto done = add_routes_from_labels(*job); !done) return failed(done.error());
@@ -174,9 +173,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     const auto known = know_images(context, images);
     if (!known) return failed(known.error());
     std::vector<Json> jobs{*job};
-    const auto folders = adapt_owners_and_names(context, jobs, {}).and_then([&] {
-        return settle_folders(context, jobs, {});
-    });
+    const auto folders = settle_folders(context, jobs, {});
     if (!folders) return failed(folders.error());
     warn_of_stale_folders(context, {}, jobs, *folders);
     const auto given = claim_data(context, words, jobs.front(), *folders);

@@ -1,7 +1,6 @@
 #include "cli/deploy/run_once.h"
 
 #include "cli/deploy/attached_output.h"
-#include "cli/deploy/older_nodes.h"
 #include "cli/frame/write.h"
 #include "cli/input/attached_input.h"
 #include "cli/jobs/job.h"
@@ -11,6 +10,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -34,8 +34,6 @@ constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is bac
 constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
 
 constexpr milliseconds kAbsenceMax{60'000};  // for the command's node to return
-
-constexpr std::uint32_t kAttachedInputLevel = 6;
 
 std::atomic<int> end_signal{0};
 
@@ -385,7 +383,7 @@ bool wants_exact_output(const Context& context, const Json& job) {
            (format == Format::Columns || format == Format::WideColumns);
 }
 
-Outcome<void> attach_input(Context& context, const std::string& wanted, Json& job) {
+Outcome<void> attach_input(const std::string& wanted, Json& job) {
     if (!starts_once(job)) {
         return failed(
             {Exit::Usage,
@@ -394,7 +392,7 @@ Outcome<void> attach_input(Context& context, const std::string& wanted, Json& jo
              {}});
     }
     job["process"]["attach_stdin"] = true;
-    return require_current_nodes(context, wanted, "-i", kAttachedInputLevel);
+    return {};
 }
 
 void catch_end_signals(const World& world) {

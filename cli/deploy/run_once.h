@@ -15,7 +15,7 @@ namespace shoal::cli {
 
 // Makes the command of `job` wait for this process's standard input. Fails if it would start more
 // than once, or if a node is too old.
-Outcome<void> attach_input(Context& context, const std::string& wanted, Json& job);
+Outcome<void> attach_input(const std::string& wanted, Json& job);
 
 // Makes SIGINT, SIGTERM and SIGHUP end the wait instead of the process. It is called before the job
 // is created, so that there is no moment in which a signal leaves the job behind.

@@ -30,7 +30,6 @@
 #include "cli/jobs/refused_keys.h"
 #include "cli/jobs/scale.h"
 #include "cli/jobs/settling.h"
-#include "cli/manifests/manifest_upgrade.h"
 #include "cli/nodes/docker_import.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
@@ -112,9 +111,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
-    if (done) done = adapt_cron_jobs(context, file->project);
-    if (done) done = adapt_port_names(context, file->project);
-    if (done) done = adapt_to_older_nodes(context, *file);
+    if (done) done = adapt_to_older_nodes(context, file->project);
     if (done) done = check_time_zones(context, *file);
     if (done) done = check_gateway_ports(context, file->project);
     if (!done) return failed(done.error());

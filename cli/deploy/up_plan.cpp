@@ -3,7 +3,6 @@
 #include "cli/client/access_denial.h"
 #include "cli/data/folder_edits.h"
 #include "cli/deploy/neighbours.h"
-#include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/stale_folders.h"
 #include "cli/input/project_priority.h"
@@ -68,10 +67,9 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     auto existing = jobs_of_project(context, project.name);
     if (!existing) return failed(existing.error());
     auto services = compose::services_to_deploy(project);
-    const auto prepared = check_project_directory(file, *existing).and_then([&] {
-        return set_probe_redirects(context, project.name, services, *existing);
-    });
+    const auto prepared = check_project_directory(file, *existing);
     if (!prepared) return failed(prepared.error());
+    set_probe_redirects(project.name, services, *existing);
     auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
@@ -106,8 +104,6 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         job = with_released_files(context, std::move(job), project, *existing, *digests);
     }
     apply_token_priorities(context, wanted, *existing);
-    const auto adapted = adapt_owners_and_names(context, wanted, *existing);
-    if (!adapted) return failed(adapted.error());
     auto steps = plan_with_helm_hooks(context, project, wanted, *existing, *digests);
     if (!steps) return failed(steps.error());
     const auto readable = check_comparable(context, *steps);

@@ -90,7 +90,7 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
     return Exit::Ok;
 }
 
-// Beside an older node, or for a very large project, this command does the work of the cluster.
+// For a very large project, this command does the work of the cluster.
 Outcome<Exit> release_from_here(Context& context, const ComposeFile& file,
                                 const UpArguments& arguments, const std::vector<Step>& steps,
                                 Failure reason) {
@@ -98,7 +98,7 @@ Outcome<Exit> release_from_here(Context& context, const ComposeFile& file,
         reason.happened.insert(0, arguments.has_deadline ? "--deadline: " : "--rollback with -d: ");
         return failed(reason);
     }
-    if (arguments.no_rollback && reason.cause != Cause::OlderNode) {
+    if (arguments.no_rollback) {
         reason.happened.insert(0, "--no-rollback: ");
         reason.hint = "set 'deploy.update_config.failure_action: pause' for the services";
         return failed(reason);

@@ -30,7 +30,7 @@ struct AddressArguments {
 };
 
 Outcome<std::vector<Floating>> fetch_addresses(Context& context, const std::string& wanted) {
-    return context.client.call(api::kListAddresses, {wanted}).transform_error(naming_older_agent);
+    return context.client.call(api::kListAddresses, {wanted});
 }
 
 Outcome<Floating> fetch_address(Context& context, const std::string& wanted,
@@ -115,7 +115,7 @@ Outcome<Floating> move_address(Context& context, const std::string& wanted, cons
     const auto node = fetch_node(context.client, to, wanted);
     if (!node) return failed(node.error());
     const auto begun = context.client.call_at(node->id, api::kTakeAddress, {wanted, name});
-    if (!begun) return failed(naming_older_agent(begun.error()));
+    if (!begun) return failed(begun.error());
     const auto has_moved = [&](const Floating& now) {
         return now.state == "up" && now.node == node->name;
     };

@@ -1,5 +1,4 @@
 // `shoal gateway`, `cert`, `block` and `unblock`.
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/text/duration.h"
@@ -27,13 +26,12 @@ struct GatewayArguments {
 
 Outcome<Exit> write_gateway_api(Context& context, Request request, const std::string& name,
                                 const std::string& sentence) {
-    return send_write(context, std::move(request), name, printable(sentence))
-        .transform_error(naming_older_agent);
+    return send_write(context, std::move(request), name, printable(sentence));
 }
 
 Outcome<View> gateway_settings(Context& context) {
     const auto gateway = context.client.call(api::kShowGateway, {"show the gateway"});
-    if (!gateway) return failed(naming_older_agent(gateway.error()));
+    if (!gateway) return failed(gateway.error());
     Table table;
     table.row(
         {{"state"}, {gateway->state + (gateway->error.empty() ? "" : ": " + gateway->error)}});
@@ -62,7 +60,7 @@ Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& 
         settings[name] = *value;
     }
     const auto answer = write(context, api::kChangeGateway, {.wanted = wanted, .body = {settings}});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     for (const auto& warning : or_empty(answer->warnings)) {
         warn(context, warning);
     }
@@ -73,7 +71,7 @@ Outcome<Exit> run_gateway_set(Context& context, const std::vector<std::string>& 
 Outcome<View> certificate_list(Context& context) {
     const auto certificates =
         context.client.call(api::kListCertificates, {"list the certificates"});
-    if (!certificates) return failed(naming_older_agent(certificates.error()));
+    if (!certificates) return failed(certificates.error());
     Table table{{"HOST", "SOURCE", "EXPIRES", "ISSUER", "NOTE"}};
     table.wrap_last_column(context.width());
     for (const auto& one : *certificates) {
@@ -92,7 +90,7 @@ Outcome<View> certificate_list(Context& context) {
 
 Outcome<View> cluster_ca(Context& context) {
     const auto ca = context.client.call(api::kShowCa, {"print the cluster's CA"});
-    if (!ca) return failed(naming_older_agent(ca.error()));
+    if (!ca) return failed(ca.error());
     return View{ca->json, {"ca"}, ca->pem, ca->pem};
 }
 
@@ -106,7 +104,7 @@ Outcome<Exit> run_cert_renew(Context& context, const std::string& host) {
 
 Outcome<View> block_list(Context& context) {
     const auto blocks = context.client.call(api::kListBlocks, {"list the blocks"});
-    if (!blocks) return failed(naming_older_agent(blocks.error()));
+    if (!blocks) return failed(blocks.error());
     Table table{{"RANGE", "EXPIRES"}};
     for (const auto& block : *blocks) {
         table.row({{block.range}, {block.expires.empty() ? "never" : block.expires}});

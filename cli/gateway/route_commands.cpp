@@ -1,5 +1,4 @@
 // `shoal route ls`, `inspect`, `logs`, `weight` and `maintenance`.
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/gateway/route_logs.h"
@@ -62,7 +61,7 @@ Cell route_note(const api::GatewayRoute& route) {
 
 Outcome<View> route_list(Context& context) {
     const auto answer = context.client.call(api::kListRoutes, {"list the routes"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"ROUTE", "SERVICE", "REPLICAS", "TLS", "NOTE"}};
     table.wrap_last_column(context.width());
     for (const auto& route : *answer) {
@@ -102,7 +101,7 @@ std::string route_details(Context& context, const api::GatewayRoute& route) {
 Outcome<View> route_inspection(Context& context, const std::string& url) {
     const auto wanted = "inspect the route of '" + url + "'";
     const auto answer = context.client.call(api::kListRoutes, {.wanted = wanted, .query = {url}});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     if (answer->empty()) {
         return failed(
             {Exit::Failed, wanted, "none of the listed routes matches it", "shoal route ls"});
@@ -166,7 +165,7 @@ Outcome<Exit> run_route_weight(Context& context, const RouteArguments& arguments
                   {.wanted = "set the weight of '" + name + "'",
                    .name = name,
                    .body = {.weights = weights, .move_sticky = arguments.moves_sticky}});
-        if (!answer) return failed(naming_older_agent(answer.error()));
+        if (!answer) return failed(answer.error());
         view.document.push_back(answer->json);
         view.names.push_back(name);
         view.text +=
@@ -201,8 +200,7 @@ Outcome<Exit> run_route_maintenance(Context& context, const RouteArguments& argu
         begins ? request_for(api::kSetMaintenance, {.wanted = wanted, .name = host, .body = body})
                : request_for(api::kEndMaintenance, {wanted, host});
     const auto sentence = fmt::format("maintenance of '{}' is {}", printable(host), arguments.mode);
-    return send_write(context, std::move(request), host, sentence)
-        .transform_error(naming_older_agent);
+    return send_write(context, std::move(request), host, sentence);
 }
 
 }  // namespace

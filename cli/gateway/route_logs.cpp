@@ -1,6 +1,5 @@
 #include "cli/gateway/route_logs.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/gateway/route_wait.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/gateway.h"
@@ -39,8 +38,7 @@ public:
         std::vector<RequestAtNode> out;
         std::map<std::string, Failure> failures;
         for (const auto& node : *nodes) {
-            if (auto done = read_node(node, out); !done)
-                failures.emplace(node, naming_older_agent(done.error()));
+            if (auto done = read_node(node, out); !done) failures.emplace(node, done.error());
         }
         if (!failures.empty() && failures.size() == nodes->size())
             return failed(failures.begin()->second);

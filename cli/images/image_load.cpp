@@ -4,6 +4,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/image_transfers.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
 #include "cli/images/image_prune.h"
 
 #include "cli/client/access_denial.h"
-#include "cli/client/older_agent.h"
 #include "cli/client/responses.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -54,7 +53,7 @@ void add_pruned(View& view, const std::string& node, const Pruned& pruned) {
     }
 }
 
-// The answering node comes first, so that it removes the names before older nodes are asked.
+// The answering node comes first, so that it removes the names before the others are asked.
 std::vector<ClusterNode> nodes_to_prune(Context& context, std::vector<ClusterNode> nodes,
                                         bool all) {
     std::erase_if(nodes, [&](const ClusterNode& node) {
@@ -86,7 +85,6 @@ Outcome<Exit> prune_images(Context& context, const PruneOptions& options) {
             warn(context, node.name + ": " + pruned.error().happened);
             continue;
         }
-        if (removes_names && !pruned->names) return failed(older_agent_failure(request->wanted));
         add_pruned(view, node.name, *pruned);
         bytes += pruned->bytes;
     }

@@ -8,6 +8,7 @@
 #include "node/api/endpoints/image_transfers.h"
 #include "node/api/endpoints/images.h"
 #include "node/api/image_name.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,5 @@
 #include "cli/images/replica_restart.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/volume_wait.h"
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/wait.h"
@@ -21,8 +20,7 @@ Outcome<RestartReceipt> ask_replica_node(Context& context, const std::string& wa
                                          typename Endpoint::Body body) {
     const auto name = fmt::format("{}.{}", replica.job, replica.index);
     const auto request = request_for(endpoint, {.wanted = wanted, .name = name, .body = body});
-    return received<RestartReceipt>(context.client.call_at(replica.node, request))
-        .transform_error(naming_older_agent);
+    return received<RestartReceipt>(context.client.call_at(replica.node, request));
 }
 
 // Returns once the empty volumes are in place.

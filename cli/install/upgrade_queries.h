@@ -1,4 +1,4 @@
-// What `cluster upgrade` asks the agents. It uses only routes that 0.2.0 has.
+// What `cluster upgrade` asks the agents.
 #pragma once
 
 #include "cli/frame/context.h"

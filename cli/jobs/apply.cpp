@@ -64,7 +64,6 @@ api::marathon::App app_of(Context& context, const nlohmann::json& definition) {
 }
 
 Json job_of_app(Context& context, const job::Spec& spec) {
-    // An older agent refuses the members that it does not know, even if they are empty.
     const auto defaults = api::to_json(job::Spec{}, {});
     Json out = api::to_json(spec, {});
     for (auto at = defaults.begin(); at != defaults.end(); ++at) {

@@ -21,7 +21,6 @@ std::string conflict_of(const Job& job, WallTime now) {
         lost.push_back(fmt::format("the {} at {} ({} ago)", version.deleted ? "deletion" : "change",
                                    version.author, age_of(version.at, now)));
     }
-    // Nodes of 0.1.0 do not say whose it is.
     if (lost.empty()) lost.emplace_back("one of the changes");
     return fmt::format(
         "changed concurrently on different nodes; lost: {}. To resolve the conflict, write the "

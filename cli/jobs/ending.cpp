@@ -5,6 +5,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/replicas.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -84,8 +85,6 @@ private:
         away_.clear();
         for (const auto& slot : read_list<Received<api::EndingSlot>>(answer->body)) {
             if (!is_meant_(slot.job)) continue;
-            // Agents of 0.1.0 do not know the question, and tell of the jobs that are wanted.
-            if (!slot.json.contains("reachable")) continue;
             (slot.reachable ? running_ : away_).push_back(slot);
         }
         return {};

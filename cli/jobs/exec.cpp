@@ -9,6 +9,7 @@
 #include "cli/jobs/named_jobs.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

@@ -6,6 +6,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -79,11 +80,7 @@ Outcome<ExecLine> call_in(Context& context, const Replica& replica, const std::s
     if (line.error().exit == Exit::Unreachable && line.error().cause == Cause::RelayBroken) {
         return failed(exec_connection_broke());
     }
-    if (line.error().cause != Cause::NoSuchRoute) return line;
-    auto failure = line.error();
-    failure.happened = "node " + replica.node + " runs an older shoal, which has no exec";
-    failure.hint = "update shoal there";
-    return failed(std::move(failure));
+    return line;
 }
 
 }  // namespace shoal::cli

@@ -5,6 +5,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

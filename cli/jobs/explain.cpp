@@ -12,6 +12,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

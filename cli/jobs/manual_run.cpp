@@ -9,6 +9,7 @@
 #include "cli/text/text.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -237,7 +238,6 @@ Outcome<Exit> start_manual_run(Context& context, const ManualRunOptions& options
     const auto wanted = "run job '" + options.name + "'";
     const auto job = fetch_named_job(context, job_word(options.name), wanted);
     if (!job) return failed(job.error());
-    // An older agent does not know the route, and has no job with a trigger.
     if (job->trigger.empty()) {
         return failed({Exit::Conflict, wanted, "only scheduled and manual jobs have runs",
                        "to start its replicas again: shoal restart " + job->name});

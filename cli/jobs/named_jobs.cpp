@@ -7,6 +7,7 @@
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/job/docker_name.h"
 #include "node/job/one_off.h"
 

@@ -11,6 +11,7 @@
 #include "node/api/endpoints/images.h"
 #include "node/api/host_socket.h"
 #include "node/api/stopped.h"
+#include "node/base/cause.h"
 #include "node/compose/render.h"
 
 #include <fmt/format.h>

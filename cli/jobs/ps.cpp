@@ -4,6 +4,7 @@
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/replicas.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "cli/jobs/reasons.h"
 
 #include "cli/jobs/explain.h"
+#include "node/base/cause.h"
 
 #include <algorithm>
 

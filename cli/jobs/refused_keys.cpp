@@ -1,7 +1,6 @@
 #include "cli/jobs/refused_keys.h"
 
 #include "cli/text/text.h"
-#include "node/compose/first_release.h"
 #include "node/manifests/manifests.h"
 
 #include <fmt/format.h>
@@ -65,8 +64,7 @@ bool is_named_by(const compose::Finding& finding, compose::Path area) {
     return compose::lies_within(finding.path, area);
 }
 
-// Who names these keys goes without them, as under 0.1.0. Beside a node of that release, nothing
-// else would be taken.
+// These paths merge the networks of a project, or give them external access.
 void ignore_networks(const compose::Path& area, compose::Project& project) {
     if (area.size() != 3) return;
     const bool as_one = compose::lies_within(area, {"services", "*", "networks"});
@@ -98,7 +96,6 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
         ignore_networks(*path, file.project);
     }
     for (auto& finding : file.project.findings) {
-        if (finding.why == compose::kLeftOutAsBefore) ignore_networks(finding.path, file.project);
         bool is_allowed = false;
         for (auto& [area, used] : allowed) {
             if (is_named_by(finding, area)) is_allowed = used = true;

@@ -10,6 +10,7 @@
 #include "cli/jobs/settling.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

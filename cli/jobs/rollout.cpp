@@ -7,6 +7,7 @@
 #include "cli/jobs/wait.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/release_writes.h"
+#include "node/base/cause.h"
 #include "node/job/spec.h"
 
 #include <fmt/format.h>

@@ -70,10 +70,7 @@ Outcome<Received<api::RunSteps>> fetch_run_steps(Context& context, const std::st
     const auto answer = context.client.call(
         request_for(api::kShowRun, {.wanted = wanted, .name = name, .query = {at}}));
     if (answer) return Received<api::RunSteps>{answer->body};
-    if (answer.error().cause != Cause::NoSuchRoute) return failed(answer.error());
-    return failed({Exit::Conflict, wanted,
-                   "the agent runs an older shoal, which cannot show or resume a chain",
-                   "upgrade it first"});
+    return failed(answer.error());
 }
 
 Outcome<Exit> show_run_steps(Context& context, const std::string& name, const std::string& at) {

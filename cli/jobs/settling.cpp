@@ -4,6 +4,7 @@
 #include "cli/jobs/release.h"
 #include "node/api/progress.h"
 #include "node/api/replicas.h"
+#include "node/base/cause.h"
 
 #include <algorithm>
 

@@ -102,7 +102,6 @@ private:
 [[nodiscard]] Job looking_ahead(Job job);
 
 // True if all of it runs as it is wanted, and has for so long that waiting would show nothing new.
-// `now` is used only for the answer of an older agent, which does not report this itself.
 [[nodiscard]] bool is_settled(const Job& job, WallTime now);
 
 }  // namespace shoal::cli

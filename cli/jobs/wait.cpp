@@ -12,6 +12,7 @@
 #include "cli/text/text.h"
 #include "node/api/progress.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/job/release.h"
 
 #include <fmt/format.h>

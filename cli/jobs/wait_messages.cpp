@@ -10,6 +10,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,4 @@
-// The parts of manifests that shoal 0.3.0 did not apply. They must neither change the health of the
-// jobs that it created, nor keep a file from being deployed beside its nodes.
+// Keeps `up` from changing the health of jobs whose probes an earlier release has stored.
 #pragma once
 
 #include "cli/frame/context.h"
@@ -10,16 +9,9 @@
 
 namespace shoal::cli {
 
-// Beside an older node, makes CronJobs with the policy Replace queue their runs, with a warning.
-Outcome<void> adapt_cron_jobs(Context& context, compose::Project& project);
-
-// Beside an older node, removes the names of the ports of Services.
-Outcome<void> adapt_port_names(Context& context, compose::Project& project);
-
 // Makes the HTTP probes of workloads follow redirects if those of their jobs do so already, or if
-// they are a job's first probes and all nodes support that.
-Outcome<void> set_probe_redirects(Context& context, const std::string& project,
-                                  std::vector<compose::Service>& services,
-                                  const std::vector<Job>& existing);
+// they are a job's first probes.
+void set_probe_redirects(const std::string& project, std::vector<compose::Service>& services,
+                         const std::vector<Job>& existing);
 
 }  // namespace shoal::cli

@@ -64,7 +64,7 @@ Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments)
     const auto answer = context.client.call(
         api::kAddAccessToken,
         {.wanted = wanted, .name = arguments.name, .query = {context.flags.acks}, .body = body});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     warn_of(context, {answer->written});
     if (context.talkative()) {
         context.world.err << fmt::format(
@@ -78,7 +78,7 @@ Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments)
 
 Outcome<View> access_token_list(Context& context) {
     const auto answer = context.client.call(api::kListAccessTokens, {"list the access tokens"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     const bool has_limits =
         std::ranges::any_of(*answer, [](const auto& token) { return token.max_priority != 0; });
     std::vector<std::string> header{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"};
@@ -124,7 +124,7 @@ Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
     }
     const auto answer =
         write(context, api::kRemoveAccessToken, {"remove access token '" + name + "'", name});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     warn_of_token_services(context, name, answer->services);
     show_written(context, answer->json, name,
                  fmt::format("access token '{}' removed", printable(name)));

@@ -76,11 +76,6 @@ Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int6
     for (int pages = 0; pages < kAuditPagesMax; ++pages) {
         const auto page = context.client.call_at(
             node.id, api::kShowAudit, {.wanted = wanted, .query = query, .timeout = timeout});
-        if (!page && page.error().cause == Cause::NoSuchRoute) {
-            return failed({Exit::Failed, wanted,
-                           "the node runs an older shoal, which has no audit log",
-                           "upgrade shoal on that node"});
-        }
         if (!page) return failed(page.error());
         append_audit_entries(*page, entries);
         query.cursor = page->cursor;

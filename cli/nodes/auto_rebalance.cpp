@@ -1,6 +1,5 @@
 #include "cli/nodes/auto_rebalance.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/write.h"
 #include "cli/text/duration.h"
 #include "node/api/endpoints/maintenance.h"
@@ -27,7 +26,7 @@ Outcome<Exit> run_auto_rebalance(Context& context, const AutoRebalanceFlags& fla
     if (!flags.is_change()) {
         const auto answer = context.client.call(api::kShowRebalanceSettings,
                                                 {.wanted = "read the rebalance setting"});
-        if (!answer) return failed(naming_older_agent(answer.error()));
+        if (!answer) return failed(answer.error());
         return print_rebalance_settings(context, answer->json, *answer);
     }
     const std::string wanted = "change the rebalance setting";
@@ -48,7 +47,7 @@ Outcome<Exit> run_auto_rebalance(Context& context, const AutoRebalanceFlags& fla
     }
     const auto answer =
         write(context, api::kSetRebalanceSettings, {.wanted = wanted, .body = body});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     return print_rebalance_settings(context, answer->json, answer->settings);
 }
 

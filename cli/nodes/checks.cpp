@@ -4,7 +4,6 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/containerd_version.h"
-#include "node/api/released_texts.h"
 #include "node/api/shell_word.h"
 
 #include <fmt/format.h>
@@ -48,10 +47,6 @@ std::vector<std::string> warnings_of_kind(const Status& status, std::string_view
     std::vector<std::string> out;
     for (const auto& one : status.warning_details) {
         if (one.kind == kind) out.push_back(one.text);
-    }
-    if (!status.warning_details.empty()) return out;
-    for (const auto& text : status.warnings) {
-        if (api::released_warning_kind(text) == kind) out.push_back(text);
     }
     return out;
 }

@@ -19,7 +19,7 @@ constexpr std::int64_t kClockSkewMaxMs = 2000;
 constexpr std::chrono::milliseconds kClockRequestTimeout{1000};
 constexpr std::chrono::milliseconds kClockCheckTimeout{2000};
 
-// A watch without a token is answered at once, and has the node's time since release 0.2.0.
+// A watch without a token is answered at once, and has the node's time.
 std::optional<ClockSample> sample_clock(Context& context, const api::Node& node) {
     const auto timeout = std::min(kClockRequestTimeout, context.client.settings().timeout);
     const auto sent = context.world.now();

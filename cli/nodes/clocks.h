@@ -25,7 +25,7 @@ struct ClockCheck {
     std::size_t skipped = 0;  // the nodes that were not asked because the time limit was reached
 };
 
-// A node that does not report its time, such as one of release 0.1.0, is left out.
+// A node that does not report its time is left out.
 [[nodiscard]] ClockCheck check_clocks(Context& context);
 
 }  // namespace shoal::cli

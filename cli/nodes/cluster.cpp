@@ -8,6 +8,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/members.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -24,10 +25,6 @@ constexpr std::chrono::milliseconds kLookMax{3'000};
 
 Outcome<Exit> init(Context& context, bool secure) {
     const std::string wanted = "create a cluster";
-    if (secure) {
-        // An older agent would ignore the field, and create a cluster with a shared key.
-        if (const auto mode = ask_trust(context, wanted); !mode) return failed(mode.error());
-    }
     const auto answer =
         context.client.call(api::kCreateCluster, {.wanted = wanted, .body = {secure}});
     if (!answer) return failed(answer.error());
@@ -186,8 +183,7 @@ void add_cluster_commands(Program& program) {
         .command(root, "init", "create a new cluster on this node",
                  [secure](Context& context) { return init(context, *secure); }, {.this_node = true})
         .add_flag("--secure", *secure,
-                  "keep a member list, so that nodes and join tokens can be revoked; releases "
-                  "0.1.0 and 0.2.0 cannot join");
+                  "keep a member list, so that nodes and join tokens can be revoked");
     auto arguments = std::make_shared<LeaveArguments>();
     auto leaving = program.command(
         root, "leave", "remove this node from its cluster permanently",

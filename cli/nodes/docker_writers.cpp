@@ -1,6 +1,5 @@
 #include "cli/nodes/docker_writers.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/text/text.h"
 
 #include <fmt/format.h>
@@ -25,12 +24,9 @@ Outcome<Received<api::DockerReport>> ask_about_docker(Context& context,
                        "that needs the node's UNIX socket or ssh://, without a token or --node"});
     }
     // A short --timeout must not disable the check. The agent answers within 20 seconds.
-    return context.client
-        .call(api::kCheckDocker, {.wanted = wanted,
-                                  .body = query,
-                                  .repeatable = true,
-                                  .timeout = std::chrono::seconds{30}})
-        .transform_error(naming_older_agent);
+    return context.client.call(
+        api::kCheckDocker,
+        {.wanted = wanted, .body = query, .repeatable = true, .timeout = std::chrono::seconds{30}});
 }
 
 std::string describe_docker_writer(const api::DockerWriter& writer) {

@@ -8,6 +8,7 @@
 #include "cli/nodes/drain_volumes.h"
 #include "cli/text/text.h"
 #include "node/api/values.h"
+#include "node/base/cause.h"
 
 #include <fmt/format.h>
 
@@ -118,7 +119,7 @@ std::string staying_line(const api::RemainingReplica& replica) {
 // Whether there is nothing more to wait for. `idle` is the time for which no replica has moved.
 bool is_drain_over(const Drain& status, milliseconds idle) {
     if (is_node_absent(status) || status.mode != "drained") return true;
-    if (status.finished.value_or(api::is_drain_finished(status))) return true;
+    if (status.finished) return true;
     if (!status.applied || !status.drain_deadline.empty()) return false;
     if (api::any_in_state(status.replicas, {"moving", "stopping", "running"})) return false;
     if (api::any_in_state(status.replicas, {"pending"})) return idle >= kPendingPatience;
@@ -150,7 +151,6 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
         return failed({Exit::Conflict, wanted, "another command has cancelled the drain", {}});
     }
     warn_if_absent(context, status);
-    if (const auto remark = status.remark; !remark.empty()) warn(context, remark);
     std::vector<std::string> unplaced;
     for (const auto& replica : status.replicas) {
         if (replica.state == "volume" || replica.state == "global") {
@@ -360,7 +360,7 @@ Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
     api::NewShutdownDrain body;
     if (limit) body.drain_ms = limit->count();
     const auto begun = local.client.call(api::kDrainForShutdown, {.wanted = wanted, .body = body});
-    if (!begun) return failed(naming_older_agent(begun.error()));
+    if (!begun) return failed(begun.error());
     if (begun->id.empty()) {
         print_drain_line(local, "this node is in no cluster, so there is nothing to drain");
         return Exit::Ok;
@@ -373,7 +373,6 @@ Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
             return now.shutdown == "finished";
         });
     if (!status) return failed(status.error());
-    if (const auto remark = status->remark; !remark.empty()) warn(local, remark);
     for (const auto& replica : status->replicas) {
         print_drain_line(local, staying_line(replica));
     }

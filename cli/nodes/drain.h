@@ -1,7 +1,6 @@
 // Waits until a node has applied its settings and its replicas have moved.
 #pragma once
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/context.h"
 #include "cli/frame/program.h"
 #include "cli/frame/write.h"
@@ -17,7 +16,7 @@ namespace shoal::cli {
 // Sends a write that changes the settings of a node.
 template <class Declared>
 auto change_node(Context& context, const Declared& endpoint, CallArguments<Declared> arguments) {
-    return write(context, endpoint, std::move(arguments)).transform_error(naming_older_agent);
+    return write(context, endpoint, std::move(arguments));
 }
 
 // Reads the drain status of a node until `is_over` accepts it, and returns that status. Fails after

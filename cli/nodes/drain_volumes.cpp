@@ -1,6 +1,5 @@
 #include "cli/nodes/drain_volumes.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/data/folder_edits.h"
 #include "cli/data/volume_move.h"
 #include "cli/data/volume_text.h"
@@ -8,7 +7,7 @@
 #include "cli/nodes/drain.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/volume_copies.h"
-#include "node/base/level.h"
+#include "node/base/cause.h"
 #include "node/job/spec.h"
 
 #include <fmt/format.h>
@@ -40,8 +39,8 @@ bool has_to_leave(const Volume& volume, const api::Node& node) {
 Outcome<api::VolumeMove> begin_or_join_move(Context& context, const std::string& wanted,
                                             const api::Node& node, const Volume& volume) {
     if (volume.node_id != node.id) return volume.move;
-    const auto begun = ask_volume_holder(context, wanted, volume, api::kMoveVolume,
-                                         {.with_project = node.level >= kProjectReleaseLevel});
+    const auto begun =
+        ask_volume_holder(context, wanted, volume, api::kMoveVolume, {.with_project = true});
     if (begun) return api::read_response<api::VolumeMove>(begun->json);
     for (const auto& now :
          main_volume_rows(context, wanted, node.id).value_or(std::vector<Volume>{})) {
@@ -131,15 +130,10 @@ void report_group_move(Context& context, const Volume& volume) {
     if (context.talkative()) context.world.out << move_report(volume) << std::flush;
 }
 
-bool are_of_older_agent(const std::vector<Volume>& volumes) {
-    return !volumes.empty() && volumes.front().state.empty();
-}
-
 }  // namespace
 
 std::set<std::string> partly_protected_projects(const api::Node& node,
                                                 const std::vector<Volume>& volumes) {
-    if (node.level < kProjectReleaseLevel) return {};
     std::set<std::string> with_standby;
     std::set<std::string> without;
     for (const auto& volume : volumes) {
@@ -160,7 +154,6 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted, con
     for (;;) {
         auto volumes = main_volume_rows(context, wanted);
         if (!volumes) return failed(volumes.error());
-        if (are_of_older_agent(*volumes)) return failed(older_agent_failure(wanted));
         const auto volume = moves.next(std::move(*volumes));
         if (!volume) break;
         const auto& name = volume->name;

@@ -1,6 +1,5 @@
 #include "cli/nodes/failover.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/text/text.h"
 #include "node/api/endpoints/failover.h"
 #include "node/base/ascii.h"
@@ -17,8 +16,7 @@ namespace {
 Outcome<Received<api::Failover>> fetch_forecast(Client& client, const std::string& node) {
     api::FailoverQuery query;
     if (!node.empty()) query.of = node;
-    return client.call(api::kShowFailover, {.wanted = "forecast a failover", .query = query})
-        .transform_error(naming_older_agent);
+    return client.call(api::kShowFailover, {.wanted = "forecast a failover", .query = query});
 }
 
 Cell failover_cell(const std::string& outcome) {

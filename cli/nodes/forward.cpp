@@ -61,10 +61,7 @@ Outcome<ExecLine> connect_to_port(const Client::Settings& settings, const Replic
     auto line = open_exec_line(settings, request);
     if (line) return line;
     Failure failure = line.error();
-    if (failure.cause == Cause::NoSuchRoute) {
-        failure.happened = "node " + replica.node + " runs an older shoal, which cannot forward";
-        failure.hint = "upgrade that node first";
-    } else if (failure.happened == exec_connection_broke().happened) {
+    if (failure.happened == exec_connection_broke().happened) {
         failure = {Exit::Unreachable, request.wanted, failure.happened, {}};
     }
     return failed(std::move(failure));

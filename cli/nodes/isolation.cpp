@@ -1,4 +1,4 @@
-// `shoal isolation ls`, `allow`, `rm` and `enforce`: who may reach the replicas of other projects.
+// `shoal isolation ls`, `allow` and `rm`: who may reach the replicas of other projects.
 #include "node/api/endpoints/isolation.h"
 
 #include "cli/frame/commands.h"
@@ -26,19 +26,15 @@ struct ExemptionArguments {
 Outcome<View> exemption_list(Context& context) {
     const auto answer =
         context.client.call(api::kListExemptions, {"list the exemptions from isolation"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    Table table{{"NAME", "KIND", "ACCESS", "HAS REACHED"}};
+    if (!answer) return failed(answer.error());
+    Table table{{"NAME", "KIND"}};
     std::vector<std::string> names;
     for (const auto& [list, kind] :
          {std::pair{answer->projects, "project"}, std::pair{answer->jobs, "job"}}) {
         for (const auto& name : list) {
             names.push_back(name);
-            table.row({{name}, {kind}, {"allowed"}, {""}});
+            table.row({{name}, {kind}});
         }
-    }
-    for (const auto& job : answer->legacy) {
-        names.push_back(job.job);
-        table.row({{names.back()}, {"job"}, {"legacy"}, {job.reached}});
     }
     return View{answer->json, names, context.printed(table), {}};
 }
@@ -66,22 +62,13 @@ Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& argum
     const auto result =
         allows ? subject + " may reach all replicas" : "the setting for " + subject + " is removed";
     auto done = send_write(context, std::move(request), arguments.name, result);
-    if (!done) return failed(naming_older_agent(done.error()));
+    if (!done) return failed(done.error());
     if (allows && matches_no_job(context, arguments)) {
         warn(context, fmt::format("there is no {}, so this applies to whoever deploys it; to undo "
                                   "it: shoal isolation rm {}{}",
                                   subject, arguments.is_job ? "--job " : "", arguments.name));
     }
     return done;
-}
-
-Outcome<Exit> run_isolation_enforce(Context& context) {
-    const auto answer = write(context, api::kEnforceIsolation, {"end legacy access"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
-    const auto jobs = printable(join(answer->cut_off, ", "));
-    show_written(context, answer->json, "enforced",
-                 "legacy access has ended" + (jobs.empty() ? "" : ", which cuts off " + jobs));
-    return Exit::Ok;
 }
 
 }  // namespace
@@ -102,8 +89,6 @@ void add_isolation_commands(Program& program) {
         command.add_option("NAME", arguments->name, "project name, such as monitoring").required();
         command.add_flag("--job", arguments->is_job, "NAME is a single job");
     }
-    program.command(group, "enforce", "permanently end the access of older jobs to other projects",
-                    run_isolation_enforce, {.acks = true});
 }
 
 }  // namespace shoal::cli

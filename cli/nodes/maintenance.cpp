@@ -149,7 +149,7 @@ Outcome<Exit> rebalance_now(Context& context, const RebalanceArguments& argument
     }
     const auto plan =
         context.client.call(api::kShowRebalancePlan, {.wanted = wanted, .query = query});
-    if (!plan) return failed(naming_older_agent(plan.error()));
+    if (!plan) return failed(plan.error());
     print(rebalance_plan_view(*plan), context.flags.shape, context.world.out);
     context.world.out.flush();
     if (plan->truncated) {

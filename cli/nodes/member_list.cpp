@@ -74,19 +74,17 @@ Outcome<std::vector<std::string>> confirm_members(Context& context, const std::s
 
 Outcome<Exit> run_cluster_secure(Context& context) {
     const std::string wanted = "secure the cluster";
-    const auto mode = ask_trust(context, wanted);
-    if (!mode) return failed(mode.error());
+    const auto status = fetch_status(context.client, wanted);
+    if (!status) return failed(status.error());
     const auto plan = context.client.call(api::kShowMemberPlan, {wanted});
     if (!plan) return failed(plan.error());
     const auto names = column(plan->members, &api::ListedNode::name);
-    if (*mode == "members") {
+    if (status->trust == "members") {
         print(View{plan->json, names, "the cluster already has a member list\n", ""},
               context.flags.shape, context.world.out);
         return Exit::Ok;
     }
-    const auto members = confirm_members(
-        context, wanted, *plan,
-        "the present join token ends, and no node can be downgraded to 0.2.0 or earlier");
+    const auto members = confirm_members(context, wanted, *plan, "the present join token ends");
     if (!members) return failed(members.error());
     const auto done =
         context.client.call(api::kSecureCluster, {.wanted = wanted, .body = {*members}});
@@ -119,8 +117,7 @@ Outcome<Received<api::MemberPlan>> ask_revocation_plan(Context& context,
         }
         query.joined_since_ms = static_cast<std::uint64_t>(since->count());
     }
-    return context.client.call(api::kShowMemberPlan, {.wanted = wanted, .query = query})
-        .transform_error(naming_older_agent);
+    return context.client.call(api::kShowMemberPlan, {.wanted = wanted, .query = query});
 }
 
 Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments) {
@@ -152,7 +149,6 @@ Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments
 
 Outcome<Exit> run_cluster_recover(Context& context) {
     const std::string wanted = "recover the cluster";
-    if (const auto mode = ask_trust(context, wanted); !mode) return failed(mode.error());
     const auto sure = confirm(context, wanted,
                               "this node becomes the only member, all tokens end, and every other "
                               "node must join again");

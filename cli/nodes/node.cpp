@@ -53,7 +53,6 @@ std::string blocked(const api::Node& node) {
     return way == "in" ? "no UDP from it" : way == "out" ? "no UDP to it" : "";
 }
 
-// An older agent sends none of these fields.
 std::string maintenance_note(const api::Node& node) {
     if (node.standing == "left") return {};
     if (node.draining) return "draining";
@@ -120,7 +119,7 @@ Outcome<View> node_list(Context& context) {
     return View{json_of(*nodes), column(*nodes, &ClusterNode::name), list(context, *nodes), {}};
 }
 
-// Only the node itself has these figures. An absent or older node reports none.
+// Only the node itself has these figures. An absent node reports none.
 Outcome<Received<api::Stats>> fetch_host_stats(Client& client, const api::Node& node) {
     if (!api::is_present(node.standing)) return {};
     const auto timeout = std::min(std::chrono::milliseconds{2000}, client.settings().timeout);

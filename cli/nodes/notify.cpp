@@ -53,7 +53,7 @@ Outcome<Exit> write_webhook_change(Context& context, Request request, const std:
     auto done = send_write(context, std::move(request), name,
                            fmt::format("webhook '{}' {}", printable(name), result));
     if (done) return done;
-    Failure failure = naming_older_agent(done.error());
+    Failure failure = done.error();
     if (failure.exit == Exit::Conflict && failure.hint.empty()) {
         failure.hint = "--replace changes an existing webhook";
     }
@@ -91,7 +91,7 @@ Cell webhook_status_cell(const api::Webhook& webhook) {
 
 Outcome<View> webhook_list(Context& context) {
     const auto answer = context.client.call(api::kListWebhooks, {"list the webhooks"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
     table.wrap_last_column(context.width());
     for (const auto& webhook : *answer) {
@@ -111,7 +111,7 @@ Outcome<View> webhook_list(Context& context) {
 Outcome<Exit> run_notify_test(Context& context, const std::string& name) {
     const auto wanted = "test webhook '" + name + "'";
     const auto answer = context.client.call(api::kTestWebhook, {wanted, name});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     const auto& node = answer->node;
     if (!answer->delivered) {
         return failed({Exit::Failed, wanted,

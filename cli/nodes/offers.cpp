@@ -1,7 +1,6 @@
 // `shoal offers` and `shoal offers accept`.
 #include "node/api/endpoints/offers.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/text/files.h"
@@ -33,7 +32,7 @@ Outcome<View> offer_list(Context& context, const OfferArguments& arguments) {
     if (!arguments.memory.empty()) query.memory = arguments.memory;
     const auto answer =
         context.client.call(api::kListOffers, {.wanted = "list the offers", .query = query});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"NODE", "ZONE", "CPUS", "MEMORY", "LABELS"}};
     for (const auto& offer : *answer) {
         std::vector<std::string> pairs;
@@ -68,7 +67,7 @@ Outcome<Exit> run_offer_accept(Context& context, const OfferArguments& arguments
     auto request = write_request(context, request_for(api::kAcceptOffer, {wanted, arguments.node}));
     request.body = std::move(task);  // The agent refuses JSON that is not an object.
     const auto done = response_of(api::kAcceptOffer, context.client.call(request));
-    if (!done) return failed(naming_older_agent(done.error()));
+    if (!done) return failed(done.error());
     warn_of(context, {done->written});
     show_written(context, done->json, done->name,
                  printable(fmt::format("job '{}' placed on {}", done->name, done->node)));

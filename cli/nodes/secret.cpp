@@ -81,7 +81,6 @@ Outcome<std::string> read_secret_input(Context& context, const std::string& want
     return std::move(*value);
 }
 
-// An older agent refuses `only_outdated`. Without it, all services that mount the secret restart.
 Outcome<Received<api::WrittenRelease>> send_secret_release(Context& context, const RolloutId& id,
                                                            const api::ReleaseSecret& secret) {
     CallArguments<std::remove_const_t<decltype(api::kReleaseProject)>> call{
@@ -93,9 +92,6 @@ Outcome<Received<api::WrittenRelease>> send_secret_release(Context& context, con
                  .only_outdated = true,
                  .rollback = true,
                  .deadline_ms = default_deadline_ms(context)}};
-    auto answer = write(context, api::kReleaseProject, call);
-    if (answer || answer.error().code != "malformed") return answer;
-    call.body.only_outdated = false;
     return write(context, api::kReleaseProject, call);
 }
 
@@ -153,7 +149,7 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
     }
     const auto answer =
         write(context, api::kPutSecret, {wanted, arguments.name, {.project = *project}, body});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     const auto& nodes = answer->nodes;
     show_written(
         context, answer->json, arguments.name,
@@ -179,7 +175,7 @@ Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
     if (!project) return failed(project.error());
     const auto answer =
         context.client.call(api::kListSecrets, {.wanted = wanted, .query = {*project}});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"NAME", "PROJECT", "NODES", "USED-BY", "AGE"}};
     for (const auto& secret : *answer) {
         const auto& nodes = secret.nodes;
@@ -201,7 +197,7 @@ Outcome<Exit> run_secret_rm(Context& context, const SecretArguments& arguments) 
     auto request = request_for(api::kRemoveSecret, {wanted, arguments.name, {.project = *project}});
     const auto done = send_write(context, std::move(request), arguments.name,
                                  fmt::format("secret '{}' removed", printable(arguments.name)));
-    if (!done) return failed(naming_older_agent(done.error()));
+    if (!done) return failed(done.error());
     return *done;
 }
 

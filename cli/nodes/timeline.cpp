@@ -1,6 +1,5 @@
 #include "cli/nodes/timeline.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/text/duration.h"
 #include "node/api/endpoints/timeline.h"
@@ -22,7 +21,7 @@ Outcome<Exit> show_cluster_timeline(Context& context, const std::string& since) 
     const auto answer = context.client.call(
         api::kShowTimeline,
         {.wanted = wanted, .query = {.since = std::to_string(*since_ms), .nodes = "all"}});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"AT", "EVENT", "WHAT"}};
     table.wrap_last_column(context.width());
     for (const auto& event : answer->events) {

@@ -48,7 +48,7 @@ Outcome<Received<api::JoinSecret>> create_join_token(Context& context,
         body.uses = uses;
     }
     const auto answer = context.client.call(api::kAddJoinToken, {.wanted = wanted, .body = body});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     return Received<api::JoinSecret>(answer->json);
 }
 
@@ -63,7 +63,7 @@ Outcome<Exit> print_join_token(Context& context, const JoinTokenArguments& argum
 
 Outcome<View> join_token_list(Context& context) {
     const auto answer = context.client.call(api::kListJoinTokens, {"list the join tokens"});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     Table table{{"ID", "EXPIRES", "USES", "MADE-ON"}};
     for (const auto& token : *answer) {
         auto uses = std::to_string(token.used);
@@ -82,7 +82,7 @@ Outcome<Exit> run_join_token_rm(Context& context, const std::string& id) {
                        "shoal token ls"});
     }
     const auto answer = context.client.call(api::kRemoveJoinToken, {wanted, id});
-    if (!answer) return failed(naming_older_agent(answer.error()));
+    if (!answer) return failed(answer.error());
     warn_of(context, {answer->written});
     show_written(context, answer->json, id, fmt::format("join token '{}' removed", printable(id)));
     return Exit::Ok;
@@ -110,15 +110,6 @@ Outcome<Received<api::JoinSecret>> ask_token(Context& context) {
 std::string join_lines(const api::JoinSecret& token, const std::string& command) {
     return fmt::format("    sudo shoal {} {} --token-file -\n    {}\n", command,
                        printable(token.address), printable(token.token));
-}
-
-Outcome<std::string> ask_trust(Context& context, const std::string& wanted) {
-    const auto status = fetch_status(context.client, wanted);
-    if (!status) return failed(status.error());
-    if (status->json.contains("trust")) return status->trust;
-    return failed({Exit::Conflict, wanted,
-                   "the agent that answered runs an older shoal, which has no member list",
-                   "upgrade that node first"});
 }
 
 void add_token_commands(Program& program) {

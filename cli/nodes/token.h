@@ -16,10 +16,6 @@ Outcome<Received<api::JoinSecret>> ask_token(Context& context);
 [[nodiscard]] std::string join_lines(const api::JoinSecret& token,
                                      const std::string& command = "join");
 
-// Returns "members", "shared-key", or an empty string for a node in no cluster. It fails if the
-// agent is too old for a member list.
-Outcome<std::string> ask_trust(Context& context, const std::string& wanted);
-
 // The column EXPIRES of a join token or an access token.
 [[nodiscard]] Cell token_expiry_cell(bool has_expired, const std::string& time);
 

@@ -1,7 +1,6 @@
 // `shoal ui`: prints a one-time link to the web page, and passes the browser's requests on.
 #include "node/api/endpoints/ui.h"
 
-#include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
 #include "cli/nodes/browser_relay.h"
 #include "cli/text/duration.h"
@@ -32,8 +31,7 @@ Outcome<Received<api::SessionCode>> create_ui_session(Context& context,
     if (lifetime->count() == 0 || *lifetime > std::chrono::days{49})
         return failed({Exit::Usage, kOpenPage, "--for: expected more than 0, and at most 49d", {}});
     const api::NewSession body{.role = arguments.role, .lifetime_ms = lifetime->count()};
-    return context.client.call(api::kCreateSession, {.wanted = kOpenPage, .body = body})
-        .transform_error(naming_older_agent);
+    return context.client.call(api::kCreateSession, {.wanted = kOpenPage, .body = body});
 }
 
 void print_ui_link(Context& context, Received<api::SessionCode> session,

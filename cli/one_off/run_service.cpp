@@ -170,7 +170,7 @@ Outcome<Json> prepare_one_off(Context& context, const OneOffArguments& arguments
     if (!plan) return failed(plan.error());
     Json job = plan->steps.at(0).job.json;
     auto done = check_utf8(job, arguments.wanted());
-    if (done && arguments.input) done = attach_input(context, arguments.wanted(), job);
+    if (done && arguments.input) done = attach_input(arguments.wanted(), job);
     if (done && !arguments.up.ignore_docker) {
         done = guard_against_docker(context, {arguments.wanted(), {file.project.name, file.folder}},
                                     plan->steps, plan->folders);

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "cli/text/exit.h"
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/result.h"
 
 #include <ostream>

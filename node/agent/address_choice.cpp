@@ -87,7 +87,7 @@ public:
 
     void adopt(const std::string& project, const std::string& name) {
         const auto votes = published_.projects.find(project);
-        if (!published_.is_complete || SHOAL_MUTANT(OnlyHashNames)) return;
+        if (SHOAL_MUTANT(OnlyHashNames)) return;
         if (votes == published_.projects.end() || !votes->second->contains(name)) return;
         std::optional<std::uint32_t> best;
         std::uint32_t most = 0;
@@ -99,14 +99,11 @@ public:
         if (best) assign(project, name, *best);
     }
 
-    // Older versions assign addresses in order, so hashes stay out of the lowest quarter.
+    // Hashes stay out of the lowest quarter, which has the addresses of earlier releases.
     bool choose(const std::string& project, const std::string& name) {
-        std::optional<std::uint32_t> address;
-        if (published_.is_complete) {
-            const auto hash = hash_of_pair(project, name);
-            address = find_free_address(range_, range_.size / 4, hash, avoided_);
-            if (!address) address = find_free_address(range_, range_.size / 4, hash, used_);
-        }
+        const auto hash = hash_of_pair(project, name);
+        auto address = find_free_address(range_, range_.size / 4, hash, avoided_);
+        if (!address) address = find_free_address(range_, range_.size / 4, hash, used_);
         if (!address) address = find_free_address(range_, 0, 0, used_);
         if (address) assign(project, name, *address);
         return address.has_value();
@@ -132,7 +129,7 @@ std::vector<std::string> assign_virtual_addresses(VirtualAddresses& own, Address
                                                   const WantedNames& wanted,
                                                   const PublishedAddresses& published) {
     std::erase_if(own, [&](const auto& one) { return !wanted.contains(one.first); });
-    if (SHOAL_MUTANT(RenumberServices) && published.is_complete) own.clear();
+    if (SHOAL_MUTANT(RenumberServices)) own.clear();
     std::vector<std::pair<std::string, std::string>> missing;
     std::size_t spare = range.size - 3;
     for (const auto& [project, names] : wanted) {
@@ -146,7 +143,7 @@ std::vector<std::string> assign_virtual_addresses(VirtualAddresses& own, Address
         }
     }
     if (missing.empty()) return {};
-    limit_retired(own, published.is_complete ? std::min(spare, kRetiredAddressesMax) : spare);
+    limit_retired(own, std::min(spare, kRetiredAddressesMax));
     VirtualAllocator allocator{own, range, published};
     for (const auto& [project, name] : missing) {
         allocator.adopt(project, name);

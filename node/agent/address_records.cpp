@@ -1,7 +1,6 @@
 #include "node/agent/address_records.h"
 
 #include "node/agent/facts.h"
-#include "node/base/level.h"
 #include "node/base/wire.h"
 
 #include <algorithm>
@@ -117,7 +116,6 @@ std::set<NodeId> address_publishers(const placement::View& view) {
 
 void update_published(PublishedAddresses& published, store::StoreView store,
                       const placement::View& view, const std::set<std::string>* changed) {
-    published.is_complete = !view.has_member_below(kProjectReleaseLevel);
     const std::set<std::string> all{""};
     if (changed == nullptr) published.projects.clear();
     for (const std::string& start : changed == nullptr ? all : *changed) {

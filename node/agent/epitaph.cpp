@@ -1,6 +1,7 @@
 #include "node/agent/epitaph.h"
 
 #include "node/agent/facts.h"
+#include "node/base/cause.h"
 #include "node/base/wire.h"
 #include "placement/rules/run_rules.h"
 #include "store/records.h"

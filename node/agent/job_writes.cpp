@@ -54,7 +54,7 @@ Result<AcceptedJob> accept_request(const WriteContext& context, const ClientJob&
     }
     const job::Spec* before = previous ? &*previous : nullptr;
     const auto generation = next_generation(context.store, request.spec.name, request.wall);
-    AcceptedJob out{placement::accept_job(view, context.now, request.spec, before, generation)};
+    AcceptedJob out{placement::accept_job(view, request.spec, before, generation)};
     placement::accept_trigger(out.spec, before, generation, request.wall);
     out.record = assign_release(context.store, view, request, before, out.spec);
     if (const auto valid = job::validate(out.spec.release); !valid) return fail(valid.error());
@@ -72,7 +72,7 @@ Result<Blob> stored_body(const placement::View& view, const job::Spec& spec) {
     if (const auto valid = job::validate_marks(spec); !valid) return fail(valid.error());
     auto stored = placement::stored_form(view, spec);
     if (!stored) return fail(Errc::TooLarge, "more than 64 KiB in one job, counting its encoding");
-    return job_body(view, std::move(*stored));
+    return Blob{job::encode(*stored)};
 }
 
 class ReleaseBatch {

@@ -338,15 +338,6 @@ std::optional<store::Write> record_removal(store::StoreView store, const placeme
                         member.marks->release.at);
 }
 
-Blob job_body(const placement::View& view, job::Spec stored) {
-    Bytes bytes = job::encode(stored);
-    if (bytes.size() <= job::kSpecTextMax || !view.has_member_below(kProjectReleaseLevel)) {
-        return Blob{std::move(bytes)};
-    }
-    stored.release = {};
-    return Blob{job::encode(stored)};
-}
-
 std::vector<store::Write> surplus_records(store::StoreView store, const placement::View& view,
                                           const std::string& name, WallTime wall) {
     std::vector<store::Write> out;

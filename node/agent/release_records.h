@@ -54,9 +54,6 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and those of the
                                                          const placement::View& view,
                                                          const job::Spec& member);
 
-// Encodes the stored form of a job. Its release is left out if older nodes would reject the size.
-[[nodiscard]] Blob job_body(const placement::View& view, job::Spec stored);
-
 // The deletions of the records that one job, or any job, no longer keeps.
 [[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store,
                                                         const placement::View& view,

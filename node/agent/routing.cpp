@@ -18,6 +18,7 @@
 #include "node/job/sealed.h"
 #include "placement/model/copy_records.h"
 #include "placement/model/routine_start.h"
+#include "placement/rules/older_nodes.h"
 
 #include <algorithm>
 #include <optional>
@@ -348,8 +349,6 @@ void Agent::tell_placement(const store::FactChanged& changed) {
             if (!is_utf8(facts->name)) facts->name.clear();  // Such a name cannot be shown.
             seen.facts = std::move(*facts);
         }
-        const bool is_older = seen.facts && seen.facts->level < kTreeLevel;
-        errands_.push_back(store::Input{store::PeerVersion{seen.node, is_older}});
         errands_.push_back(placement::Input{std::move(seen)});
         return;
     }
@@ -452,7 +451,7 @@ void Agent::tell_of_job(const store::EntryChanged& changed) {
         if (releases_.withholds(placement::release_name(opened->spec), changed.key)) return;
         job.spec = std::move(opened->spec);
         job.sealed_at = opened->sealed_at;
-        if (job.sealed_at >= kPackedResultsLevel) results_.review(job.job);
+        if (job.sealed_at >= placement::kPackedResultsLevel) results_.review(job.job);
         if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_.time)) {
             errands_.push_back(store::Input{std::move(*record)});
         }

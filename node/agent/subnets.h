@@ -21,7 +21,7 @@
 
 namespace shoal::agent {
 
-// The node guards fallback ports, and has recorded which jobs are older than that.
+// Without this fact, a node that returns to 0.5.0 would open other projects to all its jobs.
 inline constexpr const char* kIsolatingFact = "net/isolating";
 
 struct SubnetClaim {

@@ -4,7 +4,6 @@
 #include "node/base/rendezvous.h"
 #include "placement/controllers/removal.h"
 #include "placement/model/copy_index.h"
-#include "placement/model/level.h"
 #include "placement/rules/defaults/only_copies.h"
 
 #include <algorithm>
@@ -88,13 +87,11 @@ bool is_long_forgotten(const membership::Member& member, store::StoreView store,
     return last.ms != 0 && last.ms < wall.ms - kBuriedAfter / std::chrono::milliseconds{1};
 }
 
-// An older node would keep the deleted keys, and send them again with every comparison.
 bool advances_horizon(Instant now, const placement::View& view) {
     const auto comes_first = [&](const auto& peer) {
         return present(peer.second.standing) && peer.first < view.self;
     };
     return placement::deletion_allowed_at(view) <= now && !view.unsynced.latest() &&
-           placement::common_level(view, now).level >= kProjectReleaseLevel &&
            std::ranges::none_of(view.peers, comes_first);
 }
 

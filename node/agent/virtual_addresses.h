@@ -23,7 +23,6 @@ using VirtualAddresses = std::map<std::string, ProjectAddresses>;  // by project
 using AddressVotes = std::map<std::string, std::map<std::uint32_t, std::uint32_t>>;
 
 struct PublishedAddresses {
-    bool is_complete = false;  // No member is too old to publish its addresses.
     std::map<std::string, std::shared_ptr<const AddressVotes>> projects{};
     friend bool operator==(const PublishedAddresses&, const PublishedAddresses&) = default;
 };

@@ -1,5 +1,4 @@
-// What follows from the replicas in a response. The agent reports these results, and the command
-// line computes them for an older agent that does not.
+// What follows from the replicas in a response.
 #pragma once
 
 #include "node/api/endpoints/jobs.h"

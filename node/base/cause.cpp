@@ -51,9 +51,17 @@ constexpr auto kCauseWords = std::to_array<std::string_view>({
     "companion-stopped",
     "outcome-unknown",
 });
-static_assert(valid(Cause{kCauseWords.size() - 1}) && !valid(Cause{kCauseWords.size()}));
+static_assert(Cause{kCauseWords.size() - 1} == Cause::OutcomeUnknown);
 
 }  // namespace
+
+bool valid(Cause cause) {
+    return static_cast<std::size_t>(cause) < kCauseWords.size();
+}
+
+Cause if_unknown(Cause /*cause*/) {
+    return Cause::Other;
+}
 
 std::string_view to_string(Cause cause) {
     return kCauseWords.at(static_cast<std::size_t>(cause));

@@ -1,9 +1,11 @@
 // Why a request has failed or a replica is in its state. Programs read this code, and people read
 // the sentence beside it. The numbers travel between nodes, so a new cause is added last.
+// Headers include cause_fwd.h instead.
 #pragma once
 
+#include "node/base/cause_fwd.h"
+
 #include <cstdint>
-#include <string_view>
 
 namespace shoal {
 
@@ -40,7 +42,7 @@ enum class Cause : std::uint8_t {
     Probation = 29,         // a new replica has crashed, and has not run for long enough since
     DeadlineExceeded = 30,  // of a release
     Aborted = 31,
-    OlderNode = 32,        // a member is too old for the request
+    OlderNode = 32,        // no longer used
     Registering = 33,      // the replica has yet to register what its predecessor has registered
     Unregistered = 34,     // it has not done so in time
     Lingering = 35,        // a replaced replica runs on for callers that still list it
@@ -52,19 +54,5 @@ enum class Cause : std::uint8_t {
     CompanionStopped = 41,  // The program has exited with 0 before a companion had completed.
     OutcomeUnknown = 42,    // The program was started, and nobody has seen how it ended.
 };
-
-[[nodiscard]] constexpr bool valid(Cause cause) {
-    return cause <= Cause::OutcomeUnknown;
-}
-
-[[nodiscard]] constexpr Cause if_unknown(Cause /*cause*/) {
-    return Cause::Other;
-}
-
-// The spelling of the API, such as "port-in-use". That of Unknown is empty.
-[[nodiscard]] std::string_view to_string(Cause cause);
-
-// Returns Other for a word of a newer release.
-[[nodiscard]] Cause parse_cause(std::string_view word);
 
 }  // namespace shoal

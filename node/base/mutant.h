@@ -105,7 +105,6 @@ enum class Mutant : std::uint8_t {
     KeepEndedSlots,      // the ledger remembers the replicas of deleted jobs for ever
     ShareWithAnyJob,     // replicas of two jobs share a published port of one node
     NeverSeal,           // a job is stored so that older nodes run it without its newer fields
-    NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     KeepChosenPorts,     // a port that the node chose stays although a job names it
     // schedules and batches

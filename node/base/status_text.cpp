@@ -1,5 +1,7 @@
 #include "node/base/status_text.h"
 
+#include "node/base/cause.h"
+
 #include <utility>
 
 namespace shoal {
@@ -18,6 +20,18 @@ StatusText quotation(std::string text, Cause cause) {
     auto out = own_words(std::move(text), cause);
     out.code.output_size = static_cast<std::uint32_t>(out.text.size());
     return out;
+}
+
+StatusText own_words(std::string text) {
+    return own_words(std::move(text), Cause::Other);
+}
+
+StatusText quotation(std::string text) {
+    return quotation(std::move(text), Cause::Other);
+}
+
+StatusText with_code(StatusText status) {
+    return status.code.cause == Cause::Unknown ? quotation(std::move(status.text)) : status;
 }
 
 StatusText operator+(StatusText first, const StatusText& second) {

@@ -2,7 +2,7 @@
 // that it quotes from a command. Only those who may deploy the job may read a quotation.
 #pragma once
 
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/fields.h"
 
 #include <compare>
@@ -12,9 +12,9 @@
 
 namespace shoal {
 
-// Records keep this beside their sentence, which older nodes still need whole.
+// Records keep this beside their sentence.
 struct StatusCode {
-    Cause cause = Cause::Unknown;
+    Cause cause{};
     // The first quotation, in bytes. It can extend past the end of a sentence that was shortened.
     std::uint32_t output_at = 0;
     std::uint32_t output_size = 0;
@@ -36,10 +36,15 @@ struct StatusText {
 };
 
 // Makes a text of shoal's own wording, which every reader of the job may see.
-[[nodiscard]] StatusText own_words(std::string text, Cause cause = Cause::Other);
+[[nodiscard]] StatusText own_words(std::string text);
+[[nodiscard]] StatusText own_words(std::string text, Cause cause);
 
 // Makes a text that is a command, its output, or an error that can contain either.
-[[nodiscard]] StatusText quotation(std::string text, Cause cause = Cause::Other);
+[[nodiscard]] StatusText quotation(std::string text);
+[[nodiscard]] StatusText quotation(std::string text, Cause cause);
+
+// Releases up to 0.3.0 stored texts without a code. The whole of such a text counts as a quotation.
+[[nodiscard]] StatusText with_code(StatusText status);
 
 // Joins two texts. The first specific cause and the first quotation count. If either has no code,
 // the result has none.

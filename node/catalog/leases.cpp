@@ -68,15 +68,13 @@ void hide_lost_containers(const placement::View& view, std::vector<const Lease*>
 
 using HeldIds = std::set<std::pair<NodeId, std::string_view>>;
 
-// Of all that are there and can keep the whole registration, this node is the one that everybody
-// expects to do it. Release 0.1.0 has no registrations, and no node can hold an ID twice.
+// Of all that are there, this node is the one that everybody expects to do it. No node can hold an
+// ID twice.
 bool is_first(const placement::View& view, const HeldIds& held, const Registration& what) {
-    const auto level = has_details(what) ? kReservationLevel : kOneNetworkLevel;
     const std::string& key = what.id;
     const auto own = std::make_tuple(rendezvous_score(key, view.self), view.self);
     return std::none_of(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
-        return present(peer.second.standing) && !view.is_below(peer.first, level) &&
-               !held.contains({peer.first, key}) &&
+        return present(peer.second.standing) && !held.contains({peer.first, key}) &&
                std::make_tuple(rendezvous_score(key, peer.first), peer.first) > own;
     });
 }
@@ -86,29 +84,6 @@ bool speaks_for_itself(const Registration& what) {
     const auto checks = what.checks();
     return std::any_of(checks.begin(), checks.end(),
                        [](const Check& one) { return one.kind == Check::Kind::Ttl; });
-}
-
-// The checks as a node of release 0.2.0 writes them again.
-std::vector<Check> reduced_checks(const Registration& what) {
-    auto out = what.checks();
-    for (Check& one : out) {
-        one = {one.kind,          one.target,  one.every_ms, one.timeout_ms,
-               one.drop_after_ms, one.headers, one.insecure};
-    }
-    return out;
-}
-
-// The lease of which a node of release 0.2.0 has made `last` by dropping fields; else `last`
-// itself.
-const Lease* original_of(const Lease& last, const std::vector<const Lease*>& leases) {
-    const Lease* out = nullptr;
-    for (const Lease* lease : leases) {
-        if (!lease->what.is_complete) continue;
-        if (out == nullptr || comes_before(*out, *lease)) out = lease;
-    }
-    const bool is_reduced =
-        out != nullptr && has_details(out->what) && is_reduced_copy(last.what, out->what);
-    return is_reduced ? out : &last;
 }
 
 }  // namespace
@@ -149,36 +124,19 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
         const auto* last =
             *std::max_element(leases.begin(), leases.end(),
                               [](const Lease* a, const Lease* b) { return comes_before(*a, *b); });
-        const Lease* whole = original_of(*last, leases);
-        const bool all_lost = std::all_of(leases.begin(), leases.end(), [&](const Lease* lease) {
-            const bool is_reduced = whole != last && !lease->what.is_complete;
-            return is_reduced || is_lost(now, view, lease->node);
-        });
-        if (whole->what.binding) continue;
-        if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, held, whole->what))
+        const bool all_lost = std::ranges::all_of(
+            leases, [&](const Lease* lease) { return is_lost(now, view, lease->node); });
+        if (last->what.binding) continue;
+        if (!all_lost || speaks_for_itself(last->what) || !is_first(view, held, last->what))
             continue;
-        out.push_back(whole->what);
+        out.push_back(last->what);
         out.back().moves = last->what.moves + 1;
-        out.back().maintenance = last->what.maintenance;
     }
     return out;
 }
 
 bool is_same_instance(const Registration& one, const Registration& other) {
     return key_of(one) == key_of(other);
-}
-
-bool has_details(const Registration& what) {
-    return what.checks() != reduced_checks(what) || !what.sent_id.empty() ||
-           !what.sent_name.empty() || !what.reason.empty() || !what.job.empty() ||
-           !what.consul.empty();
-}
-
-bool is_reduced_copy(const Registration& copy, const Registration& own) {
-    return !copy.is_complete && !speaks_for_itself(own) && is_same_instance(copy, own) &&
-           std::tie(copy.tags, copy.labels, copy.weight) ==
-               std::tie(own.tags, own.labels, own.weight) &&
-           copy.checks() == reduced_checks(own);
 }
 
 std::uint32_t moves_of(const NodeId& self, const std::vector<Lease>& all,

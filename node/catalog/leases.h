@@ -32,19 +32,12 @@ inline constexpr Duration kTakenOverAfter = std::chrono::seconds{10};
                                                 const std::vector<Lease>& all);
 
 // What this node has to go on with now. Services that have to speak for themselves are left out:
-// they speak to the node that is lost, and register again elsewhere. A service that a node of
-// release 0.2.0 has taken over without some fields is taken from that node, with all fields.
+// they speak to the node that is lost, and register again elsewhere.
 [[nodiscard]] std::vector<Registration> orphans(Instant now, const placement::View& view,
                                                 const std::vector<Lease>& all);
 
 // Whether two records describe the same instance of the same service.
 [[nodiscard]] bool is_same_instance(const Registration& one, const Registration& other);
-
-// Whether a node of release 0.2.0 would lose a part of the registration by taking it over.
-[[nodiscard]] bool has_details(const Registration& what);
-
-// Whether `copy` is what such a node has made of `own` when it took it over.
-[[nodiscard]] bool is_reduced_copy(const Registration& copy, const Registration& own);
 
 // `moves` of a service that somebody registers with this node, so that his word counts from now on
 // and whoever else has it gives it up: its client has come here from another node.

@@ -1,6 +1,5 @@
 #include "node/catalog/revocations.h"
 
-#include "node/base/level.h"
 #include "node/base/wire.h"
 
 #include <algorithm>
@@ -45,11 +44,9 @@ bool is_back(Instant now, const placement::View& view, const Lease& lease) {
            now - peer->second.since >= kSureAfter;
 }
 
-// An older node does not delete its lease, so every revocation of it is a plain one.
-bool revokes(const placement::View& view, const Revocation& revocation, const Lease& lease,
-             bool is_away) {
+bool revokes(const Revocation& revocation, const Lease& lease, bool is_away) {
     if (revocation.moves != lease.what.moves) return false;
-    if (revocation.ended.ms != 0 && !view.is_below(lease.node, kProjectReleaseLevel)) return true;
+    if (revocation.ended.ms != 0) return true;
     return is_away && revocation.since == lease.what.since;
 }
 
@@ -69,7 +66,7 @@ std::vector<Lease> leases_in_force(const placement::View& view, const ServiceFac
         const auto found = said.revoked.find({lease.node, lease.what.id});
         return found != said.revoked.end() &&
                std::ranges::any_of(found->second, [&](const auto& one) {
-                   return revokes(view, one, lease, is_silent(view, lease));
+                   return revokes(one, lease, is_silent(view, lease));
                });
     });
     return std::move(said.leases);
@@ -130,7 +127,7 @@ std::set<Revocation> spent_revocations(Instant now, const placement::View& view,
     auto said = said_in(facts, view.self);
     for (const Lease& lease : said.leases) {
         for (const Revocation& one : said.revoked[{lease.node, lease.what.id}]) {
-            if (revokes(view, one, lease, !is_back(now, view, lease))) said.revoked_here.erase(one);
+            if (revokes(one, lease, !is_back(now, view, lease))) said.revoked_here.erase(one);
         }
     }
     return std::move(said.revoked_here);

@@ -10,25 +10,13 @@
 namespace shoal::catalog {
 namespace {
 
-// Whether the node that took `own` over is of an older release, and has lost a part of it.
-bool has_lost_details(const NodeId& self, const std::vector<Lease>& all, const Registration& own,
-                      const TakeoverNode& node) {
-    if (!has_details(own) && !node.is_host_bound(own)) return false;
-    const auto moves = moves_of(self, all, own);
-    return std::any_of(all.begin(), all.end(), [&](const Lease& other) {
-        return other.node != self && other.what.moves + 1 == moves &&
-               is_reduced_copy(other.what, own);
-    });
-}
-
 void plan_releases(const placement::View& view, const std::vector<Lease>& all,
                    const TakeoverNode& node, TakeoverPlan& plan) {
     for (const auto& id : taken_over(view, all)) {
         const Registration* own = node.find(id);
         if (own == nullptr) continue;
-        // Only a node of release 0.3.0 or older takes over a bound registration.
-        if (own->binding || has_lost_details(view.self, all, *own, node) ||
-            SHOAL_MUTANT(ReclaimTakenOver)) {
+        // A bound registration belongs to the node of its container.
+        if (own->binding || SHOAL_MUTANT(ReclaimTakenOver)) {
             plan.reclaim.push_back(*own);
             plan.reclaim.back().moves = moves_of(view.self, all, *own);
             continue;

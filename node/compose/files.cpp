@@ -2,7 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
-#include "node/compose/first_release.h"
+#include "node/compose/left_out_keys.h"
 #include "node/compose/service.h"
 
 #include <limits>

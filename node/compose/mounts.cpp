@@ -4,7 +4,6 @@
 #include "node/api/shell_word.h"
 #include "node/compose/fields/handing_over.h"
 #include "node/compose/fields/mount_sources.h"
-#include "node/compose/first_release.h"
 #include "node/compose/loader/paths.h"
 #include "node/compose/templates.h"
 #include "node/compose/volume_drivers.h"
@@ -275,7 +274,7 @@ private:
             refuse(mark, kSocket);
         } else if (mount.source.starts_with('/')) {
             keep(mark, std::move(mount));
-        } else if (!is_left_out_as_before(mark, mount)) {
+        } else {
             beside_the_file(mark, std::move(mount));
         }
     }
@@ -289,15 +288,6 @@ private:
         keep(mark, {.kind = MountKind::DockerSocket,
                     .target = plain_path(written.target),
                     .read_only = written.read_only});
-    }
-
-    // Of the relative paths, release 0.1.0 took only files that are mounted read-only.
-    bool is_left_out_as_before(Mark mark, const Mount& mount) {
-        auto finding = left_out_as_before(path_, mark, place_.as_before);
-        if (!finding) return false;
-        if (mount.read_only && !is_in_home(mount.source) && place_.read(mount.source)) return false;
-        out_.refused.push_back(std::move(*finding));
-        return true;
     }
 
     void named(Mark mark, Mount mount) {

@@ -25,7 +25,6 @@ struct MountPlace {
     std::string home{};                    // what '~' is
     const std::set<std::string>& written;  // see written_places()
     const std::vector<Path>& ignored;      // see left_out_on_request()
-    const std::vector<Path>& as_before;    // see first_release_paths()
 };
 
 // An empty subdirectory of a copied directory is a read-only tmpfs with this mode.

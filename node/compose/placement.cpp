@@ -1,7 +1,7 @@
 #include "node/compose/placement.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/first_release.h"
+#include "node/compose/left_out_keys.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
 

@@ -6,7 +6,7 @@
 #include "node/compose/deadline.h"
 #include "node/compose/fields/mount_sources.h"
 #include "node/compose/files.h"
-#include "node/compose/first_release.h"
+#include "node/compose/left_out_keys.h"
 #include "node/compose/loader/model.h"
 #include "node/compose/loader/schema.h"
 #include "node/compose/priorities.h"
@@ -50,10 +50,8 @@ std::string normalized_name(const std::string& name) {
 
 class Loading {
 public:
-    explicit Loading(const Source& source, std::vector<Path> as_before = {})
-        : source_(source),
-          as_before_(std::move(as_before)),
-          documents_(source.read, source.beside, problems_, out_.remarks) {}
+    explicit Loading(const Source& source)
+        : source_(source), documents_(source.read, source.beside, problems_, out_.remarks) {}
 
     std::expected<Project, std::vector<Problem>> project() {
         if (!read_root() || !resolve_name()) return failed();
@@ -63,11 +61,10 @@ public:
         judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
         translate_proxy_labels(source_, variables_, out_, problems_);
-        read_services({source_, variables_, own_variables_, as_before_}, out_, problems_);
+        read_services({source_, variables_, own_variables_}, out_, problems_);
         check_batches(out_, problems_);
         out_.deadline_ms = read_project_deadline(out_, problems_);
         read_priorities(out_, problems_);
-        revert_first_release_keys(out_, as_before_);
         leave_out_apparmor_profiles(out_, source_.ignored);
         leave_out_build_platforms(out_, source_.ignored);
         if (problems_.empty()) {
@@ -150,10 +147,7 @@ private:
             if (const auto named = load_name(source_)) named_ = *named;
             if (named_) variables_[kNameVariable] = named_->name;
         }
-        const auto filter = [this](Value& root) {
-            remove_first_release_keys(root, as_before_, out_.findings);
-        };
-        auto model = read_model(files(), variables_, documents_, problems_, out_.remarks, filter);
+        auto model = read_model(files(), variables_, documents_, problems_, out_.remarks);
         if (!model) return false;
         out_.root = std::move(model->root);
         own_variables_ = std::move(model->variables);
@@ -210,7 +204,6 @@ private:
     }
 
     const Source& source_;
-    std::vector<Path> as_before_;  // see first_release_paths()
     Project out_{};
     Problems problems_{};
     Documents documents_;
@@ -223,17 +216,7 @@ private:
 }  // namespace
 
 std::expected<Project, std::vector<Problem>> load(const Source& source) {
-    auto project = Loading{source}.project();
-    std::vector<Path> as_before;
-    const auto load_again = [&](const Project* known) {
-        const auto more = first_release_paths(source.ignored, known);
-        if (more.empty()) return;
-        as_before.insert(as_before.end(), more.begin(), more.end());
-        project = Loading{source, as_before}.project();
-    };
-    if (!project) load_again(nullptr);
-    if (project) load_again(&*project);
-    return project;
+    return Loading{source}.project();
 }
 
 std::expected<Named, std::vector<Problem>> load_name(const Source& source) {

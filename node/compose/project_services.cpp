@@ -150,8 +150,7 @@ public:
                 out_.name,
                 out_.root,
                 places,
-                inputs_.source.ignored,
-                inputs_.as_before};
+                inputs_.source.ignored};
             auto service = read_service(member, around, problems_, remarks);
             note_volume_users(service);
             check_references(out_.root, member, problems_);

@@ -16,7 +16,6 @@ struct ServiceInputs {
     const Variables& variables;
     // The variables of the services that have their own, by the name of the service.
     const std::map<std::string, std::shared_ptr<const Variables>>& own_variables;
-    const std::vector<Path>& as_before;  // see first_release_paths()
 };
 
 // Reads the services in `project.root` into the project, which must have its name already.

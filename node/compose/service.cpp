@@ -352,8 +352,7 @@ private:
                          .directory = around_.directory,
                          .home = home == around_.variables.end() ? std::string{} : home->second,
                          .written = around_.written,
-                         .ignored = around_.ignored,
-                         .as_before = around_.as_before},
+                         .ignored = around_.ignored},
                         problems_);
         std::move(mounts.remarks.begin(), mounts.remarks.end(), std::back_inserter(remarks_));
         container_.mounts = std::move(mounts.mounts);

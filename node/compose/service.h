@@ -97,7 +97,6 @@ struct Surroundings {
     const Value& root;                     // the whole file
     const std::set<std::string>& written;  // of the host, by any service
     const std::vector<Path>& ignored;      // see left_out_on_request()
-    const std::vector<Path>& as_before;    // see first_release_paths()
 };
 
 // `remarks`: what is honoured in a way worth a word.

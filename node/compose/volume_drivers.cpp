@@ -1,6 +1,6 @@
 #include "node/compose/volume_drivers.h"
 
-#include "node/compose/first_release.h"
+#include "node/compose/left_out_keys.h"
 #include "node/compose/yaml/reading.h"
 #include "node/job/shares.h"
 

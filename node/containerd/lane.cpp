@@ -1,5 +1,6 @@
 #include "node/containerd/lane.h"
 
+#include "node/base/cause.h"
 #include "node/containerd/client/client_metrics.h"
 #include "node/containerd/client/guarded.h"
 #include "node/containerd/client/tasks.h"

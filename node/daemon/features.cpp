@@ -54,7 +54,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<AlertsFeature>(loop, node));
     all.push_back(std::make_unique<AccessFeature>(node.options()));
-    all.push_back(std::make_unique<IsolationFeature>(loop, node));
+    all.push_back(std::make_unique<IsolationFeature>());
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));

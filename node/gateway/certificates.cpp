@@ -1,5 +1,6 @@
 #include "node/gateway/certificates.h"
 
+#include "node/base/level.h"
 #include "node/base/rendezvous.h"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ NodeId first_node_for(const placement::View& view, std::string_view subject,
     auto best = rank(view.self);
     for (const auto& [node, peer] : view.peers) {
         if (view.is_present(node) && view.facts.contains(node) &&
-            !view.is_below(node, kProjectReleaseLevel)) {
+            !view.is_below(node, kSupportedLevel)) {
             best = std::max(best, rank(node));
         }
     }

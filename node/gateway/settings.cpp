@@ -173,13 +173,6 @@ SettingTexts setting_texts(const Settings& settings) {
         {"ui", settings.ui}};
 }
 
-std::string newer_setting(const Settings& settings) {
-    for (const auto* name : {"acme-dns", "acme-eab", "hold", "max-headers", "proxy-protocol"}) {
-        if (setting_texts(settings).at(name) != setting_texts({}).at(name)) return name;
-    }
-    return {};
-}
-
 std::vector<std::string> ca_suffixes(const Settings& settings) {
     std::vector<std::string> out{"internal", "test", "localhost", "local", "lan", "home.arpa"};
     out.insert(out.end(), settings.ca_names.begin(), settings.ca_names.end());

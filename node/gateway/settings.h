@@ -45,9 +45,6 @@ using SettingTexts = std::map<std::string, std::string>;
 // Returns every setting in the form that apply_setting() reads.
 [[nodiscard]] SettingTexts setting_texts(const Settings& settings);
 
-// The name of a setting in use that nodes below kProjectReleaseLevel ignore, or an empty string.
-[[nodiscard]] std::string newer_setting(const Settings& settings);
-
 // The suffixes for which the cluster's CA can issue certificates.
 [[nodiscard]] std::vector<std::string> ca_suffixes(const Settings& settings);
 [[nodiscard]] bool is_private_host(const Settings& settings, std::string_view host);

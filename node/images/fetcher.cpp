@@ -110,7 +110,6 @@ private:
         request.query["offset"] = std::to_string(file_->size());
         request.query["length"] = std::to_string(wanted);
         if (source.pulls) request.query["image"] = image_;
-        // Older nodes refuse the parameter, and its default is amd64.
         if (source.pulls && job::architecture_name(blob_.architecture) != job::kAmd64) {
             request.query["architecture"] = blob_.architecture;
         }

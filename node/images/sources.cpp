@@ -22,14 +22,12 @@ bool holds_variant(const ImageRecord& record, const std::string& architecture) {
 
 }  // namespace
 
-std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image,
-                               const std::string& architecture) {
+std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image) {
     if (!is_from_registry(cluster, image)) return {};
     const auto& view = cluster.view();
     std::vector<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
-        const bool can_pull = facts.level >= kReservationLevel || architecture == job::kAmd64;
-        if (facts.runtime && can_pull && view.is_present(node)) out.push_back(node);
+        if (facts.runtime && view.is_present(node)) out.push_back(node);
     }
     const auto named_by = author_of(cluster, image);
     const auto with_login = logged_in(cluster, api::place_of(image).host);
@@ -66,7 +64,7 @@ std::vector<Source> sources_of(const ClusterView& cluster, const std::string& im
     for (const auto& node : holders) {
         out.push_back({.node = node});
     }
-    auto pullers = pullers_of(cluster, image, architecture);
+    auto pullers = pullers_of(cluster, image);
     pullers.erase(std::find(pullers.begin(), pullers.end(), cluster.self()), pullers.end());
     if (pullers.size() > kPullersMax) pullers.resize(kPullersMax);
     for (const auto& node : pullers) {

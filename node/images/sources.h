@@ -21,8 +21,7 @@ struct Source {
 // reached the registry, perhaps with a login. Then come nodes that keep a login. Empty if the image
 // did not come from a registry.
 // A node pulls variants for other architectures too, because it may be the only one with a login.
-[[nodiscard]] std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image,
-                                             const std::string& architecture);
+[[nodiscard]] std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image);
 
 // The present nodes that hold this variant of the image, in the order that `shuffle` gives them.
 // Then the nodes that should ask the registry before this one does.

@@ -1,3 +1,4 @@
+#include "node/base/level.h"
 #include "node/job/sealed.h"
 #include "node/job/wire_codecs.h"
 

@@ -5,7 +5,6 @@
 // docs/reference/api.md. node/job/README.md has the steps for adding a member.
 #pragma once
 
-#include "node/base/level.h"
 #include "node/job/spec.h"
 
 #include <array>
@@ -21,7 +20,7 @@ struct Member {
     const char* help;                   // for docs/reference/api.md, and for the flag
     const char* flag = "";              // of `shoal run`, as "-u,--user"; empty: none
     const char* takes = "";             // what stands behind the flag
-    std::uint32_t level = kFirstLevel;  // of nodes that know it (node/base/level.h)
+    std::uint32_t level = 0;  // set only while a supported release lacks it (node/base/level.h)
     bool is_confidential = false;
 };
 
@@ -93,19 +92,19 @@ constexpr Words<T, N> words(const std::pair<const char*, T> (&all)[N]) {
 // An item of a list names its container only in a pod, so other jobs look as in older releases.
 void see_container(auto& item, auto&& see) {
     if (std::is_const_v<std::remove_reference_t<decltype(item)>> && item.container.empty()) return;
-    see(Member{"container", "name of an entry of the job's containers; default: the main container", "", "", 4}, form::Plain{}, item.container);
+    see(Member{"container", "name of an entry of the job's containers; default: the main container"}, form::Plain{}, item.container);
 }
 
 // This member is written only where it is set, so other files look as in older releases.
 void see_user_owned(auto& item, auto&& see) {
     if (std::is_const_v<std::remove_reference_t<decltype(item)>> && !item.user_owned) return;
-    see(Member{"user_owned", "give the file to the container's user if that user could not read it otherwise", "", "", 6}, form::Plain{}, item.user_owned);
+    see(Member{"user_owned", "give the file to the container's user if that user could not read it otherwise"}, form::Plain{}, item.user_owned);
 }
 
 // One member stands for two fields. The level of "none" is in newer.cpp.
 void see_network(auto& wish, auto&& see) {
     NetworkMode mode = network_mode(wish);
-    see(Member{"network", "network mode: default; host to use the node's network, where service names do not resolve; or none for a loopback interface only", "--network", "NETWORK", 2}, form::words<NetworkMode>({{"default", NetworkMode::Own}, {"host", NetworkMode::Host}, {"none", NetworkMode::None}}), mode);
+    see(Member{"network", "network mode: default; host to use the node's network, where service names do not resolve; or none for a loopback interface only", "--network", "NETWORK"}, form::words<NetworkMode>({{"default", NetworkMode::Own}, {"host", NetworkMode::Host}, {"none", NetworkMode::None}}), mode);
     if constexpr (!std::is_const_v<std::remove_reference_t<decltype(wish)>>) {
         wish.host_network = mode == NetworkMode::Host;
         wish.no_network = mode == NetworkMode::None;
@@ -116,25 +115,25 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     constexpr form::Plain kPlain;
     see(Member{"user", "user to run as: USER or USER:GROUP, names or numbers; default: the image's user", "-u,--user", "USER"}, kPlain, wish.user);
     see(Member{"group_add", "additional group, by name or number", "--group-add", "GROUP"}, kPlain, wish.groups);
-    see(Member{"fs_group", "ID of an additional group, which owns the container's volumes and may write to them", "--fs-group", "GID", 4}, kPlain, wish.fs_group);
+    see(Member{"fs_group", "ID of an additional group, which owns the container's volumes and may write to them", "--fs-group", "GID"}, kPlain, wish.fs_group);
     see(Member{"working_dir", "working directory, created if it is missing; default: the image's", "-w,--workdir", "PATH"}, kPlain, wish.working_dir);
     see(Member{"hostname", "host name of all replicas; default: derived from the job name", "--hostname", "NAME"}, kPlain, wish.hostname);
     see(Member{"domainname", "domain name of the container", "--domainname", "NAME"}, kPlain, wish.domainname);
     see(Member{"stop_signal", "signal that stops the container, such as SIGINT, INT or 2; default: the image's", "--stop-signal", "SIGNAL"}, kPlain, wish.stop_signal);
     see(Member{"tty", "allocate a pseudo-terminal", "--tty"}, kPlain, wish.tty);
     see(Member{"stdin_open", "keep standard input open, although nothing is written to it; without a terminal, an init process holds it"}, kPlain, wish.stdin_open);
-    see(Member{"attach_stdin", "start the program when a client connects to its standard input, as 'run --rm -i' does", "", "", 6}, kPlain, wish.attach_stdin);
+    see(Member{"attach_stdin", "start the program when a client connects to its standard input, as 'run --rm -i' does"}, kPlain, wish.attach_stdin);
     see(Member{"read_only", "mount the container's root file system read-only", "--read-only"}, kPlain, wish.read_only);
     see(Member{"tmpfs", "mount a tmpfs: PATH or PATH:size=64m,mode=1777,exec; noexec unless exec is given", "--tmpfs", "PATH[:OPTIONS]"}, kPlain, wish.tmpfs);
     see(Member{"shm_size", "size of /dev/shm; default 64 MiB", "--shm-size", "SIZE"}, form::Size{}, wish.shm_size);
     see(Member{"cap_add", "add a Linux capability, or ALL for all that the node has; applied after --cap-drop", "--cap-add", "NAME"}, form::Capabilities{}, wish.cap_add);
     see(Member{"cap_drop", "drop a Linux capability, or ALL", "--cap-drop", "NAME"}, form::Capabilities{}, wish.cap_drop);
     see(Member{"no_new_privileges", "prevent setuid programs from gaining privileges", "--no-new-privileges"}, form::NewPrivileges{}, wish);
-    see(Member{"seccomp", "seccomp profile: default, or unconfined to disable system call filtering", "--seccomp", "PROFILE", 2}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
-    see(Member{"apparmor", "AppArmor profile that is loaded on the node, or unconfined; default: shoal-default where the node has AppArmor", "--apparmor", "PROFILE", 4}, kPlain, wish.apparmor);
+    see(Member{"seccomp", "seccomp profile: default, or unconfined to disable system call filtering", "--seccomp", "PROFILE"}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
+    see(Member{"apparmor", "AppArmor profile that is loaded on the node, or unconfined; default: shoal-default where the node has AppArmor", "--apparmor", "PROFILE"}, kPlain, wish.apparmor);
     see_network(wish, see);
-    see(Member{"pid", "PID namespace: default, or host to see the node's processes, which needs the same permission as --privileged", "--pid", "NAMESPACE", 6}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_pid);
-    see(Member{"devices", "add a host device, a directory of devices, or a GPU such as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]", 2}, kPlain, wish.devices);
+    see(Member{"pid", "PID namespace: default, or host to see the node's processes, which needs the same permission as --privileged", "--pid", "NAMESPACE"}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_pid);
+    see(Member{"devices", "add a host device, a directory of devices, or a GPU such as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]"}, kPlain, wish.devices);
     see(Member{"privileged", "give the container all capabilities and devices, and disable seccomp", "--privileged"}, kPlain, wish.privileged);
     see(Member{"sysctls", "set a kernel parameter: net.* (not with --network host), fs.mqueue.*, kernel.shm*, kernel.msg* or kernel.sem", "--sysctl", "NAME=VALUE"}, kPlain, wish.sysctls);
     see(Member{"ulimits", "soft and hard resource limit, -1 for unlimited; default: 1024 open files", "--ulimit", "NAME=SOFT[:HARD]"}, kPlain, wish.ulimits);
@@ -146,13 +145,13 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"dns", "DNS server to use instead of the node's; not with --network host", "--dns", "ADDRESS"}, kPlain, wish.dns);
     see(Member{"dns_search", "DNS search domain", "--dns-search", "DOMAIN"}, kPlain, wish.dns_search);
     see(Member{"dns_opt", "resolv.conf option, such as ndots:2", "--dns-option", "OPTION"}, kPlain, wish.dns_opt);
-    see(Member{"device_cgroup_rules", "allow host devices by number, such as 'c 188:* rmw'", "--device-cgroup-rule", "RULE", 5}, kPlain, wish.device_cgroup_rules);
-    see(Member{"blkio_weight", "relative block I/O weight, 10 to 1000", "--blkio-weight", "N", 5}, kPlain, wish.blkio_weight);
-    see(Member{"blkio_weight_device", "block I/O weight on one disk", "--blkio-weight-device", "PATH:N", 5}, kPlain, wish.blkio_weight_device);
-    see(Member{"device_read_bps", "limit bytes read per second", "--device-read-bps", "PATH:BYTES", 5}, kPlain, wish.device_read_bps);
-    see(Member{"device_write_bps", "limit bytes written per second", "--device-write-bps", "PATH:BYTES", 5}, kPlain, wish.device_write_bps);
-    see(Member{"device_read_iops", "limit reads per second", "--device-read-iops", "PATH:N", 5}, kPlain, wish.device_read_iops);
-    see(Member{"device_write_iops", "limit writes per second", "--device-write-iops", "PATH:N", 5}, kPlain, wish.device_write_iops);
+    see(Member{"device_cgroup_rules", "allow host devices by number, such as 'c 188:* rmw'", "--device-cgroup-rule", "RULE"}, kPlain, wish.device_cgroup_rules);
+    see(Member{"blkio_weight", "relative block I/O weight, 10 to 1000", "--blkio-weight", "N"}, kPlain, wish.blkio_weight);
+    see(Member{"blkio_weight_device", "block I/O weight on one disk", "--blkio-weight-device", "PATH:N"}, kPlain, wish.blkio_weight_device);
+    see(Member{"device_read_bps", "limit bytes read per second", "--device-read-bps", "PATH:BYTES"}, kPlain, wish.device_read_bps);
+    see(Member{"device_write_bps", "limit bytes written per second", "--device-write-bps", "PATH:BYTES"}, kPlain, wish.device_write_bps);
+    see(Member{"device_read_iops", "limit reads per second", "--device-read-iops", "PATH:N"}, kPlain, wish.device_read_iops);
+    see(Member{"device_write_iops", "limit writes per second", "--device-write-iops", "PATH:N"}, kPlain, wish.device_write_iops);
 }
 
 void each_member(Is<HealthCheck> auto& check, auto&& see) {
@@ -175,7 +174,7 @@ void each_member(Is<Probe> auto& probe, auto&& see) {
     see_container(probe, see);
     // It is written only if it is set, because older nodes and clients do not know it.
     if (std::is_const_v<std::remove_reference_t<decltype(probe)>> && !probe.check.follow_redirects) return;
-    see(Member{"follow_redirects", "HTTP and HTTPS only: follow redirects to the same host, and judge the last response; default false", "", "", 5}, form::Plain{}, probe.check.follow_redirects);
+    see(Member{"follow_redirects", "HTTP and HTTPS only: follow redirects to the same host, and judge the last response; default false"}, form::Plain{}, probe.check.follow_redirects);
 }
 
 void each_member(Is<PodContainer> auto& container, auto&& see) {
@@ -192,9 +191,9 @@ void each_member(Is<PodContainer> auto& container, auto&& see) {
     see(Member{"init", "run an init process as PID 1"}, form::Plain{}, container.init);
     see(Member{"process", "as the job's process, without host name, network and DNS settings"}, form::Sparse{}, container.process);
     constexpr bool kIsRead = !std::is_const_v<std::remove_reference_t<decltype(container)>>;
-    if (kIsRead || container.restart != CompanionRestart::AsJob) see(Member{"restart", "restart policy of a companion: always, on-failure or never; the default, job, is always if the job's policy is, and otherwise on-failure", "", "", 6}, form::words<CompanionRestart>({{"job", CompanionRestart::AsJob}, {"always", CompanionRestart::Always}, {"on-failure", CompanionRestart::OnFailure}, {"never", CompanionRestart::Never}}), container.restart);
-    if (kIsRead || !container.after.empty()) see(Member{"after", "containers that must be ready before a companion starts: the main container, or earlier companions", "", "", 6}, form::Plain{}, container.after);
-    if (kIsRead || container.must_complete) see(Member{"must_complete", "the companion, and so the replica, is ready only when it has exited with status 0", "", "", 6}, form::Plain{}, container.must_complete);
+    if (kIsRead || container.restart != CompanionRestart::AsJob) see(Member{"restart", "restart policy of a companion: always, on-failure or never; the default, job, is always if the job's policy is, and otherwise on-failure"}, form::words<CompanionRestart>({{"job", CompanionRestart::AsJob}, {"always", CompanionRestart::Always}, {"on-failure", CompanionRestart::OnFailure}, {"never", CompanionRestart::Never}}), container.restart);
+    if (kIsRead || !container.after.empty()) see(Member{"after", "containers that must be ready before a companion starts: the main container, or earlier companions"}, form::Plain{}, container.after);
+    if (kIsRead || container.must_complete) see(Member{"must_complete", "the companion, and so the replica, is ready only when it has exited with status 0"}, form::Plain{}, container.must_complete);
 }
 
 void each_member(Is<ServicePort> auto& port, auto&& see) {
@@ -202,7 +201,7 @@ void each_member(Is<ServicePort> auto& port, auto&& see) {
     see(Member{"target", "port of the replica"}, form::Plain{}, port.target);
     see(Member{"protocol", "tcp (default) or udp"}, form::words<Protocol>({{"tcp", Protocol::Tcp}, {"udp", Protocol::Udp}}), port.protocol);
     if (std::is_const_v<std::remove_reference_t<decltype(port)>> && port.name.empty()) return;
-    see(Member{"name", "name for the SRV records _NAME._PROTOCOL.SERVICE", "", "", kProjectReleaseLevel}, form::Plain{}, port.name);
+    see(Member{"name", "name for the SRV records _NAME._PROTOCOL.SERVICE"}, form::Plain{}, port.name);
 }
 
 void each_member(Is<ServiceName> auto& service, auto&& see) {
@@ -213,27 +212,27 @@ void each_member(Is<ServiceName> auto& service, auto&& see) {
 }
 
 void each_member(Is<UpdatePolicy> auto& policy, auto&& see) {
-    see(Member{"parallelism", "number of replicas that are replaced at a time, or 0 for all; default: a quarter", "--update-parallelism", "N", 4}, form::Plain{}, policy.parallelism);
-    see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first, or stop-first with a writable share", "--update-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
-    see(Member{"delay_ms", "time for which a new replica must be healthy before the update continues; default 5s", "--update-delay", "TIME", 4}, form::Span{}, policy.delay_ms);
-    see(Member{"monitor_ms", "time for which each new replica is monitored for failures; default 5s", "--update-monitor", "TIME", 4}, form::Span{}, policy.monitor_ms);
-    see(Member{"max_failure_ratio", "share of the replicas that may fail, from 0 to 1; default 0", "--update-max-failure-ratio", "RATIO", 4}, form::Ratio{}, policy.max_failure_ratio);
-    see(Member{"failure_action", "what happens when more replicas fail: pause, continue or rollback; default pause", "--update-failure-action", "ACTION", 4}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}, {"rollback", FailureAction::Rollback}}), policy.failure_action);
+    see(Member{"parallelism", "number of replicas that are replaced at a time, or 0 for all; default: a quarter", "--update-parallelism", "N"}, form::Plain{}, policy.parallelism);
+    see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first, or stop-first with a writable share", "--update-order", "ORDER"}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
+    see(Member{"delay_ms", "time for which a new replica must be healthy before the update continues; default 5s", "--update-delay", "TIME"}, form::Span{}, policy.delay_ms);
+    see(Member{"monitor_ms", "time for which each new replica is monitored for failures; default 5s", "--update-monitor", "TIME"}, form::Span{}, policy.monitor_ms);
+    see(Member{"max_failure_ratio", "share of the replicas that may fail, from 0 to 1; default 0", "--update-max-failure-ratio", "RATIO"}, form::Ratio{}, policy.max_failure_ratio);
+    see(Member{"failure_action", "what happens when more replicas fail: pause, continue or rollback; default pause", "--update-failure-action", "ACTION"}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}, {"rollback", FailureAction::Rollback}}), policy.failure_action);
 }
 
 void each_member(Is<RollbackPolicy> auto& policy, auto&& see) {
-    see(Member{"parallelism", "number of replicas that are rolled back at a time, or 0 for all; default 0", "--rollback-parallelism", "N", 4}, form::Plain{}, policy.settings.parallelism);
-    see(Member{"order", "start-first or stop-first; default: the order of updates", "--rollback-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.settings.order);
-    see(Member{"delay_ms", "time for which a restored replica must be healthy before the rollback continues; default 0s", "--rollback-delay", "TIME", 4}, form::Span{}, policy.settings.delay_ms);
-    see(Member{"monitor_ms", "time for which each restored replica is monitored for failures; default 0s", "--rollback-monitor", "TIME", 4}, form::Span{}, policy.settings.monitor_ms);
-    see(Member{"max_failure_ratio", "share of the restored replicas that may fail, from 0 to 1; default 0", "--rollback-max-failure-ratio", "RATIO", 4}, form::Ratio{}, policy.settings.max_failure_ratio);
-    see(Member{"failure_action", "what happens when more replicas fail: pause until they are healthy, or continue; default pause", "--rollback-failure-action", "ACTION", 4}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}}), policy.settings.failure_action);
+    see(Member{"parallelism", "number of replicas that are rolled back at a time, or 0 for all; default 0", "--rollback-parallelism", "N"}, form::Plain{}, policy.settings.parallelism);
+    see(Member{"order", "start-first or stop-first; default: the order of updates", "--rollback-order", "ORDER"}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.settings.order);
+    see(Member{"delay_ms", "time for which a restored replica must be healthy before the rollback continues; default 0s", "--rollback-delay", "TIME"}, form::Span{}, policy.settings.delay_ms);
+    see(Member{"monitor_ms", "time for which each restored replica is monitored for failures; default 0s", "--rollback-monitor", "TIME"}, form::Span{}, policy.settings.monitor_ms);
+    see(Member{"max_failure_ratio", "share of the restored replicas that may fail, from 0 to 1; default 0", "--rollback-max-failure-ratio", "RATIO"}, form::Ratio{}, policy.settings.max_failure_ratio);
+    see(Member{"failure_action", "what happens when more replicas fail: pause until they are healthy, or continue; default pause", "--rollback-failure-action", "ACTION"}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}}), policy.settings.failure_action);
 }
 
 void each_member(Is<Hold> auto& hold, auto&& see) {
-    see(Member{"paused", "replace no further replicas until the job is resumed", "", "", 4}, form::Plain{}, hold.paused);
-    see(Member{"canary", "number of replicas of a new version that run beside the old ones until the job is promoted", "", "", 4}, form::Plain{}, hold.canary);
-    see(Member{"weight", "percentage of new connections that the canaries receive together, from 1 to 99; default: the share of one replica each", "", "", 4}, form::Plain{}, hold.weight);
+    see(Member{"paused", "replace no further replicas until the job is resumed"}, form::Plain{}, hold.paused);
+    see(Member{"canary", "number of replicas of a new version that run beside the old ones until the job is promoted"}, form::Plain{}, hold.canary);
+    see(Member{"weight", "percentage of new connections that the canaries receive together, from 1 to 99; default: the share of one replica each"}, form::Plain{}, hold.weight);
 }
 
 void each_member(Is<ExecHook> auto& hook, auto&& see) {
@@ -246,14 +245,14 @@ void each_member(Is<ExecHook> auto& hook, auto&& see) {
 }
 
 void each_member(Is<ReleaseHooks> auto& hooks, auto&& see) {
-    see(Member{"kind", "hook jobs only: pre_start or verify", "", "", 4}, form::words<HookKind>({{"none", HookKind::None}, {"pre_start", HookKind::PreStart}, {"verify", HookKind::Verify}}), hooks.kind);
-    see(Member{"revision", "number that a service and its hook jobs share; a new number runs the hooks again", "", "", 4}, form::Plain{}, hooks.revision);
-    see(Member{"verify", "services only: a release is good only after the job SERVICE/verify has completed", "", "", 4}, form::Plain{}, hooks.verify);
+    see(Member{"kind", "hook jobs only: pre_start or verify"}, form::words<HookKind>({{"none", HookKind::None}, {"pre_start", HookKind::PreStart}, {"verify", HookKind::Verify}}), hooks.kind);
+    see(Member{"revision", "number that a service and its hook jobs share; a new number runs the hooks again"}, form::Plain{}, hooks.revision);
+    see(Member{"verify", "services only: a release is good only after the job SERVICE/verify has completed"}, form::Plain{}, hooks.verify);
 }
 
 void each_member(Is<OnChange> auto& on_change, auto&& see) {
-    see(Member{"signal", "if only the contents of files change, update them in the running containers and send this signal, such as SIGHUP", "--on-change", "SIGNAL", 4}, form::Plain{}, on_change.signal);
-    see(confidential(Member{"check", "command that validates the new files inside the container before the signal is sent", "--on-change-check", "LINE", 4}), form::CheckTest{}, on_change.check);
+    see(Member{"signal", "if only the contents of files change, update them in the running containers and send this signal, such as SIGHUP", "--on-change", "SIGNAL"}, form::Plain{}, on_change.signal);
+    see(confidential(Member{"check", "command that validates the new files inside the container before the signal is sent", "--on-change-check", "LINE"}), form::CheckTest{}, on_change.check);
 }
 
 void each_member(Is<After> auto& after, auto&& see) {
@@ -263,39 +262,39 @@ void each_member(Is<After> auto& after, auto&& see) {
 }
 
 void each_member(Is<Schedule> auto& schedule, auto&& see) {
-    see(Member{"cron", "run on a schedule: five fields such as '30 2 * * mon-fri', a shortcut such as @daily, or '@every 10m'", "--cron", "SCHEDULE", 4}, form::Plain{}, schedule.cron);
-    see(Member{"timezone", "IANA time zone of the schedule, such as Europe/Berlin; default UTC", "--timezone", "ZONE", 4}, form::Plain{}, schedule.timezone);
-    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards, replace stops the previous one", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}, {"replace", Concurrency::Replace}}), schedule.concurrency);
-    see(Member{"missed_fires", "what to do about runs that were due while no node could start them: one starts the newest (default), skip starts it only if it is at most a minute late", "--missed-fires", "POLICY", 4}, form::words<MissedFires>({{"one", MissedFires::One}, {"skip", MissedFires::Skip}}), schedule.missed_fires);
+    see(Member{"cron", "run on a schedule: five fields such as '30 2 * * mon-fri', a shortcut such as @daily, or '@every 10m'", "--cron", "SCHEDULE"}, form::Plain{}, schedule.cron);
+    see(Member{"timezone", "IANA time zone of the schedule, such as Europe/Berlin; default UTC", "--timezone", "ZONE"}, form::Plain{}, schedule.timezone);
+    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards, replace stops the previous one", "--concurrency", "POLICY"}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}, {"replace", Concurrency::Replace}}), schedule.concurrency);
+    see(Member{"missed_fires", "what to do about runs that were due while no node could start them: one starts the newest (default), skip starts it only if it is at most a minute late", "--missed-fires", "POLICY"}, form::words<MissedFires>({{"one", MissedFires::One}, {"skip", MissedFires::Skip}}), schedule.missed_fires);
 }
 
 void each_member(Is<BatchOptions> auto& batch, auto&& see) {
-    see(Member{"enabled", "run each replica to completion, with SHOAL_INDEX and SHOAL_COUNT; implied by the other batch settings and by a schedule", "--batch", "", 4}, form::Plain{}, batch.enabled);
-    see(Member{"parallelism", "maximum number of replicas that run at the same time; default: all", "--parallelism", "N", 4}, form::Plain{}, batch.parallelism);
-    see(Member{"retries", "number of times that each replica is started again after a failure; default 0", "--retries", "N", 4}, form::Plain{}, batch.retries);
-    see(Member{"timeout_ms", "time after which an attempt is stopped and counts as failed; default: no limit", "--attempt-timeout", "TIME", 4}, form::Span{}, batch.timeout_ms);
+    see(Member{"enabled", "run each replica to completion, with SHOAL_INDEX and SHOAL_COUNT; implied by the other batch settings and by a schedule", "--batch"}, form::Plain{}, batch.enabled);
+    see(Member{"parallelism", "maximum number of replicas that run at the same time; default: all", "--parallelism", "N"}, form::Plain{}, batch.parallelism);
+    see(Member{"retries", "number of times that each replica is started again after a failure; default 0", "--retries", "N"}, form::Plain{}, batch.retries);
+    see(Member{"timeout_ms", "time after which an attempt is stopped and counts as failed; default: no limit", "--attempt-timeout", "TIME"}, form::Span{}, batch.timeout_ms);
 }
 
 void each_member(Is<StandbyOptions> auto& standby, auto&& see) {
-    see(Member{"copies", "keep standby copies of the volumes on other nodes: one with the flag, up to 4 in the API", "--standby", "", 4}, form::Plain{}, standby.copies);
-    see(Member{"every_ms", "time between updates of a standby, at least 5s; default 1m, or longer if pauses would exceed 2 % of the time", "--standby-every", "TIME", 4}, form::Span{}, standby.every_ms);
-    see(Member{"max_pause_ms", "longest time for which an update of a standby may pause the replicas; default 5s", "--standby-max-pause", "TIME", 4}, form::Span{}, standby.max_pause_ms);
-    see(Member{"after_ms", "time for which the volume's node must be dead before an automatic takeover; default 30s", "", "", 4}, form::Span{}, standby.after_ms);
-    see(Member{"max_loss_ms", "maximum age of a standby that takes over automatically; default 5m", "", "", 4}, form::Span{}, standby.max_loss_ms);
-    see(Member{"unwitnessed", "in a cluster of two nodes, take over from a node that is only unreachable", "", "", 4}, form::Plain{}, standby.unwitnessed);
-    see(Member{"exclude", "names of volumes that are not copied, and are empty after a takeover", "", "", 4}, form::Plain{}, standby.exclude);
+    see(Member{"copies", "keep standby copies of the volumes on other nodes: one with the flag, up to 4 in the API", "--standby"}, form::Plain{}, standby.copies);
+    see(Member{"every_ms", "time between updates of a standby, at least 5s; default 1m, or longer if pauses would exceed 2 % of the time", "--standby-every", "TIME"}, form::Span{}, standby.every_ms);
+    see(Member{"max_pause_ms", "longest time for which an update of a standby may pause the replicas; default 5s", "--standby-max-pause", "TIME"}, form::Span{}, standby.max_pause_ms);
+    see(Member{"after_ms", "time for which the volume's node must be dead before an automatic takeover; default 30s"}, form::Span{}, standby.after_ms);
+    see(Member{"max_loss_ms", "maximum age of a standby that takes over automatically; default 5m"}, form::Span{}, standby.max_loss_ms);
+    see(Member{"unwitnessed", "in a cluster of two nodes, take over from a node that is only unreachable"}, form::Plain{}, standby.unwitnessed);
+    see(Member{"exclude", "names of volumes that are not copied, and are empty after a takeover"}, form::Plain{}, standby.exclude);
 }
 
 void each_member(Is<BackupOptions> auto& backup, auto&& see) {
-    see(Member{"enabled", "back up the volumes with these settings, also if the job is temporary", "--backup", "", 4}, form::Plain{}, backup.enabled);
-    see(Member{"disabled", "do not back up the volumes; by default, 'shoal backup init' begins that", "--no-backup", "", kSafeDefaultsLevel}, form::Plain{}, backup.disabled);
-    see(Member{"schedule", "when backups are made, in the syntax of --cron; default '0 3 * * *'", "--backup-schedule", "SCHEDULE", 4}, form::Plain{}, backup.schedule);
-    see(Member{"timezone", "IANA time zone of the schedule; default UTC", "", "", 4}, form::Plain{}, backup.timezone);
-    see(Member{"keep_daily", "number of days for which the last backup is kept; default 7", "", "", 4}, form::Plain{}, backup.keep_daily);
-    see(Member{"keep_weekly", "number of weeks for which the last backup is kept; default 4", "", "", 4}, form::Plain{}, backup.keep_weekly);
-    see(Member{"keep_monthly", "number of months for which the last backup is kept; default 6", "", "", 4}, form::Plain{}, backup.keep_monthly);
-    see(Member{"from", "copy reads a crash-consistent copy (default); running reads the volume itself, which is only correct for files that are written once", "", "", 4}, form::words<BackupSource>({{"copy", BackupSource::Copy}, {"running", BackupSource::Running}}), backup.from);
-    see(Member{"exclude", "names of volumes that are not backed up", "", "", 4}, form::Plain{}, backup.exclude);
+    see(Member{"enabled", "back up the volumes with these settings, also if the job is temporary", "--backup"}, form::Plain{}, backup.enabled);
+    see(Member{"disabled", "do not back up the volumes; by default, 'shoal backup init' begins that", "--no-backup", "", 7}, form::Plain{}, backup.disabled);
+    see(Member{"schedule", "when backups are made, in the syntax of --cron; default '0 3 * * *'", "--backup-schedule", "SCHEDULE"}, form::Plain{}, backup.schedule);
+    see(Member{"timezone", "IANA time zone of the schedule; default UTC"}, form::Plain{}, backup.timezone);
+    see(Member{"keep_daily", "number of days for which the last backup is kept; default 7"}, form::Plain{}, backup.keep_daily);
+    see(Member{"keep_weekly", "number of weeks for which the last backup is kept; default 4"}, form::Plain{}, backup.keep_weekly);
+    see(Member{"keep_monthly", "number of months for which the last backup is kept; default 6"}, form::Plain{}, backup.keep_monthly);
+    see(Member{"from", "copy reads a crash-consistent copy (default); running reads the volume itself, which is only correct for files that are written once"}, form::words<BackupSource>({{"copy", BackupSource::Copy}, {"running", BackupSource::Running}}), backup.from);
+    see(Member{"exclude", "names of volumes that are not backed up"}, form::Plain{}, backup.exclude);
 }
 
 // Of a mount that is told, the members of its kind alone; all may be read.
@@ -315,12 +314,12 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
         see(Member{"copy", "fill a new volume or an empty share with the image's content at the target"}, form::Plain{}, mount.copy);
     }
     if (kRead || mount.kind == MountKind::Share) {
-        see(Member{"fs_type", "shares only: nfs, nfs4, cifs or smb3", "", "", 4}, form::Plain{}, mount.fs_type);
-        see(Member{"device", "shares only: :/EXPORT or SERVER:/EXPORT for NFS, //SERVER/SHARE for CIFS", "", "", 4}, form::Plain{}, mount.device);
-        see(Member{"options", "shares only: mount options, such as addr=10.0.0.5,nfsvers=4; a password is never shown", "", "", 4}, form::Plain{}, mount.options);
+        see(Member{"fs_type", "shares only: nfs, nfs4, cifs or smb3"}, form::Plain{}, mount.fs_type);
+        see(Member{"device", "shares only: :/EXPORT or SERVER:/EXPORT for NFS, //SERVER/SHARE for CIFS"}, form::Plain{}, mount.device);
+        see(Member{"options", "shares only: mount options, such as addr=10.0.0.5,nfsvers=4; a password is never shown"}, form::Plain{}, mount.options);
     }
     if (kRead || mount.kind == MountKind::Scratch) {
-        see(Member{"in_memory", "scratch volumes only: keep the files in memory", "", "", 4}, form::Plain{}, mount.in_memory);
+        see(Member{"in_memory", "scratch volumes only: keep the files in memory"}, form::Plain{}, mount.in_memory);
     }
     if (kRead || mount.kind == MountKind::Tmpfs || mount.in_memory) {
         see(Member{"size", "tmpfs and in_memory only: maximum size in bytes; 0 means half of the node's memory"}, form::Plain{}, mount.size_bytes);
@@ -329,7 +328,7 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
         see(Member{"mode", "tmpfs only: permissions of the directory, such as \"0700\""}, form::Octal{}, mount.mode);
     }
     if (kRead || !mount.subpath.empty()) {
-        see(Member{"subpath", "mount this relative path of the source instead of all of it", "", "", 4}, form::Plain{}, mount.subpath);
+        see(Member{"subpath", "mount this relative path of the source instead of all of it"}, form::Plain{}, mount.subpath);
     }
     see_container(mount, see);
 }
@@ -365,8 +364,8 @@ void each_member(Is<RouteAuth> auto& auth, auto&& see) {
     see(Member{"forward_port", "container port of that job; default: its only port"}, form::Plain{}, auth.forward_port);
     see(Member{"forward_path", "path that is requested from that job; default /"}, form::Plain{}, auth.forward_path);
     see(Member{"forward_headers", "headers that are copied from its response into the request"}, form::Plain{}, auth.forward_headers);
-    see(Member{"forward_cookies", "send the client the cookies that the job sets when it admits a request", "", "", kProjectReleaseLevel}, form::Plain{}, auth.forward_cookies);
-    see(Member{"allow_preflight", "admit CORS preflight requests without authentication", "", "", kProjectReleaseLevel}, form::Plain{}, auth.allow_preflight);
+    see(Member{"forward_cookies", "send the client the cookies that the job sets when it admits a request"}, form::Plain{}, auth.forward_cookies);
+    see(Member{"allow_preflight", "admit CORS preflight requests without authentication"}, form::Plain{}, auth.allow_preflight);
 }
 
 void each_member(Is<FixedResponse> auto& response, auto&& see) {
@@ -403,9 +402,9 @@ void each_member(Is<Route> auto& route, auto&& see) {
     see(Member{"response_headers", "headers to set in each response; an empty value removes one"}, kPlain, route.response_headers);
     see(Member{"respond", "response that the gateway sends itself, see below"}, form::Sparse{}, route.respond);
     see(Member{"redirect", "URL to which requests are redirected, with their path and query"}, kPlain, route.redirect);
-    see(Member{"compress", "compress text responses with gzip", "", "", kProjectReleaseLevel}, kPlain, route.compress);
-    see(Member{"rewrite_redirects", "with strip_path, redirect PATH to PATH/, and add the path to the replicas' redirects", "", "", kProjectReleaseLevel}, kPlain, route.rewrite_redirects);
-    see(Member{"replica_tls", "connect to the replicas with TLS, without verifying their certificates", "", "", kProjectReleaseLevel}, kPlain, route.replica_tls);
+    see(Member{"compress", "compress text responses with gzip"}, kPlain, route.compress);
+    see(Member{"rewrite_redirects", "with strip_path, redirect PATH to PATH/, and add the path to the replicas' redirects"}, kPlain, route.rewrite_redirects);
+    see(Member{"replica_tls", "connect to the replicas with TLS, without verifying their certificates"}, kPlain, route.replica_tls);
 }
 
 void each_member(Is<Spec> auto& spec, auto&& see) {
@@ -421,55 +420,55 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"labels", "set a label on the containers", "--label", "K=V"}, kPlain, container.labels);
     see(Member{"cpus", "CPU limit, such as 2, 0.5 or 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
     see(Member{"memory", "memory limit, such as 64MiB or 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
-    see(Member{"cpu_reservation", "CPUs that the node reserves for each replica; default: the limit", "--reserve-cpu", "CPUS", 4}, form::Cores{}, container.reservation.cpu_milli);
-    see(Member{"memory_reservation", "memory that the node reserves for each replica (not a limit); default: the limit", "--reserve-memory,--memory-reservation", "SIZE", 4}, form::Size{}, container.reservation.memory_bytes);
+    see(Member{"cpu_reservation", "CPUs that the node reserves for each replica; default: the limit", "--reserve-cpu", "CPUS"}, form::Cores{}, container.reservation.cpu_milli);
+    see(Member{"memory_reservation", "memory that the node reserves for each replica (not a limit); default: the limit", "--reserve-memory,--memory-reservation", "SIZE"}, form::Size{}, container.reservation.memory_bytes);
     see(Member{"ports", "publish a container port on the host, or a range such as 5000-5099:5000-5099; without HOST, each node chooses a port (see 'shoal ps')", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
-    see(Member{"publish", "where a HOST port is published. host: on the node of each replica; ingress: also on the other nodes, at 127.0.0.1, floating addresses and those in the subnet of the advertised address; all: at every address of every node; default: ingress if all nodes support it, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
+    see(Member{"publish", "where a HOST port is published. host: on the node of each replica; ingress: also on the other nodes, at 127.0.0.1, floating addresses and those in the subnet of the advertised address; all: at every address of every node; default: ingress if all nodes support it, host for a global job", "--publish-on", "WHERE"}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
     see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; without the tunnel, other nodes reach only declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
-    see(Member{"routes", "serve the job through the gateway at this host, with HTTPS; PORT is the container's port", "--route", "HOST[:PORT][/PATH]", 4}, kPlain, spec.routes);
+    see(Member{"routes", "serve the job through the gateway at this host, with HTTPS; PORT is the container's port", "--route", "HOST[:PORT][/PATH]"}, kPlain, spec.routes);
     see(Member{"aliases", "additional name by which services of the same project reach the job", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
-    see(Member{"services", "names with their own ports, which several jobs of a project can share, see below", "", "", 4}, kPlain, spec.naming.services);
-    see(Member{"namespace", "also resolve each of the services as NAME.NAMESPACE, NAME.NAMESPACE.svc and NAME.NAMESPACE.svc.cluster.local", "--namespace", "NAME", 4}, kPlain, spec.naming.name_space);
+    see(Member{"services", "names with their own ports, which several jobs of a project can share, see below"}, kPlain, spec.naming.services);
+    see(Member{"namespace", "also resolve each of the services as NAME.NAMESPACE, NAME.NAMESPACE.svc and NAME.NAMESPACE.svc.cluster.local", "--namespace", "NAME"}, kPlain, spec.naming.name_space);
     see(Member{"links", "name under which the job reaches another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
-    see(Member{"networks", "networks that the job shares with jobs of other projects", "", "", 2}, kPlain, spec.naming.networks);
-    see(Member{"isolated", "connect the job only to its networks, not to all services of its project", "", "", 3}, kPlain, spec.naming.isolated);
-    see(Member{"internal", "allow connections to other containers only, not to the outside", "", "", 3}, kPlain, spec.naming.internal);
-    see(Member{"endpoint_mode", "vip, or dnsrr to resolve the job's name to the address of each replica", "--endpoint-mode", "MODE", 4}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
+    see(Member{"networks", "networks that the job shares with jobs of other projects"}, kPlain, spec.naming.networks);
+    see(Member{"isolated", "connect the job only to its networks, not to all services of its project"}, kPlain, spec.naming.isolated);
+    see(Member{"internal", "allow connections to other containers only, not to the outside"}, kPlain, spec.naming.internal);
+    see(Member{"endpoint_mode", "vip, or dnsrr to resolve the job's name to the address of each replica", "--endpoint-mode", "MODE"}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
     see(Member{"constraints", "placement constraint, such as 'node.labels.disk == ssd' or 'node.zone != west'", "--constraint", "TEXT"}, form::Constraints{}, spec.constraints);
     see(Member{"max_replicas_per_node", "maximum number of replicas on one node; 0 means no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
-    see(Member{"priority", "when nodes are full, a job with a higher priority gets room first, and stops replicas of a lower priority; default 0, may be negative", "--priority", "N", 6}, kPlain, spec.priority);
-    see(Member{"preempts", "whether replicas of a lower priority may be stopped for this job; default true", "", "", 6}, kPlain, spec.preempts);
+    see(Member{"priority", "when nodes are full, a job with a higher priority gets room first, and stops replicas of a lower priority; default 0, may be negative", "--priority", "N"}, kPlain, spec.priority);
+    see(Member{"preempts", "whether replicas of a lower priority may be stopped for this job; default true"}, kPlain, spec.preempts);
     see(Member{"restart", "restart policy: always, on-failure or never; 'run' defaults to always with --publish, --replicas or --global, and otherwise to on-failure, so a command that exits with 0 is not restarted", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
-    see(Member{"remove_after_ms", "remove the job this long after all its replicas have exited; 0 keeps it", "--remove-after", "TIME", 2}, form::Span{}, spec.remove_after_ms);
-    see(Member{"ttl_ms", "time to live: remove the job, and the volumes that it created, this long after it was last submitted or renewed; 0 keeps it", "", "", 4}, form::Span{}, spec.ttl_ms);
-    see(Member{"schedule", "schedules on which the job runs, see below", "", "", 4}, kPlain, spec.schedule);
-    see(Member{"manual", "whether a user can start a run: allowed (default), only for a job that runs on request only, or forbidden", "--manual", "POLICY", 4}, form::words<ManualStart>({{"allowed", ManualStart::Allowed}, {"only", ManualStart::Only}, {"forbidden", ManualStart::Forbidden}}), spec.manual);
+    see(Member{"remove_after_ms", "remove the job this long after all its replicas have exited; 0 keeps it", "--remove-after", "TIME"}, form::Span{}, spec.remove_after_ms);
+    see(Member{"ttl_ms", "time to live: remove the job, and the volumes that it created, this long after it was last submitted or renewed; 0 keeps it"}, form::Span{}, spec.ttl_ms);
+    see(Member{"schedule", "schedules on which the job runs, see below"}, kPlain, spec.schedule);
+    see(Member{"manual", "whether a user can start a run: allowed (default), only for a job that runs on request only, or forbidden", "--manual", "POLICY"}, form::words<ManualStart>({{"allowed", ManualStart::Allowed}, {"only", ManualStart::Only}, {"forbidden", ManualStart::Forbidden}}), spec.manual);
     see(Member{"batch", "settings of a job that runs to completion, see below"}, form::Sparse{}, spec.batch);
     see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep; default replace, or keep with a writable share; run also lets a node that is cut off start scheduled runs", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}, {"run", OnPartition::Run}}), spec.on_partition);
     see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
-    see(Member{"linger_ms", "time for which a replaced replica runs on for callers that still list it; default 70s if it has registered with Eureka, and 40s with Consul or Nacos", "--linger", "TIME", 5}, form::Span{}, spec.linger_ms);
+    see(Member{"linger_ms", "time for which a replaced replica runs on for callers that still list it; default 70s if it has registered with Eureka, and 40s with Consul or Nacos", "--linger", "TIME"}, form::Span{}, spec.linger_ms);
     see(Member{"init", "run an init process as PID 1 that forwards signals and reaps orphans", "--init"}, kPlain, container.init);
-    see(Member{"templates", "fill in {{.Task.Slot}} and Swarm's other templates in the environment and the host name", "--templates", "", 4}, kPlain, container.templates);
+    see(Member{"templates", "fill in {{.Task.Slot}} and Swarm's other templates in the environment and the host name", "--templates"}, kPlain, container.templates);
     see(Member{"process", "process and security settings, see below"}, form::Sparse{}, container.process);
     see(Member{"spread", "spread replicas over the values of node.zone, node.name or node.labels.KEY", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "mount a volume, which outlives the container, or a directory of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
-    see(Member{"separate_volumes", "give each replica a volume of its own, which is empty when new; without this, several replicas must share their writable volumes", "--separate-volumes", "", kSafeDefaultsLevel}, kPlain, spec.separate_volumes);
+    see(Member{"separate_volumes", "give each replica a volume of its own, which is empty when new; without this, several replicas must share their writable volumes", "--separate-volumes", "", 7}, kPlain, spec.separate_volumes);
     see(Member{"files", "configs and secrets to mount as files", "--config", "FILE:TARGET"}, kPlain, container.files);
-    see(Member{"secrets", "mount a stored secret: NAME for /run/secrets/NAME, or source=NAME,target=PATH,uid=N,gid=N,mode=0400", "--secret", "SECRET", 4}, kPlain, container.secrets);
+    see(Member{"secrets", "mount a stored secret: NAME for /run/secrets/NAME, or source=NAME,target=PATH,uid=N,gid=N,mode=0400", "--secret", "SECRET"}, kPlain, container.secrets);
     see(Member{"on_change", "how containers reload changed files, see below; default: they are replaced"}, form::Sparse{}, spec.on_change);
     see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, recreate the volume empty, or standby to continue with a standby copy, which implies --standby", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}, {"standby", OnVolumeLoss::Standby}}), spec.on_volume_loss);
     see(Member{"standby", "standby copies of the volumes, see below"}, form::Sparse{}, spec.standby);
     see(Member{"backup", "backups of the volumes, see below"}, form::Sparse{}, spec.backup);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
-    see(Member{"probes", "readiness, liveness and startup probes, see below", "", "", 4}, kPlain, container.probes);
-    see(Member{"container_name", "name of the main container, if the replicas have several", "", "", 4}, kPlain, container.container_name);
-    see(Member{"containers", "additional containers of each replica, which share its node, network and volumes, see below", "", "", 4}, kPlain, container.containers);
-    see(Member{"post_start", "command to run in each container after it has started", "--post-start", "LINE", 4}, kPlain, container.post_start);
-    see(Member{"pre_stop", "command to run in each container before its stop signal", "--pre-stop", "LINE", 4}, kPlain, container.pre_stop);
+    see(Member{"probes", "readiness, liveness and startup probes, see below"}, kPlain, container.probes);
+    see(Member{"container_name", "name of the main container, if the replicas have several"}, kPlain, container.container_name);
+    see(Member{"containers", "additional containers of each replica, which share its node, network and volumes, see below"}, kPlain, container.containers);
+    see(Member{"post_start", "command to run in each container after it has started", "--post-start", "LINE"}, kPlain, container.post_start);
+    see(Member{"pre_stop", "command to run in each container before its stop signal", "--pre-stop", "LINE"}, kPlain, container.pre_stop);
     see(Member{"hooks", "how a service and its hook jobs belong together, see below"}, form::Sparse{}, spec.hooks);
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
-    see(Member{"ordered_start", "start a new replica only when those with lower numbers are healthy", "--ordered-start", "", 4}, kPlain, spec.ordered_start);
+    see(Member{"ordered_start", "start a new replica only when those with lower numbers are healthy", "--ordered-start"}, kPlain, spec.ordered_start);
     see(Member{"update", "how replicas are replaced when the containers change, see below"}, form::Sparse{}, spec.update);
     see(Member{"rollback", "how replicas return to the last good version, see below"}, form::Sparse{}, spec.rollback);
     see(Member{"hold", "whether the release that is under way is paused or has canaries, see below"}, form::Sparse{}, spec.hold);

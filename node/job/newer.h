@@ -9,8 +9,8 @@
 
 namespace shoal::job {
 
-// The members that this job says and that nodes of this level (node/base/level.h) do not know:
-// "process.seccomp".
+// The members that this job says and that nodes of this level (node/base/level.h) do not know,
+// such as "backup.disabled". It does not look into the items of lists.
 [[nodiscard]] std::vector<std::string> members_above(std::uint32_t level, const Spec& spec);
 
 }  // namespace shoal::job

@@ -22,9 +22,6 @@ inline constexpr std::size_t kPodContainersMax = 16;
     return !pod.containers.empty();
 }
 
-// The level of the nodes that know `restart`, `after` and `must_complete` of a container.
-inline constexpr std::uint32_t kCompanionOrderLevel = 6;
-
 // Copies the settings that all containers of a replica share.
 void copy_network_settings(const ProcessWish& from, ProcessWish& to);
 

@@ -68,7 +68,7 @@ inline constexpr std::size_t kListedPortsMax = 4096;
 // True if both name a host port that only one can have.
 [[nodiscard]] bool want_same_host_port(const PortWish& a, const PortWish& b);
 
-// Replaces each range by single ports, as nodes below level 4 store it. Returns false and changes
+// Replaces each range by single ports. Returns false and changes
 // nothing if there would be more than kPortsMax.
 bool expand_port_ranges(std::vector<PortWish>& ports);
 bool expand_port_ranges(Spec& spec);

@@ -6,16 +6,12 @@
 // they place it nowhere.
 #pragma once
 
-#include "node/base/level.h"
 #include "node/job/spec.h"
 
 #include <cstdint>
 #include <optional>
 
 namespace shoal::job {
-
-// The first level that can open a sealed job.
-inline constexpr std::uint32_t kSealLevel = kReservationLevel;
 
 // Returns the job sealed against nodes below `level`, or nothing if the sealed form would exceed
 // the size that older nodes accept.

@@ -1,7 +1,7 @@
 #include "node/manifests/field.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/first_release.h"
+#include "node/compose/left_out_keys.h"
 #include "node/compose/yaml/yaml.h"
 
 #include <algorithm>

@@ -355,11 +355,6 @@ agent::VirtualAddresses Network::virtual_addresses() const {
     return translator_.memory().addresses;
 }
 
-std::map<Ipv4, Answerer> Network::legacy_use() const {
-    const std::lock_guard lock{mutex_};
-    return translator_.legacy_use();
-}
-
 TunnelState Network::tunnel() const {
     const std::lock_guard lock{mutex_};
     return tunnel_.state();

@@ -121,10 +121,6 @@ public:
     // changed.
     bool look();
 
-    // For each legacy container that has recently used a foreign fallback port, one such port.
-    // Costs a walk of the kernel over its flows if there is a legacy container.
-    [[nodiscard]] std::map<Ipv4, Answerer> legacy_use() const;
-
     // Opens a non-blocking TCP socket inside the container's network. It is not open on failure.
     [[nodiscard]] os::Descriptor open_socket(const std::string& container, int family) const;
 

@@ -176,10 +176,8 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
     Routing out{.subnet = plan_.subnet,
                 .services = plan_.services,
                 .internal = addresses_of(around_->internal, ways),
-                .isolation = {.guarded = around_->guarded,
-                              .unlisted = around_->unlisted,
+                .isolation = {.unlisted = around_->unlisted,
                               .allowed = addresses_of(around_->allowed, ways),
-                              .legacy = addresses_of(around_->legacy, ways),
                               .members = {memory_.members.begin(), memory_.members.end()},
                               .advertised = advertised_},
                 .tunnelled = ways.tunnelled,
@@ -254,23 +252,9 @@ void Translator::end_foreign_flows(const Isolation& after, const Ways& ways) con
             return !are_siblings(after, caller, to);
         }
         const auto port = host_port_of(flow, plan_.subnet, plan_.services);
-        return is_foreign_port(after, caller, port) &&
-               (!after.legacy.contains(caller) || after.guarded.contains(port));
+        return is_foreign_port(after, caller, port);
     };
     tell_callers(forget_flows(is_forbidden), ways, run_);
-}
-
-// A counter in the rules would miss the connections that have been open since before the upgrade.
-std::map<Ipv4, Answerer> Translator::legacy_use() const {
-    std::map<Ipv4, Answerer> out;
-    if (isolation_.legacy.empty() || isolation_.fallback.empty()) return out;
-    for (const Flow& flow : masqueraded_flows().value_or(std::vector<Flow>{})) {
-        const Ipv4 caller = flow.from.address;
-        if (!isolation_.legacy.contains(caller)) continue;
-        const auto port = host_port_of(flow, plan_.subnet, plan_.services);
-        if (is_foreign_port(isolation_, caller, port)) out.emplace(caller, port);
-    }
-    return out;
 }
 
 bool Translator::look() {

@@ -24,11 +24,9 @@ struct Surroundings {
     std::vector<Entrance> entrances{};
     std::vector<std::string> internal{};  // containers that reach their projects and nothing else
     // See Isolation for the following ones.
-    HostPortSet guarded{};
     HostPortSet fallback{};  // of other nodes
     std::map<std::string, HostPortSet> fallback_by_project{};
     HostPortSet unlisted{};
-    std::vector<std::string> legacy{};
     std::vector<std::string> allowed{};
     std::vector<Ipv4> allowed_elsewhere{};
     std::set<Ipv4> floating{};
@@ -52,9 +50,6 @@ public:
 
     // Looks for replicas that let connections wait. True: translate() has something to do.
     [[nodiscard]] bool look();
-
-    // For each legacy container that has recently used a foreign fallback port, one such port.
-    [[nodiscard]] std::map<Ipv4, Answerer> legacy_use() const;
 
     [[nodiscard]] bool is_in_project(const std::string& container) const;
 

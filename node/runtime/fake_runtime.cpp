@@ -1,6 +1,7 @@
 #include "node/runtime/fake_runtime.h"
 
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/runtime/logs/layout.h"
 #include "node/runtime/oci/ending.h"
 #include "node/runtime/oci/image.h"

@@ -122,7 +122,6 @@ JobRoles JobServices::roles() const {
         if (!network.ends_with(kWhole)) continue;
         out.wholes.insert(network.substr(0, network.size() - kWhole.size()));
     }
-    if (naming.isolated || naming.internal) out.divides.insert(project_);
     return out;
 }
 
@@ -170,16 +169,6 @@ std::vector<placement::ContainerId> JobServices::internal() const {
     return out;
 }
 
-std::vector<ServedReplica> JobServices::guarded() const {
-    std::vector<ServedReplica> out;
-    if (!from_.view.jobs.contains(job_)) return out;
-    for (const auto& one : replicas_.candidates(job_)) {
-        std::erase_if(out.emplace_back(replicas_.replica_of(one)).ports,
-                      [&](const auto& port) { return publishes(*one.claim, port.host_port); });
-    }
-    return out;
-}
-
 // A port counts from the award on, so it is usually closed everywhere before its replica starts.
 std::vector<FallbackPort> JobServices::fallback_ports() const {
     std::vector<FallbackPort> out;
@@ -194,14 +183,12 @@ std::vector<FallbackPort> JobServices::fallback_ports() const {
 IsolationTable JobServices::isolation() const {
     IsolationTable out;
     if (from_.view.jobs.contains(job_)) out.ports = fallback_ports();
-    const auto exemption = from_.exemption_of ? from_.exemption_of(job_) : Exemption::None;
+    const bool is_exempt = from_.is_exempt && from_.is_exempt(job_);
     for (const auto* promise : promises_) {
         add_unlisted_ports(*promise, out.unlisted);
-        if (exemption == Exemption::None) continue;
-        auto& containers = exemption == Exemption::Legacy ? out.legacy : out.allowed;
-        containers.push_back({promise->slot, promise->epoch});
+        if (is_exempt) out.allowed.push_back({promise->slot, promise->epoch});
     }
-    if (exemption == Exemption::Allowed && spec_ != nullptr) {
+    if (is_exempt && spec_ != nullptr) {
         replicas_.add_addresses(job_, out.allowed_addresses);
     }
     return out;

@@ -15,7 +15,6 @@ struct JobRoles {
     std::set<std::string> hosted{};     // Its containers on this node are in these.
     std::set<std::string> serves{};     // It is a service in these.
     std::set<std::string> links{};      // Its containers on this node have links to these jobs.
-    std::set<std::string> divides{};    // It is kept apart from the other jobs of this project.
     std::set<std::string> wholes{};     // It names the default networks of these projects.
     std::set<job::PlainPort> ports{};   // It shares these ports.
     std::vector<job::PortSpan> held{};  // Its containers on this node have these host ports.
@@ -34,7 +33,6 @@ public:
 
     // Return its part of the lists of ServiceTable that have these names.
     [[nodiscard]] std::vector<placement::ContainerId> internal() const;
-    [[nodiscard]] std::vector<ServedReplica> guarded() const;
     [[nodiscard]] std::vector<ChosenPort> chosen() const;
     [[nodiscard]] IsolationTable isolation() const;
 

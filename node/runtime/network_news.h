@@ -18,13 +18,6 @@ struct PortNews {
     friend bool operator==(const PortNews&, const PortNews&) = default;
 };
 
-// The fallback port of another project that a container with legacy access has used.
-struct LegacyUse {
-    std::string address{};  // empty: of this node
-    job::PlainPort port{};
-    friend bool operator==(const LegacyUse&, const LegacyUse&) = default;
-};
-
 struct NetworkNews {
     agent::SubnetClaim claim{};  // without its rank
     agent::ContainerAddresses addresses{};
@@ -34,7 +27,6 @@ struct NetworkNews {
     std::map<NodeId, std::string> detours{};
     std::vector<PortNews> ports{};
     bool tunnel_only = false;                       // a node with a detour is not reached at all
-    std::map<std::string, LegacyUse> legacy_use{};  // by job
     agent::VirtualAddresses virtual_addresses{};
     friend bool operator==(const NetworkNews&, const NetworkNews&) = default;
 };

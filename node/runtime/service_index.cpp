@@ -107,8 +107,7 @@ void ServiceIndex::update_nodes(Pass& pass) {
     for (const auto& [job, roles] : roles_) {
         pass.ports.insert(roles.ports.begin(), roles.ports.end());
         if (std::any_of(roles.serves.begin(), roles.serves.end(), is_open) ||
-            by_.divides.contains(std::string{job::project_of(job)}) ||
-            (from.exemption_of && from.exemption_of(job) == Exemption::Allowed)) {
+            (from.is_exempt && from.is_exempt(job))) {
             pass.jobs.insert(job);
         }
     }
@@ -140,10 +139,6 @@ void ServiceIndex::update_job(const std::string& job, Pass& pass) {
     pass.changed |= internal_.replace(table_.internal, job, services.internal());
     pass.changed |= chosen_.replace(table_.chosen, job, services.chosen());
     pass.changed |= replace_isolation(job, services.isolation());
-    // Where one job of a project is kept apart, so are the others from it.
-    const bool is_guarded = by_.divides.contains(std::string{job::project_of(job)});
-    pass.changed |= guarded_.replace(
-        table_.guarded, job, is_guarded ? services.guarded() : std::vector<ServedReplica>{});
     if (!pass.from.view.jobs.contains(job) && pass.from.ledger.of_job(job).empty()) {
         roles_.erase(job);
     }
@@ -156,9 +151,6 @@ void ServiceIndex::move_job(const std::string& job, const JobRoles& before, cons
     by_.serves.move(job, before.serves, after.serves);
     if (before.serves != after.serves) {
         pass.jobs.insert(by_.links.at(job).begin(), by_.links.at(job).end());
-    }
-    for (const auto& project : by_.divides.move(job, before.divides, after.divides)) {
-        add_jobs_of(project, pass);
     }
     for (const auto& project : by_.wholes.move(job, before.wholes, after.wholes)) {
         add_jobs_of(project, pass);
@@ -212,7 +204,6 @@ bool ServiceIndex::replace_isolation(const std::string& job, IsolationTable part
     IsolationTable& whole = table_.isolation;
     bool changed = isolation_.ports.replace(whole.ports, job, std::move(part.ports));
     changed |= isolation_.unlisted.replace(whole.unlisted, job, std::move(part.unlisted));
-    changed |= isolation_.legacy.replace(whole.legacy, job, std::move(part.legacy));
     changed |= isolation_.allowed.replace(whole.allowed, job, std::move(part.allowed));
     changed |= isolation_.allowed_addresses.replace(whole.allowed_addresses, job,
                                                     std::move(part.allowed_addresses));

@@ -54,12 +54,12 @@ private:
 
     // The same for the IsolationTable.
     struct IsolationRuns {
-        Runs<std::string> ports{}, unlisted{}, legacy{}, allowed{}, allowed_addresses{};
+        Runs<std::string> ports{}, unlisted{}, allowed{}, allowed_addresses{};
     };
 
     // The jobs by each member of their JobRoles.
     struct JobsBy {
-        Index<std::string, std::string> hosted{}, serves{}, links{}, divides{}, wholes{};
+        Index<std::string, std::string> hosted{}, serves{}, links{}, wholes{};
         Index<job::PlainPort, std::string> ports{};
     };
 
@@ -92,7 +92,6 @@ private:
     JobsBy by_;
     std::map<std::string, ProjectRuns> projects_;  // of those in the table
     Runs<std::string> internal_;
-    Runs<std::string> guarded_;
     Runs<std::string> chosen_;
     IsolationRuns isolation_;
     Runs<job::PlainPort> shared_;

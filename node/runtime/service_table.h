@@ -67,18 +67,10 @@ struct FallbackPort {
     friend bool operator==(const FallbackPort&, const FallbackPort&) = default;
 };
 
-// What a job's containers reach beyond their project and networks.
-enum class Exemption : std::uint8_t {
-    None,
-    Legacy,   // the fallback ports of other projects, as up to release 0.3.0
-    Allowed,  // all replicas, by an administrator's setting
-};
-
 // What the network needs to keep projects apart.
 struct IsolationTable {
     std::vector<FallbackPort> ports{};               // of all replicas on other nodes
     std::vector<job::PlainPort> unlisted{};          // fallback ports here that no claim lists
-    std::vector<placement::ContainerId> legacy{};    // here
     std::vector<placement::ContainerId> allowed{};   // here
     std::vector<std::uint32_t> allowed_addresses{};  // on all nodes
     // The addresses of the other nodes whose containers have networks of their own.
@@ -141,9 +133,6 @@ struct ServiceTable {
     std::vector<placement::ContainerId> internal{};  // here, and without a way out
     std::vector<SharedPort> shared{};
     std::vector<NetworkPeer> peers{};  // none unless this node owns its subnet
-    // Replicas of jobs that networks keep apart, with the ports of hosts that are closed to
-    // containers with legacy access too.
-    std::vector<ServedReplica> guarded{};
     // All claims, if this node has lost its subnet: the next one lies outside of them.
     std::vector<agent::SubnetClaim> to_avoid{};
     std::vector<ChosenPort> chosen{};
@@ -162,7 +151,7 @@ struct ServiceSources {
     agent::SubnetClaims subnets{};
     // What a node says of the address of its container; 0: nothing.
     std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
-    std::function<Exemption(const std::string& job)> exemption_of{};  // empty: no job has one
+    std::function<bool(const std::string& job)> is_exempt{};  // from isolation; empty: no job is
 };
 
 }  // namespace shoal::host

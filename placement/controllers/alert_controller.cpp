@@ -276,7 +276,7 @@ void AlertController::raise_outdated(const std::string& job, const std::string& 
 }
 
 void AlertController::record(const std::string& note, Alert alert, Effects& out) {
-    if (!is_alert_sender(notes_, note, alert.kind)) return;
+    if (!is_alert_sender(notes_, note)) return;
     Note addition;
     addition.alerts.push_back(std::move(alert));
     notes_.add(note, addition, out);

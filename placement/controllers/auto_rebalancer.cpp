@@ -82,8 +82,7 @@ bool AutoRebalancer::is_quiet(Instant now, const View& view) {
         return peer.standing != Standing::Suspect && peer.standing != Standing::Unreachable &&
                peer.since + quiet <= now;
     };
-    return open_since_ + quiet <= now && std::ranges::all_of(view.peers, is_stable) &&
-           !view.has_member_below(kAutoRebalanceLevel);
+    return open_since_ + quiet <= now && std::ranges::all_of(view.peers, is_stable);
 }
 
 void AutoRebalancer::follow_move(Instant now, const View& view) {

@@ -98,7 +98,7 @@ void NodeMaintenance::depart(Instant now, Duration limit) {
 
 Departure NodeMaintenance::next_phase(Instant now, const View& view) {
     const bool hands_over = has_address_to_hand_over(view, view.self);
-    const bool moves_replicas = has_open_peer(view) && !older_peer(view);
+    const bool moves_replicas = has_open_peer(view);
     if (now >= depart_by_ || (!moves_replicas && !hands_over)) return Departure::Finished;
     if (now < moves_from_) return Departure::Announced;
     if (hands_over) return Departure::Moving;

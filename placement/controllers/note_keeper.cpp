@@ -11,10 +11,9 @@ Instant NoteKeeper::synced_at() const {
     return view_.unsynced.all_present_for(kSyncWaitMax);
 }
 
-bool NoteKeeper::is_author(const std::string& job, Rank& rank, std::uint32_t level) const {
+bool NoteKeeper::is_author(const std::string& job, Rank& rank) const {
     rank.refresh(view_, job);
-    return std::all_of(rank.above().begin(), rank.above().end(),
-                       [&](const NodeId& node) { return view_.is_below(node, level); });
+    return rank.is_first();
 }
 
 Note NoteKeeper::latest(const std::string& job) const {

@@ -30,9 +30,8 @@ public:
     // note that this node has not received yet.
     [[nodiscard]] Instant synced_at() const;
 
-    // Whether this node writes the job's note: it is the first of the nodes with that level.
-    [[nodiscard]] bool is_author(const std::string& job, Rank& rank,
-                                 std::uint32_t level = kReleaseLevel) const;
+    // Whether this node writes the job's note: it is the first in the job's order.
+    [[nodiscard]] bool is_author(const std::string& job, Rank& rank) const;
 
     // The job's note, with additions of this node that are not on its disk yet.
     [[nodiscard]] Note latest(const std::string& job) const;

@@ -47,14 +47,13 @@ bool is_disproved_run_alert(const Note& note, const Alert& alert) {
 
 }  // namespace
 
-bool is_alert_sender(const NoteKeeper& notes, const std::string& note, AlertKind kind) {
+bool is_alert_sender(const NoteKeeper& notes, const std::string& note) {
     Rank rank;
-    const auto level = kind <= AlertKind::CertificateOk ? kAlertLevel : kProjectReleaseLevel;
-    return notes.is_author(note, rank, level) || SHOAL_MUTANT(EveryRankTells);
+    return is_alert_sender(notes, note, rank);
 }
 
 bool is_alert_sender(const NoteKeeper& notes, const std::string& note, Rank& rank) {
-    return notes.is_author(note, rank, kProjectReleaseLevel) || SHOAL_MUTANT(EveryRankTells);
+    return notes.is_author(note, rank) || SHOAL_MUTANT(EveryRankTells);
 }
 
 const WebhookStatus* webhook_failure(const View& view, const std::string& name) {
@@ -69,7 +68,7 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
     const Webhook& webhook = view_.webhooks.at(name);
     if (const auto owner = webhook_of_note(note)) {
         if (*owner != name || !repeat || webhook.heartbeat_ms == 0 ||
-            !is_alert_sender(notes_, note, AlertKind::Heartbeat)) {
+            !is_alert_sender(notes_, note)) {
             return std::nullopt;
         }
         Alert heartbeat = new_alert(view_, AlertKind::Heartbeat, "the cluster is running", wall);
@@ -84,7 +83,7 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
         const bool is_due = !lists_webhook(alert.told, webhook.id) ||
                             (renews && alert.kind >= *repeat && is_lasting_outage(latest, alert));
         if (is_due && !is_outdated_outage(view_, alert) && !is_disproved_run_alert(latest, alert) &&
-            is_alert_sender(notes_, note, alert.kind)) {
+            is_alert_sender(notes_, note)) {
             return alert;
         }
     }

@@ -21,11 +21,8 @@ inline constexpr Duration kAlertRetryMin = std::chrono::seconds{1};
 inline constexpr Duration kAlertRetryMax = std::chrono::minutes{1};
 inline constexpr Duration kAlertRetriedFor = std::chrono::hours{1};
 
-// Whether this node raises and sends that kind of the note's alerts: it is the first of the nodes
-// that know the kind.
-[[nodiscard]] bool is_alert_sender(const NoteKeeper& notes, const std::string& note,
-                                   AlertKind kind);
-// The same for at least one kind.
+// Whether this node raises and sends the note's alerts.
+[[nodiscard]] bool is_alert_sender(const NoteKeeper& notes, const std::string& note);
 [[nodiscard]] bool is_alert_sender(const NoteKeeper& notes, const std::string& note, Rank& rank);
 
 // Returns the webhook's status if its last request has failed, and otherwise null.

@@ -1,5 +1,6 @@
 #include "placement/controllers/project_judge.h"
 
+#include "node/base/cause.h"
 #include "placement/coordinator/turns.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/pace.h"

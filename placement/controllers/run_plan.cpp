@@ -1,5 +1,6 @@
 #include "placement/controllers/run_plan.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/rules/defaults/cut_off.h"
 #include "placement/rules/run_result.h"

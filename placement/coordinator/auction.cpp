@@ -34,8 +34,7 @@ bool is_holder_late(const std::map<NodeId, Verdict>& verdicts, const Need& need,
 
 std::optional<NodeId> home_node(const View& view, const job::Spec& spec, const Need& need) {
     if (!need.replaces && spec.release.starts_here && !spec.global) return spec.release.node;
-    if (!need.replaces || need.replaces->kind != ReplaceKind::Moved || spec.global ||
-        !view.balances()) {
+    if (!need.replaces || need.replaces->kind != ReplaceKind::Moved || spec.global) {
         return std::nullopt;
     }
     const auto facts = view.facts.find(need.replaces->node);
@@ -56,9 +55,7 @@ std::string only_there(const View& view, const Pins& pins, Instant now, const jo
 }
 
 void Auction::wait_for_late_nodes(const std::map<NodeId, Verdict>& verdicts, std::uint32_t rounds) {
-    if (rounds >= kLateRoundsMax || !view.balances() ||
-        job::volumes_of(spec.container.mounts, 0).empty())
-        return;
+    if (rounds >= kLateRoundsMax || job::volumes_of(spec.container.mounts, 0).empty()) return;
     for (const auto& [node, verdict] : verdicts) {
         const bool is_late = verdict.bids ? doubtful.contains(node)
                                           : std::ranges::all_of(verdict.reasons, is_transient);

@@ -58,7 +58,7 @@ void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winn
     // The services of a project ask at the same time, and would all choose the same node.
     const auto project = job::project_of(spec.name);
     const auto facts = view_.facts.find(to);
-    if (project.empty() || facts == view_.facts.end() || !view_.balances()) return;
+    if (project.empty() || facts == view_.facts.end()) return;
     const auto share = std::max(permille_of(reserved(spec), facts->second.capacity), 1U);
     for (const auto& [request, name] : rounds_) {
         if (job::project_of(name) != project || SHOAL_MUTANT(IgnoreGroupAwards)) continue;

@@ -1,4 +1,5 @@
 // Which nodes the coordinator asks for bids, and why it leaves the others out.
+#include "node/base/cause.h"
 #include "node/job/pod.h"
 #include "node/job/text.h"
 #include "placement/coordinator/auction.h"

@@ -3,7 +3,6 @@
 #include "node/base/mutant.h"
 #include "placement/model/routine_start.h"
 #include "placement/rules/hooks/hook_jobs.h"
-#include "placement/rules/older_nodes.h"
 #include "placement/rules/ordered_start.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/room/precedence.h"
@@ -17,14 +16,6 @@
 
 namespace shoal::placement {
 namespace {
-
-// The first coordinator seals a job when a node has joined that is too old for it.
-void seal_late(const View& view, const std::string& name, const Rank& rank, Effects& out) {
-    if (!rank.is_first()) return;
-    if (auto sealed = late_seal(view, name)) {
-        out.push_back(WriteJob{name, view.jobs.at(name).gen, std::move(sealed)});
-    }
-}
 
 // How many times the usual time a stand-in waits for an answer. In a large cluster, it may learn of
 // a job before the first node does, and of the claims only later (model/routine_start.h).
@@ -217,7 +208,6 @@ bool Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     // something is missing, it has to take that back once it is no longer true.
     job.rank.refresh(view_, name);
     if (!job.rank.is_first_or_stand_in() && job.sentence.empty()) return false;
-    seal_late(view_, name, job.rank, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
     const bool has_other_template =

@@ -1,5 +1,6 @@
 #include "placement/coordinator/line_places.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 
 #include <algorithm>

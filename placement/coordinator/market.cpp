@@ -1,4 +1,5 @@
 // The coordinator's rounds of bids: the request, the answers, and which node wins each slot.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "placement/coordinator/auction.h"
@@ -65,23 +66,22 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
         round.instead = Instead{first.index, first.replaces->epoch};
     }
     round.preempts = std::ranges::max(missing, {}, &Need::preempts).preempts;
-    BidRequest request{
-        .request = round.request,
-        .job = spec.name,
-        .template_gen = spec.template_gen,
-        .slots = static_cast<std::uint32_t>(missing.size()),
-        .need = reserved(spec),
-        .ports = spec.container.ports,
-        .constraints = spec.constraints,
-        .per_node_max = spec.per_node_max,
-        .privileged = needs_privilege(spec.container),
-        .instead = round.instead,
-        .image = spec.container.image,
-        .devices = job::devices_of(spec.container),
-        .secrets = job::secret_names(spec.container.secrets),
-        .balances = view_.balances(),
-        .can_fetch = view_.balances() && has_time_to_fetch(view_, spec, missing.front()),
-        .preempts = round.preempts};
+    BidRequest request{.request = round.request,
+                       .job = spec.name,
+                       .template_gen = spec.template_gen,
+                       .slots = static_cast<std::uint32_t>(missing.size()),
+                       .need = reserved(spec),
+                       .ports = spec.container.ports,
+                       .constraints = spec.constraints,
+                       .per_node_max = spec.per_node_max,
+                       .privileged = needs_privilege(spec.container),
+                       .instead = round.instead,
+                       .image = spec.container.image,
+                       .devices = job::devices_of(spec.container),
+                       .secrets = job::secret_names(spec.container.secrets),
+                       .balances = true,
+                       .can_fetch = has_time_to_fetch(view_, spec, missing.front()),
+                       .preempts = round.preempts};
     for (const NodeId& node : fit) {
         request.keeps_no_room = !job.places.ask(node, missing.size());
         round.asked.insert(node);
@@ -146,7 +146,7 @@ Spread Coordinator::spread_of(Instant now, const job::Spec& spec, const Job& job
     }
     // Counting takes time for each member, and prices alone spread a group of this size.
     constexpr std::size_t kGroupMax = 64;
-    if (!view_.balances() || image_group_of(view_, spec.name).size() > kGroupMax) return out;
+    if (image_group_of(view_, spec.name).size() > kGroupMax) return out;
     out.group().add_group_of(spec.name);
     for (const auto& name : image_group_of(view_, spec.name)) {
         const Job* member = jobs_.find(name);

@@ -1,5 +1,6 @@
 // What the coordinator has to do for a job: which slots have no replica, and which replicas have to
 // be replaced because the job has changed or no longer wants them where they are.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator/coordinator.h"

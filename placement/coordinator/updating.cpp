@@ -115,7 +115,7 @@ Need Coordinator::update_of(const Survey& survey, const Due& due) const {
         pinned ? pinned == old.node && (writes_to_volume(spec) || stop_first || no_room)
                : prefers_place && may_stay;
     // An older node does not stop its replica for a successor that waits elsewhere.
-    need.stop_elsewhere = stop_first && !in_place && !is_too_old(view_, old.node, spec.name);
+    need.stop_elsewhere = stop_first && !in_place && !cannot_read(view_, old.node, spec.name);
     if (in_place) {
         need.only = old.node;
         need.stop_first = true;

@@ -2,7 +2,6 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
-#include "placement/model/level.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/takeover.h"
 
@@ -192,15 +191,6 @@ void CopyMachine::handle(CopyStep& step, const CopyRequest& request) {
     if (request.action == CopyAction::Distrust) {
         forget_histories(step);
         return step.respond(request, CopyStatus::Accepted);
-    }
-    const auto common = common_level(view_, step.now);
-    const bool changes_holder =
-        request.action == CopyAction::Move || request.action == CopyAction::Use;
-    if (changes_holder && common.level < kCopiesLevel) {
-        return step.respond(request, CopyStatus::Conflict,
-                            view_.name_of(common.held_by.value_or(view_.self)) +
-                                " runs an older version of shoal, which does not know that volumes "
-                                "can move; upgrade it first");
     }
     const bool is_about_group = request.action <= CopyAction::Sync ||
                                 (request.action == CopyAction::Use && request.copy == 0);

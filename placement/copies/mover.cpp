@@ -1,5 +1,6 @@
 #include "placement/copies/mover.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
@@ -80,6 +81,10 @@ void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target, cons
     group.move = {
         .from = step.view.self, .to = target, .first_round = ++group.round, .active = true};
     step.log(ids_of(group.volumes), "a move to " + step.view.name_of(target) + " has begun");
+}
+
+void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reason) {
+    abandon(step, group, reason, Cause::Other);
 }
 
 void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reason, Cause cause) {

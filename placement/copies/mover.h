@@ -33,8 +33,8 @@ public:
     [[nodiscard]] bool has_caught_up() const { return caught_up_; }
 
     // Reopens the group, which must not be transferred.
-    static void abandon(CopyStep& step, GroupRecord& group, const std::string& reason,
-                        Cause cause = Cause::Other);
+    static void abandon(CopyStep& step, GroupRecord& group, const std::string& reason);
+    static void abandon(CopyStep& step, GroupRecord& group, const std::string& reason, Cause cause);
 
 private:
     void prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,

@@ -1,4 +1,5 @@
 // The moves that a holder begins without a request: for a drain, and for a stranded service.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/copies/holder.h"
 #include "placement/copies/member_moves.h"

@@ -1,5 +1,6 @@
 #include "placement/executor/admission.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/model/room.h"
 #include "placement/rules/room/queued_work.h"
@@ -118,8 +119,7 @@ void Executor::Admission::expect_waiting_jobs() {
     const View& view = executor_.view_;
     if (!view.facts.contains(view.self)) return;
     expect_waiting_services();
-    // The tasks of an older coordinator could not use the room that is kept for them.
-    if (!view.has_member_below(kWaitingLineLevel)) expect_backlogs();
+    expect_backlogs();
 }
 
 void Executor::Admission::expect_waiting_services() {

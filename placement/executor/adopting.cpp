@@ -1,5 +1,6 @@
 // What the executor does after a start of the agent: it takes over containers that run, and starts
 // the other promised ones again once it has heard from another node.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/executor/admission.h"
 #include "placement/executor/executor.h"

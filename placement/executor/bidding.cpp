@@ -1,5 +1,6 @@
 // The executor's answers to a coordinator: bids with prices, refusals with every reason, awards
 // taken into the ledger before anything starts.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "node/job/text.h"
@@ -35,8 +36,7 @@ std::uint32_t base_price(const BidRequest& request, const Ledger& ledger,
                          const ImageShelf& images) {
     const auto used = permille_of(ledger.used(), ledger.capacity());
     const auto fetch = images.price(request.image);
-    return (request.balances ? balancing_price(used) : kFullPrice - used) +
-           (request.can_fetch ? std::min(fetch, 1U) : fetch);
+    return balancing_price(used) + (request.can_fetch ? std::min(fetch, 1U) : fetch);
 }
 
 // 1 if the promise counts as a replica of its job; a replica that drains does not.

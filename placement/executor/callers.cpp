@@ -1,5 +1,6 @@
 #include "placement/executor/callers.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/image_repository.h"
 #include "placement/executor/handover.h"

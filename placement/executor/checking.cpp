@@ -1,4 +1,5 @@
 // The executor and the health of what it runs: when its check is due, and what follows from it.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/executor/executor.h"
 #include "placement/executor/handover.h"

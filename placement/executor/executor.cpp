@@ -1,5 +1,6 @@
 #include "placement/executor/executor.h"
 
+#include "node/base/cause.h"
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"

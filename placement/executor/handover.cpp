@@ -1,5 +1,6 @@
 #include "placement/executor/handover.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "placement/rules/hooks/hook_jobs.h"

@@ -1,5 +1,7 @@
 #include "placement/executor/hook_runner.h"
 
+#include "node/base/cause.h"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>

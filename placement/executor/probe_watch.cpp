@@ -1,5 +1,6 @@
 #include "placement/executor/probe_watch.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/image_volumes.h"
 

@@ -1,5 +1,6 @@
 #include "placement/executor/reloader.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "node/job/words.h"
 #include "placement/rules/reload_rules.h"

@@ -1,4 +1,5 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/executor/admission.h"
 #include "placement/executor/executor.h"

@@ -26,17 +26,8 @@ constexpr Duration kHoldReview = std::chrono::seconds{1};
 constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
 constexpr std::size_t kTenantsRemembered = 1024;
 
-bool knows_invitations(const View& view, const NodeId& node) {
-    const auto facts = view.facts.find(node);
-    return facts != view.facts.end() && facts->second.level >= kWaitingLineLevel;
-}
-
-// An older coordinator withdraws nothing, so each of its tasks would leave room idle.
-bool may_wait(const View& view, const Ledger& ledger, const job::Spec* spec,
-              const RoomRequest& request) {
-    return spec != nullptr && fits_into(request.need, ledger.capacity()) &&
-           (work_class(*spec) != WorkClass::Batch ||
-            !view.is_below(request.asker, kWaitingLineLevel));
+bool may_wait(const Ledger& ledger, const job::Spec* spec, const RoomRequest& request) {
+    return spec != nullptr && fits_into(request.need, ledger.capacity());
 }
 
 // A takeover and a task from an offer have only this node.
@@ -70,7 +61,7 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
         return request.slots;
     }
     const job::Spec* spec = view_.spec(request.job);
-    if (!may_wait(view_, ledger_, spec, request)) return 0;
+    if (!may_wait(ledger_, spec, request)) return 0;
     Entry& entry = enter(now, *spec);
     Waiter waiter = entry.waiter;
     waiter.need = request.need;
@@ -342,8 +333,7 @@ void WaitingLine::run(Instant now, Effects& out) {
             entry.answer_by = kNever;
         } else if (entry.answer_by == kNever) {
             entry.answer_by = now + kAnswerTime;
-            if (knows_invitations(view_, *entry.asker))
-                out.push_back(Send{*entry.asker, Invitation{job}});
+            out.push_back(Send{*entry.asker, Invitation{job}});
         }
         due_ = std::min({due_, entry.answer_by, entry.expires,
                          entry.waiter.keeps_room ? entry.lets_pass_at : kNever});

@@ -19,7 +19,6 @@
 
 namespace shoal::placement {
 
-inline constexpr std::uint32_t kAddressLevel = 5;
 inline constexpr std::string_view kAddressPrefix = "address/";
 inline constexpr std::size_t kAddressesMax = 16;
 

@@ -13,9 +13,6 @@
 
 namespace shoal::placement {
 
-// The level (node/base/level.h) from which nodes obey everything in this directory.
-inline constexpr std::uint32_t kMaintenanceLevel = 4;
-
 enum class NodeMode : std::uint8_t {
     Open = 0,
     Cordoned = 1,  // accepts no new replicas

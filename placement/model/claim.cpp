@@ -1,6 +1,7 @@
 #include "placement/model/claim.h"
 
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/base/hash.h"
 #include "placement/model/messages.h"
 #include "placement/model/types.h"
@@ -216,6 +217,10 @@ std::vector<ServedPort> single_served_ports(const Claim& claim) {
         }
     }
     return out;
+}
+
+bool is_lingering(const Claim& claim) {
+    return claim.state == ClaimState::Draining && claim.detail_code.cause == Cause::Lingering;
 }
 
 }  // namespace shoal::placement

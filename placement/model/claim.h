@@ -226,9 +226,7 @@ auto fields(Is<Claim> auto& v) {
     return claim.state == ClaimState::Healthy && !claim.on_trial;
 }
 
-[[nodiscard]] inline bool is_lingering(const Claim& claim) {
-    return claim.state == ClaimState::Draining && claim.detail_code.cause == Cause::Lingering;
-}
+[[nodiscard]] bool is_lingering(const Claim& claim);
 
 // True if the slot needs no further replica: the replica has run to its end, or its job must not
 // run twice and it has run. (If it never got to run, it is tried elsewhere.)

@@ -64,14 +64,7 @@ auto fields(Is<ContainerReport> auto& v) {
 }
 
 // The error of a start counts as a quotation, because runtimes repeat the command in it.
-[[nodiscard]] inline StatusText status_of(const ContainerReport& report) {
-    if (report.code.cause != Cause::Unknown) return {report.detail, report.code};
-    if (report.state == ContainerState::StartFailed) {
-        return quotation(report.detail, Cause::StartFailed);
-    }
-    if (report.state != ContainerState::Exited) return own_words(report.detail);
-    return own_words(report.detail, report.exit_code == 0 ? Cause::Completed : Cause::Exited);
-}
+[[nodiscard]] StatusText status_of(const ContainerReport& report);
 
 enum class CheckOutcome : std::uint8_t {
     Passed = 0,

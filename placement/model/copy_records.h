@@ -2,7 +2,7 @@
 // writer, and the first two are also in that node's ledger.
 #pragma once
 
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/time.h"
 #include "node/job/data_protection.h"
 #include "placement/model/copy_types.h"
@@ -18,7 +18,6 @@
 
 namespace shoal::placement {
 
-inline constexpr std::uint32_t kCopiesLevel = 4;  // see node/base/level.h
 inline constexpr std::size_t kGroupVolumesMax = 64;
 
 inline constexpr std::string_view kGroupPrefix = "group/";    // and the history in hexadecimal

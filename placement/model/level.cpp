@@ -1,3 +1,5 @@
+#include "node/base/level.h"
+
 #include "placement/model/level.h"
 
 #include <chrono>
@@ -18,7 +20,7 @@ bool is_counted_on(const View& view, const NodeId& node, Instant now) {
 }
 
 CommonLevel common_level(const View& view, Instant now) {
-    CommonLevel out;
+    CommonLevel out{kLevel};
     for (const auto& [node, facts] : view.facts) {
         if (node == view.self || facts.level >= out.level) continue;
         if (!is_counted_on(view, node, now)) continue;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "node/base/id.h"
-#include "node/base/level.h"
 #include "node/base/time.h"
 #include "placement/model/view.h"
 
@@ -12,7 +11,7 @@
 namespace shoal::placement {
 
 struct CommonLevel {
-    std::uint32_t level = kLevel;
+    std::uint32_t level = 0;
     std::optional<NodeId> held_by{};  // a member that knows less than this node
 };
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/base/bytes.h"
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/choice.h"
 #include "node/base/fields.h"
 #include "node/base/id.h"
@@ -111,7 +111,7 @@ struct BidRequest {
     std::string image{};
     std::vector<std::string> devices{};
     std::vector<std::string> secrets{};  // their names
-    bool balances = false;   // see balancing_price(); otherwise the fuller node is always cheaper
+    bool balances = false;               // always set, because nodes of 0.5.0 read it
     bool can_fetch = false;  // There is time to fetch the image, so its absence only breaks a tie.
     bool keeps_no_room = false;  // Other nodes keep room for the job while it does not fit.
     Preemption preempts = Preemption::None;

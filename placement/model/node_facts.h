@@ -4,7 +4,6 @@
 #include "node/base/bytes.h"
 #include "node/base/endpoint.h"
 #include "node/base/fields.h"
-#include "node/base/level.h"
 #include "node/base/result.h"
 #include "placement/model/availability.h"
 #include "placement/model/job_words.h"
@@ -32,7 +31,7 @@ struct NodeFacts {
     std::vector<Endpoint> addresses{};
     bool privileged = false;            // runs jobs that need privileges (--allow-privileged)
     std::vector<std::string> binds{};   // folders that containers may mount, and all below them
-    std::uint32_t level = kFirstLevel;  // see node/base/level.h
+    std::uint32_t level = 1;            // see node/base/level.h; the first release stored none
     // How often a device came that a job had lacked here, or the gateway gave up its ports: then
     // others ask this node again.
     std::uint64_t devices_came = 0;

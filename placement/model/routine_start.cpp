@@ -18,8 +18,7 @@ bool starts_many_replicas(const View& view, const job::Spec& spec) {
 }  // namespace
 
 bool is_routine_start(const View& view, const Claim& claim) {
-    // The stand-in coordinators of older releases would not wait for the claim.
-    if (view.present_peers < kLargeClusterPeers || !view.balances()) return false;
+    if (view.present_peers < kLargeClusterPeers) return false;
     if (claim.state > ClaimState::Healthy || claim.restarts != 0) return false;
     const bool is_awaited = claim.replaces && (claim.replaces->kind == ReplaceKind::Moved ||
                                                claim.state == ClaimState::Healthy);

@@ -18,7 +18,6 @@
 namespace shoal::placement {
 
 inline constexpr std::string_view kSecretPrefix = "secret/";
-inline constexpr std::uint32_t kSecretLevel = 4;
 // The keys for this many nodes fit into one entry beside the largest value and constraints.
 inline constexpr std::size_t kSecretNodesMax = 1000;
 

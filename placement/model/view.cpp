@@ -1,6 +1,8 @@
 #include "placement/model/view.h"
 
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
+#include "node/base/level.h"
 #include "node/base/mutant.h"
 #include "node/job/pod.h"
 #include "placement/model/image_group.h"
@@ -323,9 +325,9 @@ bool View::has_member_below(std::uint32_t level) const {
         older, [&](const auto& node) { return node.second < level && !has_left(node.first); });
 }
 
-bool View::balances() const {
-    constexpr std::uint32_t kBalancingLevel = 5;
-    return own_level() >= kBalancingLevel && !has_member_below(kBalancingLevel);
+std::uint32_t View::own_level() const {
+    const auto own = facts.find(self);
+    return own == facts.end() ? kLevel : own->second.level;
 }
 
 std::string View::order_key(const std::string& job) const {
@@ -337,7 +339,6 @@ std::string View::order_key(const std::string& job) const {
         if (first == nullptr || mount.source < *first) first = &mount.source;
     }
     if (first == nullptr && jobs.at(job).image_group.empty()) return job;
-    if (!balances()) return first == nullptr ? job : "volume/" + *first;
     // The job shop/db and the volume shop_data have the same first word.
     const std::string& name = first == nullptr ? job : *first;
     return "volume/" + name.substr(0, name.find_first_of("/_"));

@@ -36,7 +36,6 @@ struct JobView {
     std::uint64_t gen = 0;
     std::shared_ptr<const job::Spec> spec{};  // in force; null: it was deleted or is retired
     std::uint32_t sealed_at = 0;              // see JobChanged
-    mutable std::uint32_t level = 0;          // a cache of older_nodes.cpp; 0: not computed yet
     std::shared_ptr<const job::Spec> wish{};  // as it was written, if that differs from `spec`
     ReleaseView release{};
     std::shared_ptr<const job::Spec> marked{};  // as it is stored, if it has release marks
@@ -135,10 +134,7 @@ struct View {
 
     void see(const FactsSeen& seen);
 
-    [[nodiscard]] std::uint32_t own_level() const {
-        const auto own = facts.find(self);
-        return own == facts.end() ? kLevel : own->second.level;
-    }
+    [[nodiscard]] std::uint32_t own_level() const;
 
     // True if the node is known to be below that level, and older than this node.
     [[nodiscard]] bool is_below(const NodeId& node, std::uint32_t level) const {
@@ -148,9 +144,6 @@ struct View {
 
     // True if a node that has not left is known to be below that level.
     [[nodiscard]] bool has_member_below(std::uint32_t level) const;
-
-    // Whether different jobs are spread over the nodes. That needs level 5 on every member.
-    [[nodiscard]] bool balances() const;
 
     void see(Instant now, const PeerChanged& changed);
 
@@ -229,7 +222,7 @@ struct View {
 
     // The key whose rendezvous order says who coordinates a job: its name, or that of a volume it
     // shares. Jobs that share a volume so have one coordinator, which places them on one node.
-    // If the cluster balances(), so do the services of a project, to be placed apart.
+    // So do the services of a project, to be placed apart.
     [[nodiscard]] std::string order_key(const std::string& job) const;
 
     // True if the job that was `placed` has been deleted. If its template is newer than the

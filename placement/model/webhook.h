@@ -21,8 +21,6 @@
 
 namespace shoal::placement {
 
-// The level (node/base/level.h) from which nodes send alerts.
-inline constexpr std::uint32_t kAlertLevel = 4;
 inline constexpr std::string_view kWebhookPrefix = "notify/";
 inline constexpr std::size_t kWebhooksMax = 16;
 inline constexpr std::uint32_t kHeartbeatMinMs = 1000;

@@ -1,7 +1,6 @@
 #include "placement/rules/accept.h"
 
 #include "node/base/mutant.h"
-#include "placement/model/level.h"
 #include "placement/rules/reload_rules.h"
 #include "placement/rules/slots.h"
 
@@ -55,16 +54,13 @@ std::optional<job::Before> last_good(const View& view, const job::Spec& stored, 
 
 // Batches, which include jobs with a trigger, never get a `before`.
 // Other jobs that run to their end get none unless they ask for it, because an old migration must
-// not run again. Services get none beside an older node, which would ignore the verdict; that
-// node runs no job with update settings.
-bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
-    if (view.own_level() < kReleaseLevel || job::is_batch(spec)) return false;
+// not run again.
+bool gets_verdicts(const View& view, const job::Spec& spec) {
+    if (job::is_batch(spec)) return false;
     if (spec.update != job::UpdatePolicy{} || spec.rollback != job::RollbackPolicy{}) return true;
     if (spec.hooks.verify || spec.on_change.reloads()) return true;
-    const bool serves =
-        spec.restart == RestartPolicy::Always ||
-        (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
-    return serves && common_level(view, now).level >= kReleaseLevel;
+    return spec.restart == RestartPolicy::Always ||
+           (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
 }
 
 // Canaries need a last good template to run beside. A submission that continues a release can
@@ -91,7 +87,7 @@ struct RequestedRelease {
 };
 
 // Sets `before`, and gives a template that is already known its earlier generation.
-void compare_with_stored(const View& view, Instant now, job::Spec& spec, const job::Spec& stored,
+void compare_with_stored(const View& view, job::Spec& spec, const job::Spec& stored,
                          const RequestedRelease& request) {
     const InForce current = in_force(stored, view.notes.joined(spec.name));
     const ReleasePhase phase = current.release.phase;
@@ -123,12 +119,12 @@ void compare_with_stored(const View& view, Instant now, job::Spec& spec, const j
         good->routing =
             job::EarlierRoutes{.routes = stored.routes, .since = stored.route_state.since};
     }
-    if (request.has_canaries || gets_verdicts(view, now, spec)) spec.before = std::move(good);
+    if (request.has_canaries || gets_verdicts(view, spec)) spec.before = std::move(good);
 }
 
 }  // namespace
 
-job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::Spec* stored,
+job::Spec accept_job(const View& view, job::Spec spec, const job::Spec* stored,
                      std::uint64_t generation) {
     if (stored != nullptr && is_renewal(spec, *stored)) return spec;
     const std::uint64_t asked = std::exchange(spec.template_gen, generation);
@@ -139,7 +135,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     spec.hold.clear_canary();
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
     if (job::is_hook(spec) && spec.hooks != stored->hooks) return spec;  // It runs again.
-    compare_with_stored(view, now, spec, *stored, {asked, requested.canary != 0});
+    compare_with_stored(view, spec, *stored, {asked, requested.canary != 0});
     // The last good template may not suit the rest of the job any more.
     if (spec.before && !job::validate(spec)) spec.before.reset();
     set_canaries(spec, requested, *stored, asked == 0);

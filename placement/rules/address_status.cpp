@@ -31,7 +31,7 @@ bool answers_without_agent(const View& view, const FloatingAddress& address, con
 
 bool have_all_confirmed(const View& view, const FloatingAddress& address) {
     return std::ranges::all_of(view.facts, [&](const auto& node) {
-        if (!view.is_present(node.first) || node.second.level < kAddressLevel) return true;
+        if (!view.is_present(node.first)) return true;
         const auto found = address.nodes.find(node.first);
         if (found == address.nodes.end()) return false;
         const AddressState& state = found->second;

@@ -1,5 +1,6 @@
 #include "placement/rules/canary.h"
 
+#include "node/base/cause.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/slots.h"
 

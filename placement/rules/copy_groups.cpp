@@ -153,7 +153,6 @@ std::string unfit_for_group(const View& view, const NodeId& node,
                             const std::vector<VolumeId>& volumes) {
     const auto facts = view.facts.find(node);
     if (facts == view.facts.end() || view.has_left(node)) return "is not a member";
-    if (facts->second.level < kCopiesLevel) return "runs an older version of shoal";
     if (!facts->second.runtime) return "runs no containers";
     for (const job::Spec* spec : jobs_mounting(view, volumes)) {
         if (spec->global) return "cannot take a volume of the global job " + spec->name;

@@ -243,11 +243,4 @@ bool accepts_replicas(const View& view, const NodeId& node) {
     return facts.runtime && !facts.draining && facts.availability.is_open();
 }
 
-std::optional<NodeId> older_peer(const View& view) {
-    for (const auto& [node, level] : view.older) {
-        if (level < kMaintenanceLevel && view.is_present(node)) return node;
-    }
-    return std::nullopt;
-}
-
 }  // namespace shoal::placement

@@ -45,7 +45,4 @@ struct RemainingReplica {
 // Whether the node is present, runs containers and is open.
 [[nodiscard]] bool accepts_replicas(const View& view, const NodeId& node);
 
-// A present node whose version does not know drains. It would not move the jobs it coordinates.
-[[nodiscard]] std::optional<NodeId> older_peer(const View& view);
-
 }  // namespace shoal::placement

@@ -1,5 +1,6 @@
 #include "placement/rules/member_progress.h"
 
+#include "node/base/cause.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/run_result.h"

@@ -13,11 +13,6 @@
 namespace shoal::placement {
 namespace {
 
-// An older node may coordinate the job, or run it, and would preempt nothing.
-Preemption reliable_scope(const View& view, Preemption scope) {
-    return view.has_member_below(kWaitingLineLevel) ? Preemption::None : scope;
-}
-
 std::uint64_t millionths_of(Resources used, Resources capacity) {
     const auto share = [](std::uint64_t part, std::uint64_t all) {
         return part * kFullLoad / std::max<std::uint64_t>(all, 1);
@@ -128,8 +123,7 @@ Resources Occupancy::lack(const NodeId& node, const job::Spec& spec, Headroom ro
     for (const auto& [name, replicas] : usage.jobs) {
         if (room == Headroom::Free || out == Resources{}) break;
         const bool ends = room == Headroom::Eventual && is_task(name);
-        if (!ends && !may_preempt(view_, spec, reliable_scope(view_, Preemption::Any), name))
-            continue;
+        if (!ends && !may_preempt(view_, spec, Preemption::Any, name)) continue;
         for (const Resources& need : replicas) {
             out = reduced_by(out, need);
         }
@@ -156,7 +150,7 @@ VictimChoice Occupancy::victims_for(const NodeId& node, const job::Spec& spec, P
             }
         }
     }
-    return choose_victims(view_, spec, reliable_scope(view_, scope), std::move(occupants), missing);
+    return choose_victims(view_, spec, scope, std::move(occupants), missing);
 }
 
 std::optional<RoomFound> Occupancy::least_harmful(const std::vector<NodeId>& nodes,

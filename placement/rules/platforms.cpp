@@ -37,12 +37,7 @@ job::Architectures architectures_to_store(const View& view, const job::Spec& spe
                job::pod_images(stored->container) == job::pod_images(spec.container)) {
         return stored->container.architectures;
     }
-    // An older node would take the list for a change of the containers when it updates the job.
-    const job::Architectures amd64 = job::or_amd64({});
-    const bool is_superfluous = job::or_amd64(node_architectures(view)) == amd64 &&
-                                job::has_architecture(out, job::kAmd64) &&
-                                view.has_member_below(kProjectReleaseLevel);
-    return out == amd64 || is_superfluous ? job::Architectures{} : out;
+    return out == job::or_amd64({}) ? job::Architectures{} : out;
 }
 
 Result<void> check_platform(const View& view, const job::Spec& spec) {

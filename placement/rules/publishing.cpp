@@ -33,7 +33,7 @@ bool can_share_ports(const View& view, Instant now) {
         if (!facts.routes) return false;
         any = true;
     }
-    return any && common_level(view, now).level >= kOneNetworkLevel;
+    return any;
 }
 
 void share_ports(job::Spec& spec, const job::Spec* before, bool cluster_can) {

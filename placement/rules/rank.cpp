@@ -32,8 +32,7 @@ void Rank::refresh(const View& view, const std::string& job) {
     version_ = view.roster_version + 1;
     key_ = std::move(key);
     level_ = level;
-    // Beside older nodes, callers also look for the first node that is not older.
-    above_ = nodes_above(view, key_, level, view.older.empty() ? kStandIns + 1 : view.peers.size());
+    above_ = nodes_above(view, key_, level, kStandIns + 1);
 }
 
 std::vector<NodeId> Rank::all_above(const View& view, const std::string& job) {

@@ -1,5 +1,6 @@
 #include "placement/rules/release_rules.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/rules/canary.h"
 #include "placement/rules/slots.h"

@@ -107,7 +107,7 @@ std::vector<WantedSlot> slots_when_running(const View& view, const job::Spec& sp
     for (const auto& [node, facts] : view.facts) {
         const bool could = view.is_present(node) && facts.runtime && !facts.draining &&
                            !is_evicted(facts.availability, spec);
-        if (!could || !is_meant(view, spec, node, facts) || is_too_old(view, node, spec.name))
+        if (!could || !is_meant(view, spec, node, facts) || cannot_read(view, node, spec.name))
             continue;
         nodes.emplace_back(facts.name, node);
     }
@@ -138,7 +138,7 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
     const bool is_asked =
         is_movable(view, spec) && facts != view.facts.end() && view.is_present(node);
     if (!is_asked || SHOAL_MUTANT(StayAnywhere)) return {};
-    if (is_too_old(view, node, spec.name)) return std::string{kNeedsUpgrade};
+    if (cannot_read(view, node, spec.name)) return std::string{kNeedsUpgrade};
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts->second)) return "does not match " + to_string(constraint);
     }

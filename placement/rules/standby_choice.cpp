@@ -1,6 +1,7 @@
 #include "placement/rules/standby_choice.h"
 
 #include "node/base/ascii.h"
+#include "node/base/level.h"
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/model/image_group.h"
@@ -93,7 +94,9 @@ std::string standby_obstacle(const View& view, const GroupRecord& group, const N
 }
 
 bool remains_standby(const View& view, Instant now, const GroupRecord& group, const NodeId& node) {
-    if (!unfit_for_group(view, node, ids_of(group.volumes)).empty()) return false;
+    // The level alone ends no standby, because its node may be in the middle of an upgrade.
+    const bool is_outdated = view.is_below(node, kSupportedLevel) && !view.has_left(node);
+    if (!is_outdated && !unfit_for_group(view, node, ids_of(group.volumes)).empty()) return false;
     if (view.facts.at(node).availability.mode == NodeMode::Drained) return false;
     const Duration limit =
         has_ready_copy(view, group, node) ? kStandbyAbsenceMax : kEmptyStandbyAbsenceMax;

@@ -1,5 +1,6 @@
 #include "placement/rules/waiting.h"
 
+#include "node/base/cause.h"
 #include "placement/model/image_group.h"
 #include "placement/rules/handover.h"
 #include "placement/rules/hooks/dependencies.h"

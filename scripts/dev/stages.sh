@@ -93,7 +93,7 @@ stage_deep() {
     local part
     part=$(chosen_part) || exit
     # New seeds, too, follow from the counter: what fails fails again.
-    soak_minutes=7 chaos_minutes=6 year_options='--days 200 --keep-deletions 30' \
+    soak_minutes=8 chaos_minutes=6 year_options='--days 200 --keep-deletions 30' \
         first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
 }
 

@@ -17,7 +17,7 @@ make_tarball() {
     cp LICENSE "$top/files/usr/share/doc/shoal"
     mv "$top"/files/usr/share/zsh/{vendor-completions,site-functions}
     cp cmake/package/{prerm,postrm,tarball/uninstall} "$scripts"
-    cp cmake/package/tarball/install "$top"
+    cp cmake/package/{preinst,tarball/install} "$top"
     ln -s files/usr/lib/shoal/uninstall "$top/uninstall"
     tar -C "$top/.." --sort=name --owner=0 --group=0 --numeric-owner --mode=go=u,go-w -czf "$(package_folder)/$name.tar.gz" "$name"
     rm -r "$(package_folder)/tarball"
@@ -32,7 +32,7 @@ check_tarball() {
     mkdir -p "$folder"
     tar -C "$folder" -xzf "$(tarball_file)"
     top=$folder/$(basename "$(tarball_file)" .tar.gz)
-    for file in install uninstall files/usr/bin/shoal files/usr/lib/shoal/providers/rfc2136; do
+    for file in install preinst uninstall files/usr/bin/shoal files/usr/lib/shoal/providers/rfc2136; do
         [ -x "$top/$file" ] || die "the tarball has no executable $file"
     done
     for file in etc/shoal/agent.yaml usr/lib/systemd/system/shoal{,-containers,-drain}.service usr/lib/shoal/{prerm,postrm}; do

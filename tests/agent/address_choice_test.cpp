@@ -20,7 +20,7 @@ struct VirtualAddressChoice : testing::Test {
     }
 
     WantedNames wanted{{"shop", {"db"}}};
-    PublishedAddresses published{.is_complete = true};
+    PublishedAddresses published;
     VirtualAddresses own;
 };
 
@@ -47,12 +47,6 @@ TEST_F(VirtualAddressChoice, TakesNoAddressFromAnotherProject) {
     wanted["blog"] = {};
     publish("shop", {{"db", {{7, 2}}}});
     EXPECT_GE(of_db(), 1024U);
-}
-
-TEST_F(VirtualAddressChoice, GoesInOrderBesideOlderNodes) {
-    published.is_complete = false;
-    publish("shop", {{"db", {{7, 2}}}});
-    EXPECT_EQ(of_db(), 2U);
 }
 
 TEST_F(VirtualAddressChoice, IsLocalIfTheClusterExceedsTheRange) {

@@ -55,12 +55,9 @@ TEST_F(DeletionHorizon, WaitsForAnAbsentMember) {
     EXPECT_EQ(deleted_on_day(200), 1U);
 }
 
-TEST_F(DeletionHorizon, WaitsForAnOlderOrUnsynchronizedMember) {
+TEST_F(DeletionHorizon, WaitsForAnUnsynchronizedMember) {
     placement::View view{.self = kAnn};
     view.see(kMorning, placement::PeerChanged{kBob});
-    view.facts[kBob].level = kProjectReleaseLevel - 1;
-    EXPECT_FALSE(advances_horizon(kMorning, view));
-    view.facts[kBob].level = kProjectReleaseLevel;
     EXPECT_TRUE(advances_horizon(kMorning, view));
     view.unsynced.add(kBob, Instant{});
     EXPECT_FALSE(advances_horizon(kMorning, view));

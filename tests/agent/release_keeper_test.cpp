@@ -1,4 +1,5 @@
 // What becomes of a project's release over time: its deadline, its alert and its remains.
+#include "node/base/level.h"
 #include "placement/rules/release_report.h"
 #include "tests/agent/lone.h"
 

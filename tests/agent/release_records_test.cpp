@@ -1,6 +1,7 @@
 // How releases are numbered and recorded, and what a rollback makes of the records.
 #include "node/agent/release_records.h"
 
+#include "node/base/level.h"
 #include "placement/rules/rollback.h"
 #include "tests/agent/lone.h"
 
@@ -216,19 +217,6 @@ TEST(ReleaseSettings, LeaveOutHooksCanariesAndRestarts) {
     written.hold.canary = 1;
     written.on_change.min_generation = 3;
     EXPECT_TRUE(placement::release_settings(written) == placement::release_settings(plain));
-}
-
-TEST(JobBody, OfALargeJobLosesItsReleaseOnlyBesideANodeThatWouldRejectIt) {
-    job::Spec spec{.name = "web"};
-    spec.container.labels["large"] = std::string(job::kSpecTextMax, 'x');
-    spec.release.number = 7;
-    const auto is_whole_beside = [&](std::uint32_t level) {
-        placement::View view;
-        view.see(placement::FactsSeen{{0, 1}, placement::NodeFacts{.level = level}});
-        return job_body(view, spec).view().size() == job::encode(spec).size();
-    };
-    EXPECT_TRUE(is_whole_beside(kProjectReleaseLevel));
-    EXPECT_FALSE(is_whole_beside(kOneNetworkLevel));
 }
 
 TEST(ReleaseLabels, TellTwoReleasesWithOneNumberApart) {

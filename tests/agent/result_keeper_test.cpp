@@ -1,6 +1,7 @@
 // The results of batches in a node's own small log, and in the logs of others.
 #include "node/agent/epitaph.h"
 #include "node/agent/result_pack.h"
+#include "node/base/level.h"
 #include "tests/agent/routing.h"
 
 #include <gtest/gtest.h>
@@ -27,8 +28,8 @@ struct OwnResults : testing::Test {
         return out;
     }
 
-    void starts(std::uint32_t level = kLevel) {
-        lone.sets_level(level);
+    void starts() {
+        lone.sets_level(kLevel);
         (void)lone.starts();
     }
 
@@ -113,24 +114,6 @@ TEST_F(OwnResults, OfASmallBatchStayUnpackedAndLeaveRoomForServices) {
     started = 0;
     runs_tasks(lone.submits(batch(50)));
     EXPECT_EQ(started, 50U) << "the log has room again";
-}
-
-TEST_F(OwnResults, ArePackedAfterAnUpgradeOnlyOnceTheBatchIsWrittenAgain) {
-    starts(kPackedResultsLevel - 1);
-    runs_tasks(lone.submits(batch(150)));
-    EXPECT_FALSE(has_pack());
-    EXPECT_LT(started, 80U);
-    lone.sets_level(kLevel);
-    lone.boots_again();
-    runs_tasks({});
-    EXPECT_LT(lone.view().jobs.at("load").sealed_at, kPackedResultsLevel);
-    EXPECT_FALSE(has_pack());
-    auto faster = batch(150);
-    faster.batch.parallelism = 5;
-    runs_tasks(lone.submits(faster));
-    EXPECT_EQ(lone.view().jobs.at("load").sealed_at, kPackedResultsLevel);
-    EXPECT_TRUE(has_pack());
-    EXPECT_EQ(started, 150U);
 }
 
 struct ForeignResults : testing::Test {

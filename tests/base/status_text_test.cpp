@@ -1,5 +1,6 @@
 #include "node/base/status_text.h"
 
+#include "node/base/cause.h"
 #include "node/base/result.h"
 
 #include <gtest/gtest.h>
@@ -27,6 +28,12 @@ TEST(StatusText, ATextWithoutACodeNeverBecomesOwnWording) {
     const StatusText released{"anything"};
     EXPECT_EQ((own_words("web: ") + released).code.cause, Cause::Unknown);
     EXPECT_EQ((released + own_words("; more")).code.cause, Cause::Unknown);
+}
+
+TEST(StatusText, WithoutACodeIsAQuotationAsAWhole) {
+    EXPECT_EQ(with_code({"its health check failed: secret"}).output(),
+              "its health check failed: secret");
+    EXPECT_EQ(with_code(own_words("starting")), own_words("starting"));
 }
 
 TEST(Cause, EachHasItsOwnWord) {

@@ -105,45 +105,6 @@ TEST(Leases, OfALostNodeGoOnAtANodeThatDoesNotHaveTheirId) {
     }
 }
 
-// As kOne sees it, if kTwo is of that level.
-placement::View beside_level(std::uint32_t level, Standing of_lost = Standing::Dead) {
-    auto out = view_of(kOne, of_lost);
-    out.see(placement::FactsSeen{kTwo, placement::NodeFacts{.level = level}});
-    return out;
-}
-
-TEST(Leases, AreNotLeftToANodeThatCannotKeepThem) {
-    for (int i = 0; i < 16; ++i) {
-        auto plain = api();
-        plain.id += std::to_string(i);
-        EXPECT_THAT(orphans(kLater, beside_level(kFirstLevel), {{kLost, plain}}), SizeIs(1));
-        auto detailed = plain;
-        detailed.check.notes = "new";
-        EXPECT_THAT(orphans(kLater, beside_level(kOneNetworkLevel), {{kLost, detailed}}),
-                    SizeIs(1));
-    }
-}
-
-TEST(Leases, AreTakenWholeFromANodeThatHasDroppedFields) {
-    auto whole = api();
-    whole.is_complete = true;
-    whole.check.protocol = "tls";
-    auto reduced = api();
-    reduced.moves = 1;
-    reduced.maintenance = true;
-    const std::vector<Lease> all{{kLost, whole}, {kTwo, reduced}};
-    auto expected = whole;
-    expected.moves = 2;
-    expected.maintenance = true;
-    const auto view = beside_level(kOneNetworkLevel);
-    EXPECT_THAT(orphans(kLater, view, all), ElementsAre(expected));
-    EXPECT_THAT(orphans(kLater, beside_level(kOneNetworkLevel, Standing::Alive), all), IsEmpty())
-        << "its first node takes it back";
-    reduced.tags = {"changed"};
-    EXPECT_THAT(orphans(kLater, view, {{kLost, whole}, {kTwo, reduced}}), IsEmpty())
-        << "its client has registered it there";
-}
-
 TEST(Leases, OfWhatSpeaksForItselfEnd) {
     auto speaks = api();
     speaks.check.kind = Check::Kind::Ttl;

@@ -56,9 +56,6 @@ TEST_F(Revocations, OfAClientOutlastTheReturnOfTheHolderAndAChangeOfHealth) {
 
     adopted.owner = "another team";
     EXPECT_THAT(final_revocations_for(view, facts, adopted, WallTime{5}), IsEmpty());
-    view.older[holder] = 4;
-    EXPECT_THAT(leases_in_force(view, facts), SizeIs(1)) << "an older node keeps its lease";
-    EXPECT_THAT(spent_revocations(later, view, facts), SizeIs(1));
 }
 
 TEST_F(Revocations, SpareAnotherHostsServiceWithTheSameId) {

@@ -89,17 +89,6 @@ TEST_F(Takeover, DoesNotRevokeTheSuspectedNodeThatItReleasesTo) {
     EXPECT_THAT(plan().revoke, testing::IsEmpty());
 }
 
-TEST_F(Takeover, ReclaimsWhatAnOlderNodeKeptOnlyAPartOf) {
-    auto whole = billing(0);
-    whole.is_complete = true;
-    whole.check.notes = "unknown to the older node";
-    holds(whole);
-    other_holds(ann, Standing::Alive, billing(1));
-    whole.moves = 2;
-    EXPECT_THAT(plan().reclaim, testing::ElementsAre(whole));
-    EXPECT_THAT(plan().release, testing::IsEmpty());
-}
-
 TEST_F(Takeover, DeletesWhatWasEndedElsewhereUnlessItWasRegisteredAgain) {
     holds(billing(0));
     facts.emplace_back(ann, Blob{encode_revocation({0, view.self, "b1"})});

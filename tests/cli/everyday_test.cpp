@@ -53,7 +53,8 @@ TEST_F(Everyday, PsOfAJobIsOfThatJob) {
     job_becomes(node_, "db", {{.state = "healthy"}, {.state = "pending"}});
     EXPECT_EQ(run({"ps", "db", "-o", "name"}).out, "db.0\ndb.1\n");
     EXPECT_EQ(json::parse(run({"ps", "db", "-o", "json"}).out)[1]["job"], "db");
-    node_.refuses("GET /v1/jobs/none", 404, "not-found", "there is no job 'none'");
+    node_.refuses("GET /v1/jobs/none", 404, "not-found", "there is no job 'none'", {},
+                  "no-such-job");
     EXPECT_EQ(run({"ps", "none"}).exit, Exit::Failed);
 }
 
@@ -79,7 +80,7 @@ TEST_F(Everyday, InspectFindsJobsAndNodes) {
     node_.refuses("GET /v1/nodes/web", 404, "not-found", "there is no node 'web'; there are a");
     EXPECT_THAT(run({"inspect", "web"}).out, HasSubstr("replicas     1/1\n"));
     EXPECT_EQ(run({"inspect", "web", "-q"}).out, "web\n");
-    node_.refuses("GET /v1/jobs/a", 404, "not-found", "there is no job 'a'");
+    node_.refuses("GET /v1/jobs/a", 404, "not-found", "there is no job 'a'", {}, "no-such-job");
     node_.answers("GET /v1/nodes/a", R"({"name": "a", "standing": "alive"})");
     EXPECT_THAT(run({"inspect", "a"}).out, HasSubstr("standing      alive\n"));
     EXPECT_EQ(json::parse(run({"inspect", "a", "-o", "json"}).out)["standing"], "alive");
@@ -92,13 +93,13 @@ TEST_F(Everyday, InspectOfABothOrNeitherSaysSo) {
     EXPECT_EQ(both.exit, Exit::Conflict);
     EXPECT_THAT(both.err, AllOf(HasSubstr("it is the name of a job and of a node"),
                                 HasSubstr("shoal job inspect x, or shoal node inspect x")));
-    node_.refuses("GET /v1/jobs/y", 404, "not-found", "there is no job 'y'");
+    node_.refuses("GET /v1/jobs/y", 404, "not-found", "there is no job 'y'", {}, "no-such-job");
     node_.refuses("GET /v1/nodes/y", 404, "not-found", "there is no node 'y'; there are a");
     const auto neither = run({"inspect", "y"});
     EXPECT_EQ(neither.exit, Exit::Failed);
     EXPECT_THAT(neither.err, AllOf(HasSubstr("there is no job 'y'\n"),
                                    HasSubstr("there is no node 'y'; there are a\n")));
-    node_.refuses("GET /v1/jobs/y-0", 404, "not-found", "there is no job 'y-0'");
+    node_.refuses("GET /v1/jobs/y-0", 404, "not-found", "there is no job 'y-0'", {}, "no-such-job");
     node_.refuses("GET /v1/nodes/y.0", 404, "not-found", "there is no node 'y.0'");
     EXPECT_THAT(run({"inspect", "y.0"}).err, HasSubstr("there is no job 'y'\n"));
 }
@@ -223,12 +224,14 @@ TEST_F(Listing, WhatIsDoneIsNotMissing) {
 }
 
 TEST_F(Listing, AProjectIsAllOfItsJobs) {
-    node_.refuses("GET /v1/jobs/shop", 404, "not-found", "there is no job 'shop'");
+    node_.refuses("GET /v1/jobs/shop", 404, "not-found", "there is no job 'shop'", {},
+                  "no-such-job");
     node_.answers("GET /v1/slots",
                   R"([{"job": "shop/web", "index": 0}, {"job": "shop/db", "index": 1},
                                        {"job": "shopping/web", "index": 0}])");
     EXPECT_EQ(run({"ps", "-q", "Shop"}).out, "shop/web.0\nshop/db.1\n");
-    node_.refuses("GET /v1/jobs/none", 404, "not-found", "there is no job 'none'");
+    node_.refuses("GET /v1/jobs/none", 404, "not-found", "there is no job 'none'", {},
+                  "no-such-job");
     EXPECT_THAT(run({"ps", "none"}).err, HasSubstr("there is no job 'none'"));
 }
 

@@ -84,9 +84,11 @@ public:
     }
 
     void refuses(const std::string& question, int status, const std::string& code,
-                 const std::string& message, const std::string& hint = {}) {
+                 const std::string& message, const std::string& hint = {},
+                 const std::string& cause = {}) {
         nlohmann::ordered_json error = {{"code", code}, {"message", message}};
         if (!hint.empty()) error["hint"] = hint;
+        if (!cause.empty()) error["cause"] = cause;
         answers(question, nlohmann::ordered_json{{"error", error}}.dump(), status);
     }
 

@@ -16,6 +16,7 @@ struct SlotNow {
     int epoch = 1;
     int restarts = 0;
     std::string detail{};
+    std::string cause = "other";
 };
 
 inline nlohmann::ordered_json job_now(const std::string& name, const std::vector<SlotNow>& slots,
@@ -34,6 +35,7 @@ inline nlohmann::ordered_json job_now(const std::string& name, const std::vector
                                 {"restarts", slot.restarts},
                                 {"since", "2026-01-31T09:59:50.000Z"},
                                 {"detail", slot.detail},
+                                {"cause", slot.cause},
                                 {"ports", nlohmann::ordered_json::array({8080})}});
         if (slot.state == "healthy") job["healthy"] = job["healthy"].get<int>() + 1;
     }

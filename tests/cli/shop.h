@@ -77,16 +77,51 @@ protected:
 
     void node_takes_everything() {
         for (const auto* name : {"shop%2Fweb", "shop%2Fdb"}) {
-            node_.answers(std::string{"PUT /v1/jobs/"} + name, answer_for(name));
             node_.answers(std::string{"DELETE /v1/jobs/"} + name, answer_for(name, 4));
         }
+        node_releases("shop", {answer_for("shop/web"), answer_for("shop/db")});
+    }
+
+    // `jobs` are the answers for the jobs of the release.
+    void node_releases(const std::string& project, const std::vector<std::string>& jobs) {
+        node_.answers("POST /v1/releases/" + project + "%2F",
+                      R"({"jobs": [)" + join(jobs, ",") + "]}");
+        node_.answers("GET /v1/rollouts/" + project + "%2F", R"({"state": "succeeded"})");
+    }
+
+    // The bodies of the releases that were sent, without dry runs.
+    [[nodiscard]] std::vector<nlohmann::json> releases() const {
+        std::vector<nlohmann::json> out;
+        for (const auto& request : node_.asked()) {
+            if (!request.line.starts_with("POST /v1/releases/")) continue;
+            auto body = nlohmann::json::parse(request.body);
+            if (!body.value("dry_run", false)) out.push_back(std::move(body));
+        }
+        return out;
+    }
+
+    // What those releases change, such as "write shop/web" and "remove shop/db".
+    [[nodiscard]] std::vector<std::string> released() const {
+        std::vector<std::string> out;
+        for (auto release : releases()) {
+            for (const auto& job : release["jobs"]) {
+                out.push_back("write " + job["name"].get<std::string>());
+            }
+            for (const std::string action : {"restart", "remove"}) {
+                for (const auto& name : release[action]) {
+                    out.push_back(action + " " + name.get<std::string>());
+                }
+            }
+        }
+        return out;
     }
 
     // What was asked besides looking.
     [[nodiscard]] std::vector<std::string> writes() const {
         std::vector<std::string> out;
-        for (const auto& line : node_.lines()) {
-            if (!line.starts_with("GET")) out.push_back(line.substr(0, line.find('?')));
+        for (const auto& [line, headers, body] : node_.asked()) {
+            if (line.starts_with("GET") || body.contains(R"("dry_run":true)")) continue;
+            out.push_back(line.substr(0, line.find('?')));
         }
         return out;
     }

@@ -1,8 +1,6 @@
 // `network_mode: none`, `pid: host`, and what else a service takes from its container's runtime.
-#include "node/base/level.h"
 #include "node/compose/hook_jobs.h"
 #include "node/compose/render.h"
-#include "node/job/newer.h"
 #include "tests/compose/files.h"
 
 #include <gmock/gmock.h>
@@ -18,15 +16,13 @@ using ::testing::Pair;
 
 constexpr const char* kOffline = "services:\n  web: {image: web, network_mode: none, pid: host";
 
-TEST(Namespaces, AreReadAndNeedCurrentNodes) {
+TEST(Namespaces, AreRead) {
     const auto project = loaded(kOffline + std::string{"}"});
     const auto spec = spec_of(project, project.services.at(0), {});
     EXPECT_THAT(project.findings, IsEmpty());
     EXPECT_EQ(job_of(project, project.services[0], {})["process"]["network"], "none");
     EXPECT_THAT(job::reach_of(spec.container.process), ElementsAre("the host's processes"));
     EXPECT_THAT(lines_of(project.services[0].privileges), HasSubstr("services.web.pid: "));
-    EXPECT_THAT(job::members_above(kProjectReleaseLevel, spec),
-                ElementsAre("process.pid", "process.network: none"));
 }
 
 TEST(Namespaces, StayAsInTheReleasesIfTheirKeysAreLeftOut) {

@@ -1,9 +1,7 @@
 // How a service's program runs and what it may do: each key in each of its forms, as the job has
 // it.
 #include "node/api/job_json.h"
-#include "node/base/level.h"
 #include "node/compose/render.h"
-#include "node/job/newer.h"
 #include "node/job/pod.h"
 #include "node/job/text.h"
 #include "tests/compose/files.h"
@@ -46,8 +44,6 @@ TEST(Process, KeepsAnOomScoreOfZeroOutsideTheTemplate) {
     const std::string zero = "    oom_score_adj: 0\n";
     EXPECT_EQ(process(zero), R"({"oom_score_adj":0})");
     EXPECT_TRUE(service(zero).job.container == service("").job.container);
-    EXPECT_EQ(job::members_above(kFirstLevel, service(zero).job),
-              job::members_above(kFirstLevel, service("").job));
 }
 
 TEST(Process, RunsAsWhoAndWhereTheFileSays) {
@@ -201,13 +197,12 @@ TEST(Process, LimitsBlockIoWithoutPrivileges) {
     }
 }
 
-TEST(Process, DeviceRulesNeedPrivilegesAndNewNodes) {
+TEST(Process, DeviceRulesNeedPrivileges) {
     const std::string keys = "    device_cgroup_rules: ['c 188:* rmw', 'a *:* rwm']\n";
     EXPECT_THAT(privileges(keys), ElementsAre(HasSubstr("device_cgroup_rules")));
     job::Spec pod;
     pod.container.containers = {{.process = service(keys).job.container.process}};
     EXPECT_TRUE(job::needs_privilege(pod.container));
-    EXPECT_THAT(job::members_above(4, pod), ElementsAre("containers.process.device_cgroup_rules"));
     for (const char* bad : {"", "c", "c 1:3", "c 1 r", "c :3 r", "x 1:3 r", "c 1:3 x", "c -1:3 r",
                             "a 1:3 rwm", "a *:* r", "a *:* rrr"}) {
         EXPECT_THAT(process_complaint(std::string{"    device_cgroup_rules: ['"} + bad + "']\n"),

@@ -1,5 +1,4 @@
 """Nodes behind real NAT: their join is refused, and if it is forced, the others still place jobs."""
-import releases
 from harness import main, until
 from internet import InternetTest
 
@@ -37,18 +36,6 @@ class Nat(InternetTest):
         self.is_refused(node, seed, self.token_of(seed))
         host.open_firewall()
         self.assertEqual(self.join(node, seed, self.token_of(seed)).code, 0)
-
-    def test_an_older_seed_admits_the_node_and_the_command_says_how_to_undo_that(self):
-        seed = self.seed("--secure", program=releases.unpack("0.3.0", self.root))
-        home = self.agent_on(self.home_host(), "home")
-        self.assertEqual(home.api("POST", "/v1/join", {"seeds": [seed.address], "token": self.token_of(seed)})[0], 202)
-        until(lambda: len(home.standings()) == 2, "it has met the seed", home)
-        ran = self.join(home, seed, self.token_of(seed), "--timeout", "2s")
-        self.assertEqual(ran.code, 7, ran)
-        here, there = (command.split()[1:] for command in ran.err.split("'")[1::2])
-        for node, words in ((home, here), (seed, there)):
-            ran = node.cli(*words, "-y")
-            self.assertEqual(ran.code, 0, ran)
 
     def test_forced_members_do_not_stall_placement(self):
         seed = self.seed()

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import releases
 from cluster import Cluster
-from harness import AGENT, main
+from harness import AGENT, DEADLINE, main
 from wired import ECHO, EXPOSED, HIDDEN, IMAGE, OUTSIDE, SERVER, Wired, call, compose, on_host, server, socket_at
 
 DATAGRAMS = 5000
@@ -107,7 +107,6 @@ class ProjectsApart(Wired):
         self.first.agent.kill()
         self.assert_closed(self.x, *ends)
         self.first.agent.start()
-        self.assertEqual(self.first.ask("isolation", "ls")["legacy"], [])
         self.assert_closed(self.x, *ends)
 
     def test_without_the_tunnel_the_same_rule_holds(self):
@@ -128,46 +127,37 @@ class ProjectsApart(Wired):
         self.assert_closed(lone, fallback(self.web), fallback(self.db))
         self.assert_closed(self.x, fallback(lone), fallback(proxy))
 
-    def test_jobs_of_the_release_keep_their_access_until_it_is_ended(self):
-        release = releases.unpack("0.3.0", self.enterContext(tempfile.TemporaryDirectory()))
+    def test_an_upgrade_is_refused_while_a_job_uses_its_legacy_access(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        last = releases.unpack("0.5.0", folder)
         for member in self.members:
-            member.agent.program = release
+            member.agent.program = releases.unpack("0.3.0", folder)
         self.begin("tunnel")
         line = self.line(self.x.place, *fallback(self.db, ECHO))
         containers = [member.containers() for member in self.members]
-        for member in self.members:
-            member.agent.terminate()
-            member.agent.program = AGENT
-            member.agent.start()
 
-        def users():
-            return {one["job"]: one["reached"] for one in self.second.ask("isolation", "ls")["legacy"]
-                    if "reached" in one}
+        def restart(program):
+            for member in self.members:
+                member.agent.terminate()
+                member.agent.program = program
+                member.agent.start()
 
-        self.hears(self.web.place, *fallback(self.db), self.db.name)
-        self.until(users, "the connection from before the upgrade is noticed")
-        self.assertEqual(users(), {"shop/x": "blog/db"})
-        warnings = self.second.ask("status")["warning_details"]
-        self.assertEqual([one["job"] for one in warnings if one["kind"] == "legacy-access"], ["shop/x"])
-        for project in ("shop", "blog"):
-            token = self.second.shoal("access", "add", project, "--role", "deploy", "--project", project).out.strip()
-            team = {"SHOAL_API_TOKEN": token}
-            self.assertEqual("shop/x" in self.second.agent.cli("status", "-o", "json", env=team).out, project == "shop")
-            self.assertNotEqual(self.second.agent.cli("isolation", "allow", project, env=team).code, 0)
+        restart(last)
+        agent = self.first.agent
+        self.until(lambda: "legacy access" in str(self.first.ask("status")["warnings"]), "its use is noticed")
+        agent.terminate()
+        agent.program = AGENT
+        self.assertEqual(agent.start(wait=False).process.wait(DEADLINE), 1)
+        self.assertIn("shoal isolation allow --job shop/x", agent.read_log())
+        agent.kill()
+        agent.program = last
+        agent.start()
+        self.first.shoal("isolation", "allow", "--job", "shop/x")
+        restart(AGENT)
         self.holds(line)
         self.hears(self.x.place, *fallback(self.db), self.db.name)
-        self.hears(self.idle.place, *fallback(self.web), self.web.name)
+        self.assert_closed(self.idle, fallback(self.web), fallback(self.db))
         self.assertEqual([member.containers() for member in self.members], containers)
-        new, = self.deploy("new", app=server(self.first))
-        self.assert_closed(new, fallback(self.web), fallback(self.db))
-        self.until(lambda: users().get("shop/idle") == "blog/web", "a short request on one node is noticed")
-
-        self.second.shoal("isolation", "allow", "--job", "shop/idle")
-        self.assertEqual(self.second.ask("isolation", "enforce")["cut_off"], ["shop/x"])
-        self.assert_ends(line)
-        self.assert_closed(self.x, fallback(self.web), fallback(self.db))
-        self.hears(self.idle.place, *fallback(self.db), self.db.name)
-        self.assertNotIn("legacy", self.second.shoal("status", "-o", "json").out)
 
 
 if __name__ == "__main__":

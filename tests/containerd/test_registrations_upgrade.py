@@ -13,10 +13,11 @@ class Upgrade(Registering):
         self.deploy(wait=True)
         client, = self.clients(1)
         self.assertEqual(client.consul("service/register", {"Name": "old", "Address": client.address}), 200)
-        self.first.agent.terminate()
-        self.first.agent.program = AGENT
-        self.first.agent.start()
-        # The older node may coordinate. It takes a node that does not bid yet for a full one, and stops first.
+        for member in self.members:
+            member.agent.terminate()
+        for member in self.members:
+            member.agent.program = AGENT
+            member.agent.start()
         self.eventually(lambda: self.first.agent.api("GET", "/v1/status")[1]["settled"], "n1 bids")
         self.deploy(environment={"EDITION": "2"})
         self.shows("waits until it is registered")
@@ -24,7 +25,7 @@ class Upgrade(Registering):
         new.consul("service/register", {"Name": "old", "Address": new.address})
         self.shows("the previous replica lingers")
         self.eventually(lambda: [(one["replica"], one["address"]) for one in self.instances("old")] ==
-                        [("old", new.address)], "the older node lists only the new replica")
+                        [("old", new.address)], "the cluster lists only the new replica")
 
 
 if __name__ == "__main__":

@@ -104,9 +104,10 @@ class StableAddresses(Wired):
         self.assertNotEqual(*before)
         for member in self.members:
             member.agent.terminate()
+        for member in self.members:
             member.agent.program = SHOAL
             member.agent.start()
-            self.reaches(a, c, "c")
+        self.reaches(a, c, "c")
         self.until(lambda: self.disagreements() == ["shop/a"], "the status reports the project")
         self.assertEqual((a.finds("c"), b.finds("c")), before)
         for project in ("shop", "blog"):

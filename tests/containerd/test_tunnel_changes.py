@@ -136,14 +136,17 @@ class Changes(Wired):
         self.assertIn(f"come from {seen}",
                       self.second.shoal("join", self.first.host.address, "--token-file", "-", stdin=token).err)
 
-    def upgrade(self, member):
-        before = member.containers()
-        self.assertIn(" master ", on_host(member, "ip", "link"))
-        member.agent.terminate()
-        member.agent.program = SHOAL
-        member.agent.start()
-        self.until(lambda: " master " not in on_host(member, "ip", "link"), "its containers hang on routes")
-        self.assertEqual(member.containers(), before)
+    def upgrade(self, *members):
+        """Stops the agents of these members, and then starts the new program on each."""
+        before = [member.containers() for member in members]
+        for member in members:
+            member.agent.terminate()
+        for member in members:
+            member.agent.program = SHOAL
+            member.agent.start()
+        for member in members:
+            self.until(lambda: " master " not in on_host(member, "ip", "link"), "its containers hang on routes")
+        self.assertEqual([member.containers() for member in members], before)
 
     def test_a_cluster_of_the_released_shoal_is_upgraded_under_open_connections(self):
         released = releases.unpack("0.1.0", self.first.agent.dir)
@@ -159,50 +162,41 @@ class Changes(Wired):
                  "to a service there": self.line(web.place, web.finds("far")),
                  "from outside": self.line(OUTSIDE, self.first.host.address, 7007)}
 
-        def all_hold(when):
-            for name, line in lines.items():
-                with self.subTest(name, when=when):
-                    self.holds(line)
-
-        self.upgrade(self.first)
-        self.until(lambda: [link["way"] for link in self.first.ways()] == ["host-ports"], "the old node has its way")
-        self.by_host_ports(web, far)
-        self.reaches(web, near, "near")
-        all_hold("half old")
-        self.upgrade(self.second)
+        for member in self.members:
+            self.assertIn(" master ", on_host(member, "ip", "link"))
+        self.upgrade(*self.members)
         self.by_tunnel(web, far)
-        all_hold("all new")
+        self.reaches(web, near, "near")
+        for name, line in lines.items():
+            with self.subTest(name):
+                self.holds(line)
         # What the released one published stays a port of its host.
         self.hears(OUTSIDE, self.first.host.address, 8080, near.name)
         self.assertEqual(call(OUTSIDE, self.second.host.address, 8080), REFUSED)
 
     def test_a_cluster_of_the_second_release_keeps_its_containers_and_connections_in_an_upgrade(self):
-        self.upgrade_keeps_containers_and_connections("0.2.0")
+        self.upgrade_keeps_containers_and_connections("0.2.0", self.members)
 
     def test_a_cluster_of_the_third_release_keeps_its_containers_and_connections_in_an_upgrade(self):
-        self.upgrade_keeps_containers_and_connections("0.3.0")
+        self.upgrade_keeps_containers_and_connections("0.3.0", self.members)
 
     def test_a_cluster_of_the_fourth_release_keeps_its_containers_and_connections_in_an_upgrade(self):
-        self.upgrade_keeps_containers_and_connections("0.4.0")
+        self.upgrade_keeps_containers_and_connections("0.4.0", self.members)
 
     def test_a_cluster_of_the_fifth_release_keeps_its_containers_and_connections_in_an_upgrade(self):
-        self.upgrade_keeps_containers_and_connections("0.5.0")
+        self.upgrade_keeps_containers_and_connections("0.5.0", [self.first], [self.second])
 
-    def upgrade_keeps_containers_and_connections(self, version):
+    def upgrade_keeps_containers_and_connections(self, version, *steps):
         released = releases.unpack(version, self.first.agent.dir)
         for member in self.members:
             member.agent.program = released
         web, far = self.begin(released)
         self.by_tunnel(web, far)
         line = self.line(web.place, web.finds("far"))
-        for member in self.members:
-            before = member.containers()
-            member.agent.terminate()
-            member.agent.program = SHOAL
-            member.agent.start()
+        for members in steps:
+            self.upgrade(*members)
             self.by_tunnel(web, far)
             self.holds(line)
-            self.assertEqual(member.containers(), before)
 
 
 if __name__ == "__main__":

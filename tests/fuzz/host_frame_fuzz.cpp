@@ -27,7 +27,7 @@ void greet(ByteView bytes) {
 
 // A member with the key sends anything at all as a frame.
 void frame(ByteView bytes) {
-    static const TransportKey kKey{Secret{32}};
+    static const SessionKey kKey{};
     FrameSeal sender{kKey, {1}, Direction::FromCaller};
     FrameSeal receiver{kKey, {1}, Direction::FromCaller};
     SHOAL_CHECK(!receiver.open(bytes));

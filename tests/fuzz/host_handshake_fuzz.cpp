@@ -30,7 +30,7 @@ void send_frames(Party& sender, Party& receiver, ByteView bytes) {
 void fuzz_handshake(unsigned mode, ByteView bytes) {
     Party caller{1};
     Party answerer{2};
-    if ((mode & 1U) != 0) caller.config.proto = ProtoRange{1, 1};
+    if ((mode & 1U) != 0) caller.config.proto = ProtoRange{2, 3};
     caller.call();
     for (unsigned flight = 0; flight < (mode >> 3U) % 7; ++flight) {
         if (flight % 2 == 0) {
@@ -60,7 +60,6 @@ void fuzz_pair_cipher(ByteView bytes) {
     static PairCipher opening{receiver.config, receiver.keys, receiver.identity};
     SHOAL_CHECK(!opening.open(bytes));
     sealing.note_identity(receiver.identity.public_key());
-    sealing.note_protocol(receiver.identity.id(), kProtocol2);
     const auto payload = bytes.first(std::min(bytes.size(), kDatagramPayloadMax));
     const Datagram sent{receiver.identity.id(), sender.identity.id(), 5, 6,
                         Bytes(payload.begin(), payload.end())};

@@ -1,5 +1,6 @@
 // One node of the market among coordinators and bidders that say anything, over a ledger that is
 // not always written and a runtime that does not always do as it is told.
+#include "node/base/level.h"
 #include "placement/model/codec.h"
 #include "placement/model/room.h"
 #include "placement/placement.h"

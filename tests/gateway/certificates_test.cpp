@@ -1,6 +1,8 @@
 // When a certificate is requested.
 #include "node/gateway/certificates.h"
 
+#include "node/base/level.h"
+
 #include <gtest/gtest.h>
 
 namespace shoal::gateway {
@@ -52,8 +54,7 @@ TEST(Responsibility, IsSharedWithNodesOfTheLastRelease) {
         view->see(Instant{},
                   placement::PeerChanged{view == &here ? released : here.self, Standing::Alive});
         view->see(placement::FactsSeen{here.self, placement::NodeFacts{.level = kLevel}});
-        view->see(
-            placement::FactsSeen{released, placement::NodeFacts{.level = kProjectReleaseLevel}});
+        view->see(placement::FactsSeen{released, placement::NodeFacts{.level = kSupportedLevel}});
     }
     for (char letter = 'a'; letter <= 'z'; ++letter) {
         const std::string host = letter + std::string{".test"};

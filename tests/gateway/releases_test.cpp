@@ -1,7 +1,6 @@
 // The routes, servers and gaps while a release is under way.
 #include "node/gateway/admission.h"
 #include "node/gateway/gaps.h"
-#include "node/job/newer.h"
 #include "node/job/route_guards.h"
 #include "tests/gateway/cluster_fixture.h"
 
@@ -194,14 +193,6 @@ TEST(RemovedGuards, AreThoseThatServedRequestsNoLongerPass) {
                 ElementsAre("auth of a.test/api/x"));
     EXPECT_THAT(job::removed_guards({api}, {shop_route({.path = "/apix"})}), IsEmpty());
     EXPECT_THAT(job::removed_guards({open}, {open, api}), IsEmpty());
-}
-
-TEST(NewerRouteSettings, AreUnknownToOlderNodes) {
-    EXPECT_THAT(job::members_above(4, {.routes = {shop_route()}}), IsEmpty());
-    EXPECT_THAT(
-        job::members_above(4, {.routes = {{.auth = {.allow_preflight = true}, .compress = true}}}),
-        ElementsAre("routes.auth.allow_preflight", "routes.compress"));
-    EXPECT_EQ(newer_setting({.hold_seconds = 1}), "hold");
 }
 
 }  // namespace

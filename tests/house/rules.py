@@ -125,7 +125,7 @@ READS_OTHER_PROGRAMS = ("cli/copy/copy.cpp", "node/containerd/containerd_runtime
 
 
 def sentences(root):
-    """Programs read codes. Only node/api/released_texts.cpp interprets the sentences of older agents."""
+    """Programs read codes."""
     for path, lines in files(root, SOURCES):
         if within(path, ("tests/", "chaos/")) or path in READS_OTHER_PROGRAMS:
             continue

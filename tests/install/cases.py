@@ -142,7 +142,7 @@ class Add(Machines):
             self.fails(code, text, f"{ADD} {n2.address}")
             n1.ok(f"ssh root@{n2.address} '{repair}'")
         n1.put(old_release(), "old")
-        self.fails(6, "has version 0.2.0", f"{ADD} --from old {n2.address}")
+        self.fails(6, "has version 0.5.0", f"{ADD} --from old {n2.address}")
         n1.put(release("echo 'Conflicts: haproxy' >>DEBIAN/control"), "conflict")
         self.fails(4, "remove is disabled", f"{ADD} --from conflict {n2.address}")
         self.assertEqual(installations(n2), 0)
@@ -179,10 +179,18 @@ class Upgrade(Machines):
         until(lambda: all(client() == b"hello\n" for client in clients * 6), "all nodes serve")
         return clients
 
-    def test_from_0_4_0_on_full_nodes_nothing_is_lost_restarted_or_moved(self):
-        clients = self.deploy_on_old_release("0.4.0", PROJECT + DATABASE.lstrip("\n"))
+    def test_from_0_4_0_the_package_refuses_until_all_agents_have_stopped(self):
+        self.deploy_on_old_release("0.4.0", PROJECT + DATABASE.lstrip("\n"))
         self.each(lambda machine: machine.ok("sudo mkdir /run/dbus"))  # The installed program needs D-Bus.
-        self.upgrade_full_nodes(clients)
+        before = self.each(containers), self.each(program_of)
+        self.fails(4, "shares a cluster only with shoal 0.5.0", f"{UPGRADE} --from release")
+        self.assertEqual((self.each(containers), self.each(program_of)), before)
+        self.each(lambda machine: machine.ok("sudo systemctl stop shoal"))
+        self.each(lambda machine: machine.put(release(), "next"))
+        self.each(lambda machine: machine.ok("sudo sh next/install.sh"))
+        until(lambda: {one["level"] for one in self.n1.ask("node ls")} == {7}, "all nodes are upgraded")
+        for old, new in zip(before[0], self.each(containers)):
+            self.assertLessEqual(set(old), set(new))
 
     def test_from_0_5_0_on_full_nodes_nothing_is_lost_restarted_or_moved(self):
         self.upgrade_full_nodes(self.deploy_on_old_release("0.5.0", PROJECT + DATABASE.lstrip("\n")))
@@ -223,9 +231,9 @@ class Upgrade(Machines):
         self.assertEqual({one["code"] for one in events} - NODE_EVENTS, set())
         self.assertEqual(set(self.each(program_of)), {n1.ok("sha256sum new/usr/bin/shoal").out.split()[0]})
 
-    def test_from_0_3_0_no_request_is_lost_and_no_container_restarts(self):
+    def test_by_the_new_program_no_request_is_lost_and_no_container_restarts(self):
         n1, _, n3 = self.machines
-        clients = self.deploy_on_old_release("0.3.0", PROJECT)
+        clients = self.deploy_on_old_release("0.5.0", PROJECT)
         before = self.each(containers)
         self.assertEqual([len(one) for one in before], [1, 1, 1])
         with repeating(*clients) as answers:

@@ -7,11 +7,11 @@ from pathlib import Path
 from harness import SHOAL
 from hosts import SOURCE, shell
 
-COMMITS = {"0.3.0": "e74303e", "0.4.0": "8398092", "0.5.0": "92ac4fa"}
+COMMITS = {"0.4.0": "8398092", "0.5.0": "92ac4fa"}
 FILES = """
 parts=$1/cmake/package
 mkdir -p usr/{bin,share/{lintian,doc/shoal,zsh/vendor-completions}}
-install -D -t DEBIAN "$parts"/{postinst,prerm,postrm}
+install -D -t DEBIAN "$parts"/{preinst,postinst,prerm,postrm}
 install -D -t usr/lib/shoal/providers "$parts/providers/rfc2136"
 install -D -m 644 -t usr/lib/systemd/system "$parts"/*.service
 install -D -m 644 -t etc/shoal "$parts/agent.yaml"
@@ -45,7 +45,7 @@ def release(change=":", program=SHOAL, tarball=False):
     return folder / "release"
 
 
-def old_release(version="0.3.0"):
+def old_release(version="0.5.0"):
     """The release's own package if SHOAL_RELEASED_PACKAGE names that, or else a package around its program."""
     package, commit = os.environ.get("SHOAL_RELEASED_PACKAGE"), COMMITS[version]
     if not package or commit not in shell('dpkg-deb -f "$1" Version', package):

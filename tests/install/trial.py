@@ -1,7 +1,7 @@
 """Opens a shell, or runs a command, beside three blank machines. All of it is deleted afterwards.
 
 `ssh n1`, `ssh n2` and `ssh n3` log in as ann, who has sudo. The addresses are 10.99.0.1 to 10.99.0.3.
-Her home on n1 has `release`, `old-release` (0.3.0), and `busybox.tar` with the image busybox:1.
+Her home on n1 has `release`, `old-release` (0.5.0), and `busybox.tar` with the image busybox:1.
 The machines have no internet and no Docker, and a script stands in for systemd.
 """
 import argparse

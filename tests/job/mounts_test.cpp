@@ -1,8 +1,8 @@
 // Scratch volumes, subpaths and Docker sockets: which are valid, and what older nodes see of them.
 #include "node/job/mounts.h"
 
+#include "node/base/level.h"
 #include "node/job/docker_socket.h"
-#include "node/job/newer.h"
 #include "node/job/sealed.h"
 
 #include <gmock/gmock.h>
@@ -74,9 +74,7 @@ TEST(Mounts, OlderNodesSeeOnlyWholeVolumesAtDistinctTargets) {
     spec.container.mounts = {{.kind = MountKind::Scratch, .source = "s", .target = "/s"},
                              {.source = "a", .target = "/data", .subpath = "x"},
                              {.source = "b", .target = "/data", .container = "other"}};
-    EXPECT_THAT(members_above(kSealLevel - 1, spec),
-                testing::ElementsAre("scratch volume", "subpath"));
-    const Spec sealed = seal(spec, kSealLevel).value();
+    const Spec sealed = seal(spec, kSupportedLevel).value();
     EXPECT_TRUE(validate(sealed));
     EXPECT_EQ(sealed.container.mounts,
               (std::vector<Mount>{{.source = "a", .target = "/data"},

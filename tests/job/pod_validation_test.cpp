@@ -1,7 +1,5 @@
 // Probes and pods: what is valid, and that jobs without them are unchanged.
 #include "node/base/ascii.h"
-#include "node/base/level.h"
-#include "node/job/newer.h"
 #include "node/job/pod.h"
 #include "node/job/probes.h"
 
@@ -132,10 +130,6 @@ TEST(PodValidation, ChecksTheSettingsOfCompanions) {
     EXPECT_THAT(
         error_with({.name = "seed", .role = ContainerRole::Init, .image = "s", .after = {"web"}}),
         HasSubstr("containers[1].role: "));
-    Spec spec;
-    spec.container.containers.push_back(seed);
-    EXPECT_THAT(members_above(kCompanionOrderLevel - 1, spec),
-                ElementsAre("containers.restart", "containers.after", "containers.must_complete"));
 }
 
 TEST(PodContainers, GetTheirOwnItemsAndTheNetworkOfTheReplica) {
@@ -147,10 +141,8 @@ TEST(PodContainers, GetTheirOwnItemsAndTheNetworkOfTheReplica) {
     EXPECT_THAT(proxy.probes, ElementsAre(probe_with(TestKind::Tcp, {"81"})));
 }
 
-TEST(PodEncoding, KeepsAllFieldsAndNeedsNewNodes) {
+TEST(PodEncoding, KeepsAllFields) {
     EXPECT_EQ(decode(encode(pod_with_proxy())).value(), pod_with_proxy());
-    EXPECT_THAT(members_above(kOneNetworkLevel, pod_with_proxy()),
-                ElementsAre("probes", "container_name", "containers"));
 }
 
 // The values are from before these fields existed. Other values would replace all replicas.

@@ -1,8 +1,6 @@
 // A port range is one item of a job, and the same as the single ports that releases store.
 #include "node/job/port_range.h"
 
-#include "node/base/level.h"
-#include "node/job/newer.h"
 #include "node/job/text.h"
 
 #include <gmock/gmock.h>
@@ -54,11 +52,8 @@ TEST(PortRanges, AreRefusedWithTheReason) {
 
 TEST(PortRanges, ExpandToWhatReleasesStore) {
     auto spec = publishing({"1:1", "127.0.0.1:90-91:80-81/udp", "7-8"});
-    EXPECT_THAT(members_above(kOneNetworkLevel, spec), testing::ElementsAre("port range"));
-    EXPECT_THAT(members_above(kReservationLevel, spec), testing::IsEmpty());
     EXPECT_TRUE(expand_port_ranges(spec));
     EXPECT_EQ(spec, publishing({"1:1", "127.0.0.1:90:80/udp", "127.0.0.1:91:81/udp", "7", "8"}));
-    EXPECT_THAT(members_above(kOneNetworkLevel, spec), testing::IsEmpty());
     spec = publishing({"1-256"});
     EXPECT_TRUE(expand_port_ranges(spec));
     spec = publishing({"1-256", "300"});

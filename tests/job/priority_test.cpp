@@ -1,8 +1,6 @@
 // The priority as a member of a job, and what the limit of a deploy token makes of it.
 #include "node/job/priority.h"
 
-#include "node/job/newer.h"
-
 #include <gmock/gmock.h>
 
 namespace shoal::job {
@@ -12,13 +10,6 @@ std::int32_t priority_under_limit(std::int32_t limit, std::int32_t stated, const
     Spec spec{.priority = stated};
     apply_priority_limit(spec, stored, limit);
     return spec.priority;
-}
-
-TEST(JobPriority, NeedsLevelSixOnlyWhereItIsSet) {
-    EXPECT_THAT(members_above(5, Spec{}), testing::IsEmpty());
-    const Spec spec{.priority = -1, .preempts = false};
-    EXPECT_THAT(members_above(5, spec), testing::ElementsAre("priority", "preempts"));
-    EXPECT_THAT(members_above(6, spec), testing::IsEmpty());
 }
 
 TEST(JobPriority, OfANewJobDefaultsToANegativeLimit) {

@@ -1,7 +1,7 @@
 // The standby and backup settings of a job.
 #include "node/job/protection_rules.h"
 
-#include "node/job/newer.h"
+#include "node/base/level.h"
 #include "node/job/sealed.h"
 
 #include <gtest/gtest.h>
@@ -21,11 +21,7 @@ Spec protected_job() {
 
 TEST(Protection, IsHiddenFromOlderNodes) {
     const Spec spec = protected_job();
-    EXPECT_EQ(members_above(3, spec),
-              (std::vector<std::string>{"on_volume_node_loss: standby", "standby.copies",
-                                        "standby.exclude", "backup.enabled"}));
-    EXPECT_TRUE(members_above(4, spec).empty());
-    const Spec sealed = seal(spec, kSealLevel).value();
+    const Spec sealed = seal(spec, kSupportedLevel).value();
     EXPECT_EQ(sealed.on_volume_loss, OnVolumeLoss::Wait);
     EXPECT_EQ(decode(encode(sealed)).value(), spec);
 }

@@ -1,6 +1,7 @@
 // The stored form of a job that older nodes must not run.
 #include "node/job/sealed.h"
 
+#include "node/base/level.h"
 #include "node/job/stored_files.h"
 
 #include <gtest/gtest.h>
@@ -23,10 +24,10 @@ Spec job_to_seal() {
 }
 
 TEST(Sealed, ANodeOfItsLevelSeesTheJobAsItWas) {
-    const auto bytes = encode(seal(job_to_seal(), kSealLevel).value());
+    const auto bytes = encode(seal(job_to_seal(), kSupportedLevel).value());
     EXPECT_EQ(decode(bytes).value(), job_to_seal());
-    EXPECT_EQ(open(bytes, kSealLevel).value().sealed_at, kSealLevel);
-    EXPECT_EQ(open(encode(job_to_seal()), kSealLevel).value().sealed_at, 0U);
+    EXPECT_EQ(open(bytes, kSupportedLevel).value().sealed_at, kSupportedLevel);
+    EXPECT_EQ(open(encode(job_to_seal()), kSupportedLevel).value().sealed_at, 0U);
 }
 
 TEST(Sealed, AnOlderNodeSeesAValidJobWithItsNamesAndPorts) {
@@ -50,11 +51,11 @@ TEST(Sealed, OnlyNodesOfItsLevelSeeItsServices) {
 
 TEST(Sealed, AClientCannotSubmitASealedJob) {
     EXPECT_TRUE(validate_submitted(job_to_seal()));
-    EXPECT_FALSE(validate_submitted(seal(job_to_seal(), kSealLevel).value()));
+    EXPECT_FALSE(validate_submitted(seal(job_to_seal(), kSupportedLevel).value()));
 }
 
 TEST(Sealed, WhatAnOlderNodeChangesTakesEffect) {
-    auto stored = seal(job_to_seal(), kSealLevel).value();
+    auto stored = seal(job_to_seal(), kSupportedLevel).value();
     auto expected = job_to_seal();
     for (Spec* spec : {&stored, &expected}) {
         spec->replicas = 0;
@@ -68,14 +69,14 @@ TEST(Sealed, WhatAnOlderNodeChangesTakesEffect) {
 TEST(Sealed, IsNeverLargerThanOlderNodesAccept) {
     auto spec = job_to_seal();
     spec.container.command = {std::string(kSpecTextMax - 1024, 'x')};
-    EXPECT_TRUE(validate(seal(spec, kSealLevel).value()));
+    EXPECT_TRUE(validate(seal(spec, kSupportedLevel).value()));
     spec.container.command = {std::string(kSpecTextMax - 100, 'x')};
-    EXPECT_FALSE(seal(spec, kSealLevel));
+    EXPECT_FALSE(seal(spec, kSupportedLevel));
 }
 
 TEST(Sealed, ADamagedOrNestedOneIsAnError) {
-    auto stored = seal(job_to_seal(), kSealLevel).value();
-    EXPECT_FALSE(decode(encode(seal(stored, kSealLevel).value())));
+    auto stored = seal(job_to_seal(), kSupportedLevel).value();
+    EXPECT_FALSE(decode(encode(seal(stored, kSupportedLevel).value())));
     stored.container.files.at(0).content = to_blob("garbage");
     EXPECT_FALSE(decode(encode(stored)));
 }

@@ -1,7 +1,6 @@
 // The devices and options of NFS and CIFS shares.
 #include "node/job/shares.h"
 
-#include "node/job/newer.h"
 #include "node/job/sealed.h"
 
 #include <gmock/gmock.h>
@@ -79,8 +78,6 @@ TEST(Shares, AreSealedAgainstOlderNodes) {
     Spec spec{.name = "files"};
     spec.container.image = "web";
     spec.container.mounts = {share_of("nfs", "nas:/x")};
-    EXPECT_THAT(members_above(3, spec), testing::ElementsAre("NFS or CIFS share"));
-    EXPECT_THAT(members_above(4, spec), testing::IsEmpty());
     const Spec sealed = seal(spec, 4).value();
     EXPECT_THAT(sealed.container.mounts, testing::IsEmpty());
     EXPECT_EQ(decode(encode(sealed)).value(), spec);

@@ -1,9 +1,7 @@
 // Which files leave their job, and what the job says in their place.
 #include "node/job/stored_files.h"
 
-#include "node/base/level.h"
 #include "node/base/wire.h"
-#include "node/job/newer.h"
 #include "tests/support/signer.h"
 
 #include <gmock/gmock.h>
@@ -35,7 +33,6 @@ TEST(StoredFiles, AJobThatFitsExactlyIsLeftAsItIs) {
     auto spec = job_with_files({room});
     EXPECT_THAT(store_files(spec, tests::TestSigner{1}), IsEmpty());
     EXPECT_EQ(spec, job_with_files({room}));
-    EXPECT_THAT(members_above(kFirstLevel, spec), IsEmpty());
     spec = job_with_files({room + 1});
     EXPECT_THAT(store_files(spec, tests::TestSigner{1}), SizeIs(1));
 }
@@ -70,14 +67,6 @@ TEST(StoredFiles, TheContentIsPartOfTheTemplateHash) {
     };
     EXPECT_EQ(hash_with('a'), hash_with('a'));
     EXPECT_NE(hash_with('a'), hash_with('b'));
-}
-
-TEST(StoredFiles, AreUnknownToReleasedNodes) {
-    auto spec = job_with_files({100'000});
-    EXPECT_THAT(members_above(kOneNetworkLevel, spec), ElementsAre("files over 64 KiB"));
-    (void)store_files(spec, tests::TestSigner{1});
-    EXPECT_THAT(members_above(kOneNetworkLevel, spec), ElementsAre("files over 64 KiB"));
-    EXPECT_THAT(members_above(kLevel, spec), IsEmpty());
 }
 
 TEST(StoredFiles, HaveLimitsOfTheirOwnAndRaiseNoOther) {

@@ -117,9 +117,9 @@ TEST(Versions, LaterFieldsAreWrittenAndHashedOnlyWhereTheyAreUsed) {
 
 TEST(Versions, OlderNodesAreNamedWhatTheyDoNotKnow) {
     auto spec = web();
-    EXPECT_THAT(members_above(kFirstLevel, spec), IsEmpty());
-    spec.container.process.unfiltered = true;
-    EXPECT_THAT(members_above(kFirstLevel, spec), ElementsAre("process.seccomp"));
+    EXPECT_THAT(members_above(kSupportedLevel, spec), IsEmpty());
+    spec.backup.disabled = true;
+    EXPECT_THAT(members_above(kSupportedLevel, spec), ElementsAre("backup.disabled"));
     EXPECT_THAT(members_above(kLevel, spec), IsEmpty());
 }
 
@@ -129,7 +129,6 @@ TEST(Versions, AnAppArmorProfileIsWrittenOnlyWhereItIsSet) {
     EXPECT_EQ(wire::encode(process).at(2), 29) << "the fields that release 0.2.0 has";
     process.apparmor = "web";
     EXPECT_EQ(wire::decode<ProcessWish>(wire::encode(process)).value(), process);
-    EXPECT_THAT(members_above(kOneNetworkLevel, spec), ElementsAre("process.apparmor"));
 }
 
 }  // namespace

@@ -1,5 +1,4 @@
 // What Helm charts commonly contain besides workloads, and when it is still refused.
-#include "node/job/newer.h"
 #include "node/job/text.h"
 #include "tests/manifests/loading.h"
 
@@ -85,7 +84,6 @@ TEST(NodeAffinity, MayListSeveralValues) {
                 "a]}]}]}}},"}));
     const auto spec = loaded(source).services.at(0).job;
     EXPECT_EQ(to_string(spec.constraints.at(0)), "node.labels.disk in (a,b)");
-    EXPECT_THAT(job::members_above(4, spec), ElementsAre(HasSubstr("constraint")));
     source.ignored = {{"*", "spec", "template", "spec", "affinity"}};
     EXPECT_THAT(loaded(source).services.at(0).job.constraints, IsEmpty());
 }

@@ -40,11 +40,11 @@ TEST_F(Bids, OfferAsManyAsFitAtRisingPrices) {
     EXPECT_LE(prices(lone.asked(request_for(tiny, 10'000))).size(), 64U);
 }
 
-TEST_F(Bids, AreCheaperOnAFullerNode) {
+TEST_F(Bids, AreDearerOnAFullerNode) {
     (void)lone.starts();
     const auto before = prices(lone.asked(request_for(job())));
     (void)lone.runs(job(1, 1, "other"));
-    EXPECT_LT(prices(lone.asked(request_for(job()))).at(0), before.at(0));
+    EXPECT_GT(prices(lone.asked(request_for(job()))).at(0), before.at(0));
 }
 
 TEST_F(Bids, AreDearerOnANodeWhoseDiskIsFilling) {

@@ -1,6 +1,7 @@
 // The forecast of a failover, compared with what whole placements then do.
 #include "placement/failover/forecast.h"
 
+#include "node/base/level.h"
 #include "placement/rules/copy_rules.h"
 #include "tests/placement/world.h"
 
@@ -179,12 +180,9 @@ TEST(Forecast, TheOtherNodeNeedsTheImageAndTheVersion) {
     auto loss = loss_of(view.self);
     loss.can_fetch = [](const auto&...) { return false; };
     EXPECT_EQ(codes_of(forecast_loss(view, loss).at("web")), Codes{"image"});
-    auto newer = job();
-    newer.ordered_start = true;
-    view.see(JobChanged{"web", 2, newer});
     auto facts = facts_of("old");
     view.facts.at(view.self).level = kLevel;
-    facts.level = kFirstLevel;
+    facts.level = kSupportedLevel - 1;
     view.see(FactsSeen{world.id(1 - lost), facts});
     EXPECT_EQ(codes_of(forecast_loss(view, loss).at("web")), Codes{"older-node"});
 }

@@ -149,9 +149,6 @@ TEST(RoutineStart, IsNoneThatOtherNodesMustLearnAtOnce) {
     small_job.see(JobChanged{"web", 2, job::Spec{.name = "web", .replicas = 9}});
     EXPECT_FALSE(is_routine_start(small_job, healthy));
     EXPECT_TRUE(is_routine_start(small_job, {.slot = healthy.slot, .state = ClaimState::Starting}));
-    View mixed = view;
-    mixed.older[{0, 1}] = kTreeLevel;
-    EXPECT_FALSE(is_routine_start(mixed, healthy));
     View later = view;
     later.see(ClaimSeen{view.self, healthy.slot, 1, healthy});
     EXPECT_FALSE(is_routine_start(later, healthy));

@@ -1,6 +1,7 @@
 // The oldest member of a cluster says what may be written in it.
 #include "placement/model/level.h"
 
+#include "node/base/level.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +25,7 @@ struct Levels : testing::Test {
 };
 
 TEST_F(Levels, AreThatOfTheOldestMember) {
-    EXPECT_EQ(common(), kFirstLevel);
+    EXPECT_EQ(common(), NodeFacts{}.level);
     EXPECT_EQ(common_level(view, kNow).held_by, kAnn);
     view.facts[kAnn].level = kLevel;
     EXPECT_EQ(common(), kLevel);
@@ -35,7 +36,7 @@ TEST_F(Levels, AreThatOfTheOldestMember) {
 
 TEST_F(Levels, DoNotWaitForWhoWillNotComeBack) {
     view.see(kNow, {kAnn, Standing::Dead, false});
-    EXPECT_EQ(common(), kFirstLevel) << "it may be back in a moment";
+    EXPECT_EQ(common(), NodeFacts{}.level) << "it may be back in a moment";
     EXPECT_EQ(common(kNow + std::chrono::hours{24}), kLevel);
     view.see(kNow, {kAnn, Standing::Left, false});
     EXPECT_EQ(common(), kLevel);

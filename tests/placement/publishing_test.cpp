@@ -1,6 +1,7 @@
 // Which ports replicas share, and with whom.
 #include "placement/rules/publishing.h"
 
+#include "node/base/level.h"
 #include "placement/rules/implied.h"
 #include "tests/placement/lone_executor.h"
 
@@ -78,8 +79,6 @@ TEST(Publishing, NeedsEveryNodeThatRunsContainers) {
     view.see(kMorning, {kAnn, Standing::Alive, false});
     view.facts[kAnn] = {.runtime = false, .level = kLevel};
     EXPECT_TRUE(can_share_ports(view, kMorning));
-    view.facts[kAnn] = {.runtime = false, .level = kFirstLevel};
-    EXPECT_FALSE(can_share_ports(view, kMorning));
     view.facts[kAnn] = {.runtime = true, .level = kLevel};
     EXPECT_FALSE(can_share_ports(view, kMorning));
     view.see(kMorning, {kAnn, Standing::Left, false});

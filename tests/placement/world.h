@@ -2,6 +2,7 @@
 // show them, and run containers that start when asked.
 #pragma once
 
+#include "node/base/level.h"
 #include "placement/placement.h"
 #include "tests/placement/words.h"
 #include "tests/support/disk.h"

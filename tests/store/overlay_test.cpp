@@ -58,18 +58,6 @@ TEST(Overlay, SendsToAllInASmallCluster) {
     EXPECT_EQ(plain_entries(overlay), 63U);
 }
 
-TEST(Overlay, SendsToAllWhileAnOlderMemberIsPresent) {
-    const auto members = random_ids(100);
-    auto overlay = overlay_of(members[0], members);
-    overlay.set_older(members[7], true);
-    EXPECT_EQ(plain_entries(overlay), 99U);
-    overlay.set_present(members[7], false);
-    EXPECT_EQ(plain_entries(overlay), 0U);
-    overlay.set_present(members[7], true);
-    overlay.set_older(members[7], false);
-    EXPECT_EQ(plain_entries(overlay), 0U);
-}
-
 TEST(Overlay, CostsOneMessageForEachMemberAndAcknowledgementsOfTheChildren) {
     Cluster cluster{40, 1, {.tree_above = 8}};
     cluster.runs(std::chrono::seconds{30});

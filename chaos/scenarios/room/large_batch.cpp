@@ -3,6 +3,7 @@
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
 #include "node/agent/result_pack.h"
+#include "placement/rules/older_nodes.h"
 
 #include <algorithm>
 #include <chrono>
@@ -40,7 +41,7 @@ public:
     explicit LargeBatchRun(const ScenarioOptions& options)
         : ScenarioRun{kPackingHosts + 1, options, config_with_small_log()},
           fault_(static_cast<LargeBatchFault>(options.seed % 4)) {
-        cluster().machine(kPackingHosts).facts.level = kPackedResultsLevel - 1;
+        cluster().machine(kPackingHosts).facts.level = placement::kPackedResultsLevel - 1;
         watch(*this);
     }
 

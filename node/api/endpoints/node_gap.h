@@ -7,7 +7,7 @@ namespace shoal::api {
 
 struct NodeGap {
     std::string node{};
-    std::string code{};  // "absent", "older", "failed", "incomplete" or "unrecorded"
+    std::string code{};  // "absent", "failed", "incomplete" or "unrecorded"
     std::string reason{};
 };
 

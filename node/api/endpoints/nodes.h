@@ -161,13 +161,12 @@ inline constexpr Endpoint<WrittenName, None, ForgetQuery> kForgetNode{
 struct Drain : Maintenance {
     std::string name{};
     std::string standing{};
-    std::string remark{};
     std::vector<RemainingReplica> replicas{};
-    std::optional<bool> finished{};  // missing if the agent is older
+    bool finished = false;
 };
 
-SHOAL_SCHEMA("Drain", Drain, BASE(Maintenance), ROW(name), ROW(standing), ROW(remark),
-             ROW(replicas), ROW(finished));
+SHOAL_SCHEMA("Drain", Drain, BASE(Maintenance), ROW(name), ROW(standing), ROW(replicas),
+             ROW(finished));
 
 inline constexpr Endpoint<Drain> kShowDrain{"GET", "/v1/nodes/{name}/drain", Permission::ViewState,
                                             "returns the progress of a drain"};

@@ -91,7 +91,6 @@ SHOAL_FIELDS(NewService, ROW(name), ROW(address).if_set(), ROW(port).optional(),
 
 struct RegisteredService {
     std::string id{};
-    // An agent of release 0.2.0 ignores "more_checks", which a client can tell by this field.
     std::optional<std::uint64_t> checks{};
 };
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "node/api/json.h"
-#include "node/api/released_texts.h"
 #include "node/base/status_text.h"
 
 #include <nlohmann/json.hpp>

@@ -77,7 +77,6 @@ Names::Nodes Names::nodes_of(const ClusterView& cluster) {
     }
     for (const auto& [node, facts] : cluster.view().facts) {
         out[node].departure = facts.availability.departure;
-        out[node].level = facts.level;
     }
     return out;
 }

@@ -31,7 +31,6 @@ private:
         Standing standing = Standing::Alive;
         bool announced = false;
         placement::Departure departure{};
-        std::uint32_t level = 0;
         friend bool operator==(const NodeState&, const NodeState&) = default;
     };
 

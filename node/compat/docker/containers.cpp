@@ -1,6 +1,6 @@
 // The list and the details of containers.
-#include "node/api/released_texts.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/compat/docker/ambiguity.h"
 #include "node/compat/docker/exit_code.h"
 #include "node/compat/docker/routes.h"
@@ -214,7 +214,7 @@ const char* restart_name(job::RestartPolicy policy) {
 
 // Only the detail of a claim has the cause; see oci::describe_exit().
 bool is_out_of_memory(const placement::Claim& claim) {
-    return api::with_code(status_of(claim)).code.cause == Cause::OutOfMemory;
+    return status_of(claim).code.cause == Cause::OutOfMemory;
 }
 
 json state_json(const Scope& scope, const Container& container) {

@@ -57,9 +57,8 @@ void set_build_contexts(Value& root, const std::string& folder) {
 
 class ModelReader {
 public:
-    ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks,
-                const FileFilter& filter)
-        : documents_(documents), problems_(problems), remarks_(remarks), filter_(filter) {}
+    ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks)
+        : documents_(documents), problems_(problems), remarks_(remarks) {}
 
     std::optional<Model> first(const std::vector<NamedText>& files, const Variables& variables) {
         std::vector<std::optional<Value>> roots;
@@ -98,7 +97,6 @@ private:
             return false;
         }
         if (!documents_.interpolate(root, *variables)) return false;
-        filter_(root);
         lead_from(root, {}, folder);
         if (!include(root, variables, of_services)) return false;
         Extending{documents_, *variables, problems_}.resolve(root);
@@ -242,7 +240,6 @@ private:
     Documents& documents_;
     Problems& problems_;
     std::vector<Problem>& remarks_;
-    const FileFilter& filter_;
     std::vector<std::string> way_{};  // of files that include one another
 };
 
@@ -250,8 +247,8 @@ private:
 
 std::optional<Model> read_model(const std::vector<NamedText>& files, const Variables& variables,
                                 Documents& documents, Problems& problems,
-                                std::vector<Problem>& remarks, const FileFilter& filter) {
-    return ModelReader{documents, problems, remarks, filter}.first(files, variables);
+                                std::vector<Problem>& remarks) {
+    return ModelReader{documents, problems, remarks}.first(files, variables);
 }
 
 }  // namespace shoal::compose

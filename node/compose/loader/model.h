@@ -19,13 +19,9 @@ struct Model {
     std::map<std::string, std::shared_ptr<const Variables>> variables{};
 };
 
-// Edits the tree of a file before its `include` and `extends` are resolved.
-using FileFilter = std::function<void(Value&)>;
-
 // Nothing where something is wrong with any of the files, and that was said.
 [[nodiscard]] std::optional<Model> read_model(const std::vector<NamedText>& files,
                                               const Variables& variables, Documents& documents,
-                                              Problems& problems, std::vector<Problem>& remarks,
-                                              const FileFilter& filter);
+                                              Problems& problems, std::vector<Problem>& remarks);
 
 }  // namespace shoal::compose

@@ -3,7 +3,6 @@
 #include "node/containerd/common/labels.h"
 #include "node/containerd/names/ipv6_doors.h"
 #include "node/containerd/names/isolation.h"
-#include "node/containerd/names/legacy_search.h"
 #include "node/containerd/names/name_files.h"
 #include "node/containerd/names/service_names.h"
 #include "node/containerd/names/thread_cpu_time.h"
@@ -325,7 +324,6 @@ private:
                 if (const auto has = network_->find(name_of(id)))
                     news.addresses[id] = has->address.value;
             }
-            news.legacy_use = legacy_.found();
             if (news == listener_.told) return;
             if (news.detours != listener_.told.detours)
                 refresh_names();  // Headless names depend on them.
@@ -360,8 +358,6 @@ private:
     }
 
     void watch() {
-        const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
-        if (services_) legacy_.run_if_due(*network_, services_->isolation, name);
         if (services_ && leave_lost_subnet()) apply_services();
         const auto found = network_->watch();
         for (const auto& line : found.restored) {
@@ -406,7 +402,6 @@ private:
     std::optional<ServiceTable> services_;
     std::set<placement::ContainerId> here_;
     NewsListener listener_;
-    LegacySearch legacy_;
     std::unique_ptr<network::Network> network_;
     asio::thread_pool pool_{1};
     asio::steady_timer timer_;

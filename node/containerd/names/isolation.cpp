@@ -30,9 +30,6 @@ void add_isolation(const ServiceTable& table, const NameContainer& name_of,
     for (const auto& port : isolation.unlisted) {
         out.unlisted.insert({port_of(port).first, {network::Ipv4{}, port.number}});
     }
-    for (const auto& id : isolation.legacy) {
-        out.legacy.push_back(name_of(id));
-    }
     for (const auto& id : isolation.allowed) {
         out.allowed.push_back(name_of(id));
     }

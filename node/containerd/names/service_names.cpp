@@ -167,11 +167,6 @@ network::Surroundings surroundings_of(const ServiceTable& table, const NameConta
     for (const auto& id : table.internal) {
         out.internal.push_back(name_of(id));
     }
-    for (const auto& replica : replicas_of(table.guarded, name_of)) {
-        for (const auto& port : replica.ports) {
-            out.guarded.insert({port.protocol, {replica.node, port.host_port}});
-        }
-    }
     return out;
 }
 

@@ -6,7 +6,6 @@
 #include "node/base/ascii.h"
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
-#include "node/host/core/required_level.h"
 #include "node/platform/http/admission.h"
 #include "node/platform/sys/lowered_limit.h"
 #include "trust/signed_entry.h"
@@ -61,18 +60,6 @@ bool is_from_outdated_node(const Node& node, const http::Request& request) {
     const auto* relay = std::get_if<http::RelayPeer>(&request.peer);
     return relay != nullptr && node.member() != nullptr &&
            agent::read_outdated(node.member()->cluster().store()).contains(relay->node);
-}
-
-// A node below this level refuses the token, or ignores its priority limit.
-std::uint32_t level_of_grant(const access::Grant& grant) {
-    if (grant.max_priority != 0) return kWaitingLineLevel;
-    return access::has_project_pattern(grant) ? kProjectReleaseLevel : kAccessLevel;
-}
-
-// The feature for which the token needs more than kAccessLevel.
-std::string newer_part_of(const access::Grant& grant, const char* of_pattern) {
-    if (grant.max_priority != 0) return " with a priority limit";
-    return access::has_project_pattern(grant) ? of_pattern : "";
 }
 
 // Only for counting and removing tokens. A thousand signatures would block the loop.
@@ -173,15 +160,6 @@ void remove_expired_access_tokens(Member& member) {
 
 OperationResult<void> check_new_access_token(const Member& member, const access::Grant& grant) {
     const auto& name = grant.name;
-    const Instant now = member.clock().now();
-    const std::string lack = "does not support access tokens";
-    auto supported = require_level(member.cluster(), now, kAccessLevel, lack);
-    if (supported) {
-        supported =
-            require_level(member.cluster(), now, level_of_grant(grant),
-                          lack + newer_part_of(grant, " for a prefix or for over 16 projects"));
-    }
-    if (!supported) return supported;
     if (find_access_token(member, name)) {
         return reject(
             Errc::Conflict, "the access token '" + name + "' exists already",
@@ -259,13 +237,13 @@ OperationResult<std::string> relayed_caller(const ClusterView& cluster, const Ca
     if (caller.grant.name.empty()) return std::string{};
     const auto facts = cluster.view().facts.find(to);
     const bool has_roles =
-        facts != cluster.view().facts.end() && facts->second.level >= level_of_grant(caller.grant);
+        facts != cluster.view().facts.end() && facts->second.level >= kSupportedLevel;
     if (!has_roles && !caller.grant.is_admin()) {
         const auto name = display_name(cluster, to);
-        return reject(Errc::Conflict,
-                      "node " + name + " runs an older shoal, which does not support roles" +
-                          newer_part_of(caller.grant, " for a prefix of projects"),
-                      "upgrade " + name + ", or use a token with the role admin");
+        return reject(
+            Errc::Conflict,
+            "node " + name + " runs an older shoal, which may not apply this token's role",
+            "upgrade " + name + ", or use a token with the role admin");
     }
     return api::to_base64(to_text(access::encode_grant(caller.grant)));
 }

@@ -1,6 +1,7 @@
 #include "node/host/core/containers.h"
 
 #include "node/agent/file_content.h"
+#include "node/base/cause.h"
 #include "node/catalog/variables.h"
 #include "node/job/docker_socket.h"
 #include "node/job/templates.h"

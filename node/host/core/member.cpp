@@ -11,6 +11,7 @@
 #include "node/host/core/member_images.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/space_watch.h"
+#include "node/host/core/upgrade_check.h"
 #include "node/host/core/volume_monitor.h"
 #include "node/host/core/volume_trash.h"
 #include "node/platform/identity/limited_secret.h"
@@ -95,11 +96,12 @@ Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
     make_volume_parts();
     make_parts(key, boot);
+    Result<void> able;
     if (!birth_.returns) {
         if (auto listening = peers_->start(); !listening) return listening;
+        able = containers_->open();
+        if (!able) return able;
     }
-    auto able = containers_->open();
-    if (!able && !birth_.returns) return able;
     auto journal = open_journal(birth_.state_path, birth_.disk_key, dependencies_.clock.wall());
     if (!journal) return fail(journal.error());
     journal_ = std::move(journal->file);
@@ -125,6 +127,9 @@ Result<void> Member::open(const Secret& key) {
         dependencies_.signer, [this](const agent::Effect& effect) { carry_out(effect); },
         std::move(recorder));
     if (birth_.returns) {
+        const SurveyCaller caller{birth_.cluster, key, dependencies_.signer, birth_.bind};
+        if (auto good = check_upgrade(caller, cluster()); !good) return good;
+        able = containers_->open();
         if (auto listening = peers_->start(); !listening) return listening;
     }
     space_->resume(stored_disk_warning(cluster().store()));

@@ -22,7 +22,6 @@ std::string lost_subnet_text(const std::string& whose, const agent::SubnetClaim&
 // Why a node with containers is no peer of the tunnel.
 std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
                         const placement::NodeFacts& facts) {
-    if (facts.level < kOneNetworkLevel) return "it runs an older shoal, which has no tunnel";
     if (!facts.routes) return "its containers use the host network";
     const auto& view = cluster.view();
     const auto claims = agent::subnet_claims(cluster.store(), cluster.self());

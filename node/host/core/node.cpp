@@ -5,6 +5,7 @@
 #include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/seeds.h"
+#include "node/host/core/upgrade_check.h"
 #include "node/platform/identity/token.h"
 #include "node/platform/net/advertise.h"
 #include "node/platform/sys/files.h"
@@ -66,6 +67,8 @@ Node::Node(asio::io_context& loop, const Clock& clock, AgentOptions options,
 Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& clock,
                                          AgentOptions options, MakeRuntime make_containerd,
                                          Events events) {
+    if (const auto good = check_upgrade_of_format_1(options.data_dir, options.bind); !good)
+        return fail(good.error());
     auto data = DataDirectory::open(options.data_dir, {options.disk_key, encrypt_journal});
     if (!data) return fail(data.error());
     if (const auto& migrated = data->migrated()) {
@@ -128,6 +131,10 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
     auto signer = data_.identity();
     if (!signer) return fail(signer.error());
     signer_ = std::move(*signer);
+    if (known == Known::Now) {
+        const SurveyCaller caller{membership.cluster, membership.key, *signer_, options_.bind};
+        if (auto good = check_cluster_to_join(caller, seeds); !good) return good;
+    }
     const auto disk_key = data_.disk_key();
     if (!disk_key) return fail(disk_key.error());
     Member::Birth birth{.state_path = data_.journal_path(),

@@ -1,5 +1,6 @@
 // Takes a node out of its cluster: leave, reset, and a stop that membership demands.
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/host/core/leave_deadline.h"
 #include "node/host/core/node.h"
 #include "node/host/core/peers.h"

@@ -1,4 +1,5 @@
 // Derives a node's facts and its container runtime from the agent's options and the host.
+#include "node/base/level.h"
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/node.h"

@@ -1,6 +1,7 @@
 #include "node/host/core/operation.h"
 
 #include "node/api/limits.h"
+#include "node/base/cause.h"
 #include "node/host/core/node_names.h"
 
 namespace shoal::host {

@@ -2,7 +2,7 @@
 // speaks: routes and compatible APIs only translate its arguments and its result.
 #pragma once
 
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/platform/sys/secret.h"

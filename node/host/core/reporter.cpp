@@ -2,7 +2,6 @@
 
 #include "node/agent/facts.h"
 #include "node/agent/node_settings.h"
-#include "node/api/released_texts.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/platform/sys/clock.h"
@@ -197,9 +196,8 @@ void Reporter::report(const agent::SlotDecided& effect) {
         is_of_job || effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
     // The coordinator's sentences have no code, because they quote nothing.
     const bool has_code = is_of_job || effect.what == What::Replica;
-    auto text =
-        own_words(subject + ": ") +
-        (has_code ? api::with_code({effect.sentence, effect.code}) : own_words(effect.sentence));
+    auto text = own_words(subject + ": ") +
+                (has_code ? with_code({effect.sentence, effect.code}) : own_words(effect.sentence));
     spdlog::info("{}", text.text);
     const char* job_kind = effect.what == What::Run ? "run" : "release";
     const bool is_routine = !is_of_job && effect.what != What::Replacing;

@@ -38,8 +38,8 @@ ServiceSources service_sources(const ClusterView& cluster) {
     out.address_of = [&cluster](const NodeId& node, const placement::ContainerId& id) {
         return agent::container_address(cluster.store(), cluster.self(), node, id);
     };
-    out.exemption_of = [policy = isolation::Policy{cluster}](const std::string& job) {
-        return policy.exemption_of(job);
+    out.is_exempt = [cluster](const std::string& job) {
+        return isolation::is_exempt(cluster, job);
     };
     return out;
 }

@@ -102,7 +102,6 @@ void TokenCall::try_next() {
         });
 }
 
-// An older seed ignores the address, and admits the node at once.
 Result<void> TokenCall::ask_for_call_back(Attempt& attempt) const {
     if (!options_.own_address) return {};
     const auto address = options_.own_address();

@@ -2,6 +2,7 @@
 
 #include "node/api/json_depth.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/host/router/answers.h"
 
 #include <string_view>

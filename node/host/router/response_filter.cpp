@@ -3,7 +3,7 @@
 #include "node/access/ownership.h"
 #include "node/agent/facts.h"
 #include "node/api/fields/status_json.h"
-#include "node/api/released_texts.h"
+#include "node/base/cause.h"
 #include "node/host/core/access.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/job_schema.h"
@@ -115,12 +115,7 @@ private:
     static void redact(const FieldRule& rule, json& object, const std::string& name) {
         if (rule.is_secret) hide_texts(object[name]);
         if (!rule.is_status) return;
-        const auto text = object.value(name, "");
-        const auto start = object.value("subject", "") + ": ";
-        // The event of an older node has its subject before the clauses that are known.
-        const auto status = !object.contains("cause") && text.starts_with(start)
-                                ? own_words(start) + api::with_code({text.substr(start.size())})
-                                : api::status_at(object, name);
+        const auto status = api::status_at(object, name);
         if (status.output().empty()) return;
         object[name] = status.text.substr(0, status.code.output_at) + kHiddenText;
     }

@@ -1,6 +1,6 @@
 #include "node/host/router/routes.h"
 
-#include "node/base/level.h"
+#include "node/base/cause.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
@@ -94,15 +94,6 @@ Respond reporting_ignored(const Route& route, const Request& request, const Resp
     };
 }
 
-// A request is audited on the node that the client has asked, unless that node is too old for it.
-bool is_audited_elsewhere(const Node& node, const Request& request) {
-    const auto* sender = std::get_if<http::RelayPeer>(&request.peer);
-    if (sender == nullptr || node.member() == nullptr) return false;
-    const auto& facts = node.member()->cluster().view().facts;
-    const auto found = facts.find(sender->node);
-    return found != facts.end() && found->second.level >= kAuditLevel;
-}
-
 }  // namespace
 
 void Routes::handle(const Request& request, const Respond& to_client) {
@@ -112,10 +103,9 @@ void Routes::handle(const Request& request, const Respond& to_client) {
         return to_client(unauthorized_response());
     }
     Caller& caller = *authenticated;
-    const Respond respond = is_audited_elsewhere(node_, request)
-                                ? to_client
-                                : audited(audit_, caller, request, to_client);
-    // An older node would ignore the parameter, so such a request is not relayed either.
+    // A request is audited on the node that the client has asked.
+    const bool is_relayed = std::holds_alternative<http::RelayPeer>(request.peer);
+    const Respond respond = is_relayed ? to_client : audited(audit_, caller, request, to_client);
     if (const auto refused = refuse_dry_run(request)) return stamping(respond)(*refused);
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));

@@ -296,22 +296,6 @@ Result<std::vector<Flow>> forget_flows(const std::function<bool(const Flow&)>& c
     return out;
 }
 
-Result<std::vector<Flow>> masqueraded_flows() {
-    constexpr std::uint32_t kStatus = IPS_SRC_NAT | IPS_SEEN_REPLY;
-    auto kernel = Netlink::netfilter();
-    if (!kernel) return fail(kernel.error());
-    Message selection{kGet, NLM_F_DUMP};
-    selection.fixed(ipv4()).u32_network(CTA_STATUS, kStatus).u32_network(CTA_STATUS_MASK, kStatus);
-    const auto flows = kernel->ask(selection, "listing masqueraded flows");
-    if (!flows) return fail(flows.error());
-    std::vector<Flow> out;
-    for (const Reply& reply : *flows) {
-        const auto flow = read_any_flow(attributes_after<nfgenmsg>(reply.payload));
-        if (flow && flow->answered) out.push_back(*flow);
-    }
-    return out;
-}
-
 Result<std::vector<Flow>> established_connections() {
     auto kernel = Netlink::netfilter();
     if (!kernel) return fail(kernel.error());

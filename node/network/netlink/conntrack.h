@@ -42,9 +42,6 @@ namespace shoal::network {
 [[nodiscard]] Result<std::vector<Flow>> forget_flows(
     const std::function<bool(const Flow&)>& chosen);
 
-// Lists the answered flows whose source is translated, including recently closed connections.
-[[nodiscard]] Result<std::vector<Flow>> masqueraded_flows();
-
 // Lists the TCP connections that are established, translated or not.
 [[nodiscard]] Result<std::vector<Flow>> established_connections();
 

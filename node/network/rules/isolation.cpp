@@ -26,9 +26,6 @@ bool are_siblings(const Isolation& isolation, Ipv4 one, Ipv4 other) {
 
 std::set<Ipv4> newly_restricted(const Isolation& before, const Isolation& after) {
     std::set<Ipv4> out = before.allowed;
-    for (const Ipv4 container : before.legacy) {
-        if (!after.legacy.contains(container)) out.insert(container);
-    }
     std::erase_if(out, [&](Ipv4 container) { return after.allowed.contains(container); });
     return out;
 }

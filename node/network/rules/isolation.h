@@ -21,11 +21,9 @@ struct Siblings {
 
 struct Isolation {
     HostPortSet fallback{};  // of all replicas in the cluster
-    HostPortSet guarded{};   // closed to `legacy` containers too
     HostPortSet unlisted{};  // of this host; other nodes do not know them, so cannot guard them
     std::vector<Siblings> siblings{};
     std::set<Ipv4> allowed{};  // containers on any node that reach all others
-    std::set<Ipv4> legacy{};   // containers that may still use the fallback ports of others
     std::set<Ipv4> members{};
     Ipv4 advertised{};  // the only address at which members use this host's ports; any: all
 };

@@ -173,12 +173,9 @@ std::string fallback_text(const Routing& routing, const PortSide& side) {
         std::string& rule = rules.emplace_back("ip saddr @callers_" + name);
         rule.append(" ").append(key).append(" @ports_").append(name).append(" return");
     }
-    rules.insert(rules.end(),
-                 {key + " @guarded" + suffix + " drop", "ip saddr @legacy return", "drop"});
-    HostPortSet closed = isolation.fallback;
-    closed.insert(isolation.guarded.begin(), isolation.guarded.end());
-    return sets + set_block("set closed" + suffix, side.type, port_elements(closed, side)) +
-           set_block("set guarded" + suffix, side.type, port_elements(isolation.guarded, side)) +
+    rules.emplace_back("drop");
+    return sets +
+           set_block("set closed" + suffix, side.type, port_elements(isolation.fallback, side)) +
            block("chain fallback" + suffix, rules);
 }
 
@@ -193,8 +190,7 @@ Lines from_members_chain(const Isolation& isolation) {
 
 std::string isolation_text(const Routing& routing) {
     const Isolation& isolation = routing.isolation;
-    return address_set("allowed", isolation.allowed) + address_set("legacy", isolation.legacy) +
-           address_set("members", isolation.members) +
+    return address_set("allowed", isolation.allowed) + address_set("members", isolation.members) +
            set_block("set unlisted", kPortsHere.type,
                      port_elements(isolation.unlisted, kPortsHere)) +
            fallback_text(routing, kPortsHere) + fallback_text(routing, kPortsElsewhere) +

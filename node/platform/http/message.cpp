@@ -3,6 +3,7 @@
 #include "node/api/exec_frame.h"
 #include "node/api/round_protocol.h"
 #include "node/api/ui_protocol.h"
+#include "node/base/cause.h"
 #include "node/base/overloaded.h"
 #include "node/platform/http/upgrade.h"
 

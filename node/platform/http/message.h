@@ -1,7 +1,7 @@
 // What the API server takes in and gives out: requests and answers as plain values.
 #pragma once
 
-#include "node/base/cause.h"
+#include "node/base/cause_fwd.h"
 #include "node/base/endpoint.h"
 #include "node/base/id.h"
 #include "node/platform/sys/pipe.h"

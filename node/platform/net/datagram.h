@@ -32,10 +32,4 @@ struct Datagram {
 [[nodiscard]] std::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
                                                               const KeyRing& keys);
 
-// The newest protocol of the sender. `bytes` is a datagram of either protocol that has been opened.
-[[nodiscard]] inline std::uint8_t newest_protocol_of(ByteView bytes) {
-    constexpr std::size_t kProtoMaxOffset = 5;
-    return bytes[kProtoMaxOffset];
-}
-
 }  // namespace shoal::host

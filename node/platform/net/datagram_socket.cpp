@@ -45,7 +45,6 @@ void DatagramSocket::stop() {
 void DatagramSocket::learn_from(const StreamSession& session, const Endpoint& at) {
     if (session.key_id != kClusterKeyId) return;
     pairs_.note_identity(session.peer.key);
-    pairs_.note_protocol(session.peer.from, session.protocol);
     if (!session.caller || !session.wanted.is_zero()) return;
     if (seeds_.size() >= config_.limits.senders_max) seeds_.clear();
     seeds_[at] = session.peer.from;
@@ -146,7 +145,6 @@ void DatagramSocket::take(ByteView bytes, const Endpoint& source) {
     ++counters_.datagrams_received;
     counters_.datagram_bytes_received += bytes.size();
     if (is_pair_datagram(bytes)) ++counters_.pair_datagrams_received;
-    pairs_.note_protocol(opened->from, newest_protocol_of(bytes));
     remember(opened->from);
     if (handlers_.on_datagram) {
         handlers_.on_datagram(opened->from, source, std::move(opened->payload));

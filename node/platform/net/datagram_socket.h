@@ -39,7 +39,7 @@ public:
 
     [[nodiscard]] bool heard(const NodeId& node) const;
 
-    // Takes the peer's public key and protocol from a connection that has opened.
+    // Takes the peer's public key from a connection that has opened.
     void learn_from(const StreamSession& session, const Endpoint& at);
 
     // If protocol 2 is required, datagrams with the cluster key are still accepted until then.

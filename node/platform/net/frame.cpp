@@ -17,25 +17,8 @@ static_assert(kFrameOverhead == kNonce + 1 + kTag);
 
 }  // namespace
 
-SessionId session_id(const HelloBytes& call, const HelloBytes& answer) {
-    SessionId out{};
-    crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, nullptr, 0, out.size());
-    (void)crypto_generichash_update(&state, call.data(), call.size());
-    (void)crypto_generichash_update(&state, answer.data(), answer.size());
-    (void)crypto_generichash_final(&state, out.data(), out.size());
-    return out;
-}
-
 FrameSeal::FrameSeal(const SessionKey& key, const SessionId& session, Direction direction)
     : key_(key), session_(session), direction_(direction) {}
-
-FrameSeal::FrameSeal(const TransportKey& key, const SessionId& session, Direction direction)
-    : session_(session), direction_(direction) {
-    const bool from_caller = direction == Direction::FromCaller;
-    derive(key.session, from_caller ? "shoal caller 1" : "shoal answerer 1", session,
-           key_.writable());
-}
 
 std::array<std::uint8_t, 45> FrameSeal::associated(std::size_t length) const {
     std::array<std::uint8_t, 45> out{};

@@ -17,7 +17,7 @@ enum class FrameType : std::uint8_t {
     Intro = 0,    // first in each direction, never again
     Data = 1,     //
     Goodbye = 2,  // nothing follows in this direction
-    Record = 3,   // only in the handshake of protocol 2
+    Record = 3,   // only in the handshake
 };
 
 struct Frame {
@@ -38,15 +38,10 @@ enum class Direction : std::uint8_t { FromCaller = 0, FromAnswerer = 1 };
 // A hash of the handshake, which both ends compute; no two connections share one.
 using SessionId = std::array<std::uint8_t, 32>;
 
-// For protocol 1. Protocol 2 uses the handshake hash of Noise.
-[[nodiscard]] SessionId session_id(const HelloBytes& call, const HelloBytes& answer);
-
 // One direction of one connection; the same class seals at one end and opens at the other.
 class FrameSeal {
 public:
     FrameSeal(const SessionKey& key, const SessionId& session, Direction direction);
-    // Protocol 1 derives the key from the pre-shared key and the session.
-    FrameSeal(const TransportKey& key, const SessionId& session, Direction direction);
 
     // Appends head and frame to `out`.
     void seal(FrameType type, ByteView payload, Bytes& out);

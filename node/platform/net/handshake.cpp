@@ -24,10 +24,10 @@ Stranger stranger_for(Reject reject) {
 
 }  // namespace
 
-// Protocol 1 is only for the cluster key.
+// Protocol 1 has only datagrams.
 ProtoRange Handshake::own_range() const {
     ProtoRange range = context_.config.proto;
-    if (session_.key_id != kClusterKeyId) range.min = std::max(range.min, kProtocol2);
+    range.min = std::max(range.min, kProtocol2);
     return range;
 }
 
@@ -77,7 +77,7 @@ Handshake::Failure Handshake::on_call(ByteView message, Bytes& out) {
         return StreamEnd{EndKind::Rejected, "connection rejected", reply.reject, hello->proto,
                          stranger_for(reply.reject)};
     }
-    return start_session(*context_.keys.find(session_.key_id), hello->proto, out);
+    return start_session(*context_.keys.find(session_.key_id), out);
 }
 
 Handshake::Failure Handshake::on_answer(ByteView message, Bytes& out) {
@@ -93,20 +93,10 @@ Handshake::Failure Handshake::on_answer(ByteView message, Bytes& out) {
         return garbled("the peer does not have the cluster's key");
     }
     if (!overlap(own_range(), hello->proto)) return garbled("no protocol version in common");
-    return start_session(*key, hello->proto, out);
+    return start_session(*key, out);
 }
 
-Handshake::Failure Handshake::start_session(const TransportKey& key, ProtoRange theirs,
-                                            Bytes& out) {
-    session_.protocol = std::min(context_.config.proto.max, theirs.max);
-    if (session_.protocol < kProtocol2) {
-        session_.id = session_id(call_, answer_);
-        session_.seal.emplace(key, session_.id, sending_direction(session_));
-        session_.unseal.emplace(key, session_.id, receiving_direction(session_));
-        stage_ = Stage::Intro;
-        if (session_.caller) send_intro(out);
-        return std::nullopt;
-    }
+Handshake::Failure Handshake::start_session(const TransportKey& key, Bytes& out) {
     Bytes prologue;
     OctetWriter{prologue}.bytes(call_).bytes(answer_);
     SessionKey ephemeral;
@@ -186,7 +176,6 @@ Handshake::Failure Handshake::on_intro(ByteView payload, Bytes& out) {
         send_intro(out);  // A caller that wanted another node learns who is here instead.
     }
     if (auto failure = check_peer()) return failure;
-    if (session_.protocol < kProtocol2) return finish(out);
     stage_ = Stage::Summary;
     if (session_.caller) return std::nullopt;
     return send_summary(out);

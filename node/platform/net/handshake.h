@@ -1,11 +1,9 @@
 // The messages that open a connection, as a state machine without a socket.
 //
-//     protocol 1   greeting, Intro
-//     protocol 2   greeting, Noise, Intro, summary, records, end of the records
+//     greeting, Noise, Intro, summary, records, end of the records
 //
-// Both sides send each of these messages. They use the newest protocol that both greetings offer.
-// Each Intro signs a hash that covers both greetings, so nobody can force an older protocol, not
-// even with the cluster key. See docs/decisions/transport.md.
+// Both sides send each of these messages. Each Intro signs a hash that covers both greetings. See
+// docs/decisions/transport.md.
 #pragma once
 
 #include "node/base/signer.h"
@@ -55,7 +53,6 @@ struct StreamSession {
     bool caller = false;
     NodeId wanted{};  // zero: any node
     Purpose purpose = Purpose::Gossip;
-    std::uint8_t protocol = 0;  // zero until the greetings are exchanged
     std::uint32_t key_id = kClusterKeyId;
     SessionId id{};
     std::optional<FrameSeal> seal{};
@@ -90,7 +87,7 @@ private:
 
     [[nodiscard]] Failure on_call(ByteView message, Bytes& out);
     [[nodiscard]] Failure on_answer(ByteView message, Bytes& out);
-    [[nodiscard]] Failure start_session(const TransportKey& key, ProtoRange theirs, Bytes& out);
+    [[nodiscard]] Failure start_session(const TransportKey& key, Bytes& out);
     [[nodiscard]] Failure write_noise(Bytes& out);
     [[nodiscard]] Failure on_noise(ByteView message, Bytes& out);
     [[nodiscard]] Failure on_frame(ByteView sealed, Bytes& out);

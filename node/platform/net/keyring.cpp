@@ -32,7 +32,6 @@ void derive(const Secret& key, std::string_view label, ByteView context,
 TransportKey::TransportKey(const Secret& secret)
     : datagram(derive_root(secret, "shoal datagram 1")),
       hello(derive_root(secret, "shoal hello 1")),
-      session(derive_root(secret, "shoal session 1")),
       psk(derive_root(secret, "shoal psk 2")),
       pair(derive_root(secret, "shoal pair 2")) {}
 

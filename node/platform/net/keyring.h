@@ -1,7 +1,7 @@
 // The pre-shared keys of a transport.
 //
 // A greeting names its key by an ID. ID 0 is the cluster key. Any other ID is a join token, which
-// is valid only for connections of protocol 2 that lead to TransportEvents::on_token_stream.
+// is valid only for connections that lead to TransportEvents::on_token_stream.
 #pragma once
 
 #include "node/base/id.h"
@@ -41,7 +41,6 @@ struct TransportKey {
 
     Secret datagram;  // XChaCha20-Poly1305
     Secret hello;     // keyed BLAKE2b
-    Secret session;   // root of the keys of a connection in protocol 1
     Secret psk;       // the pre-shared key of Noise
     Secret pair;      // root of the pair keys
 };

@@ -39,21 +39,13 @@ PairCipher::Peer& PairCipher::entry(const NodeId& id) {
     return peers_[id];
 }
 
-void PairCipher::note_protocol(const NodeId& peer, std::uint8_t newest) {
-    entry(peer).newest_protocol = newest;
-}
-
 void PairCipher::note_identity(const PublicKey& identity) {
     entry(signer_.id_of(identity)).identity = identity;
 }
 
 std::optional<PublicKey> PairCipher::recipient_identity(const NodeId& id) const {
     const auto found = peers_.find(id);
-    const bool known = found != peers_.end();
-    const bool agreed =
-        known && std::min(found->second.newest_protocol, config_.proto.max) >= kProtocol2;
-    if (!agreed && config_.proto.min < kProtocol2) return std::nullopt;
-    if (known && found->second.identity) return found->second.identity;
+    if (found != peers_.end() && found->second.identity) return found->second.identity;
     if (!config_.identity_of) return std::nullopt;
     const auto identity = config_.identity_of(id);
     if (!identity || signer_.id_of(*identity) != id) return std::nullopt;

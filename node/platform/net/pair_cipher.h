@@ -28,19 +28,15 @@ public:
     PairCipher(const TransportConfig& config, const KeyRing& keys, const Signer& signer)
         : config_(config), keys_(keys), signer_(signer) {}
 
-    // The latest report counts, so that a peer can be downgraded to an earlier release.
-    void note_protocol(const NodeId& peer, std::uint8_t newest);
     void note_identity(const PublicKey& identity);
 
-    // Returns nothing if the payload is too large, if the recipient's public key is unknown, or if
-    // the recipient may need protocol 1 and this node still allows that.
+    // Returns nothing if the payload is too large, or if the recipient's public key is unknown.
     [[nodiscard]] std::optional<Bytes> seal(const Datagram& datagram);
 
     [[nodiscard]] std::expected<Datagram, Stranger> open(ByteView bytes);
 
 private:
     struct Peer {
-        std::uint8_t newest_protocol = 0;
         std::optional<PublicKey> identity{};
         std::optional<SessionKey> key{};
     };

@@ -129,9 +129,6 @@ void Transport::Impl::require_protocol_2(std::chrono::milliseconds grace) {
     if (config_.proto.min >= kProtocol2) return;
     config_.proto.min = kProtocol2;
     datagrams_->accept_shared_key_until(Clock::now() + grace);
-    for (const auto& [serial, stream] : streams_) {
-        if (stream->session().protocol == 1) stream->deny("this cluster requires protocol 2");
-    }
 }
 
 void Transport::Impl::sweep() {

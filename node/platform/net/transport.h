@@ -59,14 +59,15 @@ public:
     void probe(const NodeId& peer, const Endpoint& at, std::uint64_t question);
 
     // A pipe to the peer's on_relay handler. Denied: the peer rejects this node's join token.
+    // Conflict: the peer speaks only an older protocol.
     void open_relay(const NodeId& peer, const Endpoint& at, Relayed done);
 
     // Closes all connections, including relays, with the peers that TrustHooks::is_member now
     // refuses, as if they had broken.
     void close_untrusted_streams();
 
-    // Closes and from now on refuses connections of protocol 1, and sends datagrams only with pair
-    // keys. Datagrams with the cluster key are accepted for `grace` longer. A datagram without a
+    // From now on, sends datagrams only with pair keys.
+    // Datagrams with the cluster key are accepted for `grace` longer. A datagram without a
     // recipient's ID is sent only after a probe of its address. A later call only ends the
     // grace period, if its `grace` is zero.
     void require_protocol_2(std::chrono::milliseconds grace);

@@ -13,6 +13,8 @@ Error relay_failure(const Stream& stream, const StreamEnd& end) {
     if (end.kind != EndKind::Rejected) {
         return {Errc::Unavailable, "its agent at " + where + " does not answer: " + end.why};
     }
+    if (end.reject == Reject::ProtoTooNew)
+        return {Errc::Conflict, describe(end.reject, stream.at(), end.theirs)};
     const bool has_token = stream.session().key_id != kClusterKeyId;
     if (has_token && end.reject == Reject::WrongKey) {
         return {Errc::Denied,

@@ -34,7 +34,7 @@ struct ProtoRange {
     return a.min <= b.max && b.min <= a.max;
 }
 
-// Protocol 2 adds Noise to streams and pair keys to datagrams.
+// Protocol 1 has only datagrams under the cluster key. Protocol 2 adds streams and pair keys.
 inline constexpr std::uint8_t kProtocol2 = 2;
 inline constexpr ProtoRange kProto{1, kProtocol2};
 
@@ -99,7 +99,7 @@ struct TransportLimits {
 // How a member list controls the transport, to which summaries and records are opaque. Each hook is
 // optional. The hooks may call the transport, but must not destroy it.
 struct TrustHooks {
-    // Describes the records that this node has. It is sent in every handshake of protocol 2.
+    // Describes the records that this node has. It is sent in every handshake.
     std::function<Bytes()> summary{};
     // The records that a peer with this summary lacks, each of at most kStreamPayloadMax bytes.
     // The summary is untrusted input.

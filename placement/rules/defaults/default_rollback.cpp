@@ -59,8 +59,7 @@ bool is_broken_and_awaited(const View& view, const std::string& name) {
 }  // namespace
 
 bool knows_default_rollback(const View& view, Instant now) {
-    return view.own_level() >= kSafeDefaultsLevel &&
-           common_level(view, now).level >= kSafeDefaultsLevel;
+    return view.own_level() >= kLevel && common_level(view, now).level >= kLevel;
 }
 
 bool may_convert_data(const job::Template& earlier, const job::Template& next) {

@@ -33,7 +33,7 @@ std::vector<std::string> unasked_splits(const View& view, const job::Spec& spec)
     const bool is_from_manifest = spec.container.labels.contains(job::kImageVolumesLabel);
     // Beside an older member, no job can store its consent.
     if (spec.global || spec.replicas < 2 || spec.separate_volumes || is_from_manifest ||
-        view.has_member_below(kSafeDefaultsLevel)) {
+        view.has_member_below(kLevel)) {
         return {};
     }
     std::set<std::string> out;

@@ -16,8 +16,6 @@ namespace {
 constexpr std::size_t kDataStampsMax = 64;
 // The time of a claim may lag by half a second, and the standby's clock may be slightly ahead.
 constexpr std::int64_t kCompletionMarginMs = 1'000;
-// An older node would neither place nor run a hook that it knows to be complete.
-constexpr std::uint32_t kHookDataLevel = 6;
 
 const VolumeRecord* current_record(const View& view, const VolumeId& id) {
     const auto holder = view.holder(id);
@@ -69,8 +67,7 @@ HookData judge_stamp(const View& view, const DataStamp& stamp, WallTime complete
         return has_aged_out ? HookData::Current : HookData::Outdated;
     }
     if (completed <= own->copied) return HookData::Current;
-    const bool runs_again = own->automatic && !view.has_member_below(kHookDataLevel);
-    return runs_again ? HookData::Lost : HookData::Outdated;
+    return own->automatic ? HookData::Lost : HookData::Outdated;
 }
 
 HookResult judge_completion(const View& view, const Claim& claim) {
@@ -116,7 +113,7 @@ void stamp_data(const View& view, const job::Spec& hook, std::vector<DataStamp>&
 bool is_cut_off_by_takeover(const View& view, const job::Spec& hook,
                             const std::vector<DataStamp>& stamps, WallTime now) {
     if (SHOAL_MUTANT(FailCutOffHooks)) return false;
-    if (!is_pre_start_in_force(view, hook) || view.has_member_below(kHookDataLevel)) return false;
+    if (!is_pre_start_in_force(view, hook)) return false;
     return std::ranges::any_of(stamps, [&](const DataStamp& stamp) {
         if (judge_stamp(view, stamp, now) == HookData::Lost) return true;
         const auto holder = view.holder(stamp.volume);

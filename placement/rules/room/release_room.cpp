@@ -138,7 +138,7 @@ RoomTroubles forecast_release(const View& view, Instant now, const std::vector<j
     for (const job::Spec& spec : jobs) {
         const std::uint64_t generation = next.jobs[spec.name].gen + 1;
         next.see(JobChanged{spec.name, generation,
-                            accept_job(view, now, spec, view.spec(spec.name), generation)});
+                            accept_job(view, spec, view.spec(spec.name), generation)});
         if (next.spec(spec.name) != nullptr && !job::is_batch(spec) && !job::is_hook(spec))
             services.push_back(spec.name);
     }

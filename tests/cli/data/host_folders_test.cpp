@@ -9,21 +9,12 @@
 namespace shoal::cli {
 namespace {
 
-using nlohmann::json;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
 const std::string kNotes =
     "name: notes\nservices:\n  db:\n    image: redis\n    volumes: ['./data:/data', "
     "'/srv/all:/all:ro']\n";
-
-json mounts_sent(const FakeNode& node) {
-    const auto asked = node.asked();
-    const auto put = std::find_if(asked.begin(), asked.end(), [](const auto& one) {
-        return one.line.starts_with("PUT /v1/jobs/");
-    });
-    return put == asked.end() ? json{} : json::parse(put->body)["mounts"];
-}
 
 TEST_F(Compose, UpGivesFoldersOfThisMachineToTheNodeItAsks) {
     const auto file = write("notes/compose.yaml", kNotes);
@@ -33,13 +24,14 @@ TEST_F(Compose, UpGivesFoldersOfThisMachineToTheNodeItAsks) {
                   R"([{"name": "a", "binds": []}, {"name": "b", "binds": ["/srv"]}])");
     node_.answers("GET /v1/volumes", "[]");
     node_.answers("PUT /v1/volumes/notes.data.0", R"({"name": "notes.data.0"})");
-    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    node_releases("notes", {answer_for("notes/db")});
     const auto ran = run({"up", "-y", "-d", file});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(ran.err, HasSubstr("volumes  " + data + " on this node -> /data"));
     EXPECT_EQ(ran.err.find("external volume"), std::string::npos) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/volumes/notes.data.0", "PUT /v1/jobs/notes%2Fdb"));
-    const auto mounts = mounts_sent(node_);
+    EXPECT_THAT(writes(),
+                ElementsAre("PUT /v1/volumes/notes.data.0", "POST /v1/releases/notes%2F"));
+    const auto mounts = releases().at(0)["jobs"][0]["mounts"];
     ASSERT_EQ(mounts.size(), 2U) << mounts;
     EXPECT_EQ(mounts[0]["source"], "notes.data");
     EXPECT_EQ(mounts[0]["external"], true) << "no other node may make it anew";
@@ -54,23 +46,23 @@ TEST_F(Compose, UpFindsAFolderWhereItWasFirst) {
                   R"([{"name": "a", "binds": ["/"]}, {"name": "b", "binds": []}])");
     node_.answers("GET /v1/volumes", R"([{"name": "notes.data.0", "volume": "notes.data",
         "holder": true, "node": "b", "path": "/srv/bob/notes/data"}])");
-    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    node_releases("notes", {answer_for("notes/db")});
     const auto ran = run({"up", "-y", "-d", file});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(ran.err, HasSubstr("/srv/bob/notes/data on b -> /data"));
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/notes%2Fdb"));
-    EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
+    EXPECT_THAT(writes(), ElementsAre("POST /v1/releases/notes%2F"));
+    EXPECT_EQ(releases().at(0)["jobs"][0]["mounts"][0]["source"], "notes.data");
 }
 
 TEST_F(Compose, UpDoesNotLinkAFolderOfWhichOnlyACopyIsKnown) {
     node_.answers("GET /v1/jobs", "[]");
     node_.answers("GET /v1/nodes", R"([{"name": "a", "binds": ["/"]}])");
     node_.answers("GET /v1/volumes", R"([{"volume": "notes.data", "state": "copies-only"}])");
-    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    node_releases("notes", {answer_for("notes/db")});
     const auto ran = run({"up", "-y", "-d", write("notes/compose.yaml", kNotes)});
     EXPECT_THAT(ran.err, HasSubstr("volume notes.data.0, of which only a copy is left"));
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/notes%2Fdb"));
-    EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
+    EXPECT_THAT(writes(), ElementsAre("POST /v1/releases/notes%2F"));
+    EXPECT_EQ(releases().at(0)["jobs"][0]["mounts"][0]["source"], "notes.data");
 }
 
 TEST_F(Compose, RunFindsTheMovedFolderOfAnotherNode) {
@@ -82,7 +74,11 @@ TEST_F(Compose, RunFindsTheMovedFolderOfAnotherNode) {
         {"run", "-d", "--name", "db", "--backup", "-v", "/srv/x:/x", "-v", "/all:/all", "redis"});
     EXPECT_THAT(ran.err, HasSubstr("its data is in volume a..-srv-x.0 on c"));
     EXPECT_THAT(ran.err, HasSubstr("/all gets no standby or backup"));
-    EXPECT_EQ(mounts_sent(node_)[0]["source"], "a..-srv-x");
+    const auto asked = node_.asked();
+    const auto put = std::ranges::find_if(
+        asked, [](const auto& request) { return request.line.starts_with("PUT /v1/jobs/"); });
+    ASSERT_NE(put, asked.end());
+    EXPECT_EQ(nlohmann::json::parse(put->body)["mounts"][0]["source"], "a..-srv-x");
     EXPECT_EQ(run({"run", "-d", "-v", "/srv/y:/y", "redis"}).exit, Exit::Conflict);
     EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/db"));
 }

@@ -81,10 +81,11 @@ protected:
         node_.answers("DELETE /v1/uploads/u1", "{}");
         node_.answers("POST /v1/uploads/u1/load", "{}", 202);
         node_.answers("GET /v1/uploads/u1", R"({"state": "done", "images": [
-            {"name": "shop-web:latest", "digest": "sha256:1", "size": 5}]})");
+            {"name": "shop-web:latest", "digest": "sha256:1", "size": 5,
+             "platforms": ["linux/amd64"]}]})");
         node_.answers("GET /v1/jobs", "[]");
         node_.answers("GET /v1/nodes", "[]");
-        node_.answers("PUT /v1/jobs/shop%2Fweb", answer_for("shop/web"));
+        node_releases("shop", {answer_for("shop/web")});
     }
 
     void nodes_have(const std::string& images) { node_.answers("GET /v1/images", images); }
@@ -125,7 +126,7 @@ TEST_F(Builds, AreMadeWhereNoNodeHasTheImage) {
                                      "docker save shop-web:latest"));
     EXPECT_THAT(ran.err, HasSubstr("docker build -t shop-web:latest " + folder() + "\n"));
     EXPECT_THAT(writes(), ElementsAre("POST /v1/uploads", "PUT /v1/uploads/u1",
-                                      "POST /v1/uploads/u1/load", "PUT /v1/jobs/shop%2Fweb"));
+                                      "POST /v1/uploads/u1/load", "POST /v1/releases/shop%2F"));
     EXPECT_EQ(node_.asked().at(4).body, "archive\n");
 }
 
@@ -208,7 +209,6 @@ TEST_F(Builds, AreMadeUnderTheNameThatNoRegistryHasForAllWhoUseIt) {
     is_here("docker");
     nodes_have("[]");
     node_.refuses("POST /v1/pulls", 404, "not-found", "hub.example has no web:1");
-    node_.answers("PUT /v1/jobs/shop%2Fworker", answer_for("shop/worker"));
     const auto ran =
         up("{build: ., image: 'hub.example/web:1'}\n  worker: {image: 'hub.example/web:1'}\n");
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;

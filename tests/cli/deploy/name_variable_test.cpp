@@ -27,7 +27,8 @@ protected:
     std::string plan(const std::string& file, const std::string& volumes = {}) {
         node_.forgets_answers();
         node_has(running(stored_));
-        node_.answers("PUT /v1/jobs/prod%2Fdb", answer_for("prod/db"));
+        node_releases("prod", {answer_for("prod/db")});
+        node_.answers("PUT /v1/volumes/prod.-srv-prod.0", "{}");
         node_.answers("GET /v1/nodes", R"([{"name": "a"}])");
         node_.answers("GET /v1/volumes", "[" + volumes + "]");
         const auto ran = run({"up", "-y", "--detach", "-"}, file);

@@ -27,13 +27,7 @@ protected:
     }
 
     // The last job that was written.
-    nlohmann::json last_job() {
-        nlohmann::json out;
-        for (const auto& one : node_.asked()) {
-            if (one.line.starts_with("PUT /v1/jobs/")) out = nlohmann::json::parse(one.body);
-        }
-        return out;
-    }
+    nlohmann::json last_job() { return releases().at(releases().size() - 1)["jobs"].back(); }
 
     std::filesystem::path before_ = std::filesystem::current_path();
 };

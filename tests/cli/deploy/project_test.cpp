@@ -184,8 +184,9 @@ protected:
         node_.answers("GET /v1/nodes", Json::array({one}).dump());
         node_.answers("GET /v1/jobs", "[]");
         node_.answers("GET /v1/slots", "[]");
-        node_.answers("PUT /v1/jobs/shop%2Fweb", R"({"name": "shop/web", "generation": 1,
-                      "acked": 1, "wanted": 1, "missing": []})");
+        node_.answers("POST /v1/releases/shop%2F",
+                      R"({"jobs": [{"name": "shop/web", "generation": 1,
+                      "acked": 1, "wanted": 1, "missing": []}]})");
         std::vector<std::string> words{"up", "-y", "-d", "-"};
         if (!asked.empty()) words.insert(words.end(), {"--node", asked});
         return run(words,

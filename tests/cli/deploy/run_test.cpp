@@ -393,7 +393,8 @@ TEST_F(Runs, ANameThatIsTakenIsAConflictWithAWayOut) {
     FakeNode other;
     other.overlooks("GET /v1/images");
     environment_["SHOAL_ADDR"] = other.address();
-    other.refuses("PUT /v1/jobs/web", 409, "conflict", "name 'web' already exists");
+    other.refuses("PUT /v1/jobs/web", 409, "conflict", "name 'web' already exists", {},
+                  "already-exists");
     const auto ran = run({"run", "--name", "web", "img"});
     EXPECT_EQ(ran.exit, Exit::Conflict);
     EXPECT_EQ(ran.err,
@@ -414,7 +415,7 @@ TEST_F(Runs, AnotherConflictDoesNotBlameTheName) {
 
 TEST_F(Runs, AMadeUpNameThatIsTakenGivesWayToAnother) {
     ids_ = "27";
-    node_.refuses("PUT /v1/jobs/web-2222", 409, "conflict", "already exists");
+    node_.refuses("PUT /v1/jobs/web-2222", 409, "conflict", "already exists", {}, "already-exists");
     EXPECT_EQ(run({"run", "-d", "-q", "web"}).out, "web-7777\n");
     ids_ = "2";
     EXPECT_EQ(run({"run", "-d", "-q", "web"}).exit, Exit::Conflict) << "but not for ever";

@@ -20,11 +20,8 @@ TEST_F(Compose, UpMakesAJobOfEachServiceAndWaits) {
     job_becomes(node_, "shop%2Fdb", {{.state = "healthy"}});
     const auto ran = run({"up", "-y", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fweb", "PUT /v1/jobs/shop%2Fdb"));
-    const auto asked = node_.asked();
-    const auto put = std::find_if(asked.begin(), asked.end(),
-                                  [](const auto& one) { return one.line.starts_with("PUT"); });
-    const auto sent = json::parse(put->body);
+    EXPECT_THAT(released(), ElementsAre("write shop/web", "write shop/db"));
+    const auto sent = releases().at(0)["jobs"].at(0);
     EXPECT_EQ(sent["name"], "shop/web");
     EXPECT_EQ(sent["replicas"], 2);
     EXPECT_EQ(sent["labels"], (json{{"shoal.project", "shop"}, {"shoal.service", "web"}}));
@@ -59,7 +56,7 @@ TEST_F(Compose, UpAsksBeforeItReplacesAndTakesNoSilenceForAYes) {
     EXPECT_THAT(writes(), ElementsAre());
     ran = run({"up", "-d", file}, "y\n");
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fdb"));
+    EXPECT_THAT(released(), ElementsAre("write shop/db"));
 }
 
 TEST_F(Compose, UpAgainChangesNothing) {
@@ -84,11 +81,13 @@ TEST_F(Compose, UpAgainIsDoneAtOnceWithOneLine) {
 
 TEST_F(Compose, OneWarningIsSaidOnceHoweverManyWritesItConcerns) {
     node_.answers("GET /v1/jobs", "[]");
+    std::vector<std::string> answers;
     for (const auto* name : {"shop/web", "shop/db"}) {
         const json answer{
             {"name", name}, {"generation", 1}, {"acked", 2}, {"wanted", 3}, {"missing", {"c"}}};
-        node_.answers("PUT /v1/jobs/" + url_escaped(name), answer.dump());
+        answers.push_back(answer.dump());
     }
+    node_releases("shop", answers);
     const auto ran = run({"up", "-y", "-d", "-q", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(
@@ -98,10 +97,9 @@ TEST_F(Compose, OneWarningIsSaidOnceHoweverManyWritesItConcerns) {
 
 TEST_F(Compose, WhatNothingKeepsIsSaidOncePerService) {
     node_.answers("GET /v1/jobs", "[]");
-    node_.answers("PUT /v1/jobs/shop%2Fweb", answer_for("shop/web"));
     auto answer = json::parse(answer_for("shop/db"));
     answer["unkept"] = {"/data"};
-    node_.answers("PUT /v1/jobs/shop%2Fdb", answer.dump());
+    node_releases("shop", {answer_for("shop/web"), answer.dump()});
     const auto ran = run({"up", "-y", "-d", "-o", "json", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(json::parse(ran.out)[1], answer);
@@ -146,7 +144,7 @@ TEST_F(Compose, UpChangesAJobWhoseImageMeansSomethingElseNow) {
     EXPECT_EQ(run({"up", "-d", "-"}, kShop).exit, Exit::Ok);
     EXPECT_THAT(writes(), ElementsAre());
     EXPECT_EQ(run({"up", "-y", "-d", "-"}, kShop).exit, Exit::Ok);
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fdb"));
+    EXPECT_THAT(released(), ElementsAre("write shop/db"));
 }
 
 TEST_F(Compose, UpChangesWhatDiffersAndRemovesWhatLeftTheFile) {
@@ -155,7 +153,7 @@ TEST_F(Compose, UpChangesWhatDiffersAndRemovesWhatLeftTheFile) {
     const auto ran = run({"up", "-y", "-d", "-"},
                          "name: shop\nservices: {web: {image: nginx:2, restart: always}}\n");
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fweb", "DELETE /v1/jobs/shop%2Fdb"));
+    EXPECT_THAT(released(), ElementsAre("write shop/web", "remove shop/db"));
     EXPECT_THAT(ran.err, AllOf(HasSubstr("  change web: "), HasSubstr("  remove db: ")));
 }
 
@@ -201,7 +199,7 @@ TEST_F(Compose, UpKeepsWhatWasScaledUnlessTheFileSaysHowMany) {
     node_takes_everything();
     auto ran = run({"up", "-y", "-d", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fweb"));
+    EXPECT_THAT(released(), ElementsAre("write shop/web"));
     EXPECT_THAT(ran.err, AllOf(HasSubstr("  change web: 4 -> 2 replicas of nginx:1\n"),
                                HasSubstr("  keep db: 3 replicas of redis\n")));
 }
@@ -213,7 +211,7 @@ TEST_F(Compose, UpBringsBackWhatWasScaledToNothing) {
     node_takes_everything();
     const auto ran = run({"up", "-y", "-d", "-"}, kShop);
     EXPECT_THAT(ran.err, HasSubstr("  change db: 0 -> 1 replica of redis\n"));
-    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/shop%2Fdb"));
+    EXPECT_THAT(released(), ElementsAre("write shop/db"));
 }
 
 TEST_F(Compose, UpTouchesNoJobOfOthers) {
@@ -247,7 +245,11 @@ TEST_F(Compose, AFailureHalfwaySaysHowToGoOn) {
     node_.answers("GET /v1/jobs", "[]");
     node_.answers("PUT /v1/jobs/shop%2Fweb", answer_for("shop/web"));
     node_.refuses("PUT /v1/jobs/shop%2Fdb", 507, "disk", "the disk is full");
-    const auto ran = run({"up", "-y", "-"}, kShop);
+    std::string too_large_for_one_release = kShop;
+    for (int i = 0; i < 500; ++i) {
+        too_large_for_one_release += fmt::format("  s{}: {{image: a}}\n", i);
+    }
+    const auto ran = run({"up", "-y", "-"}, too_large_for_one_release);
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, AllOf(HasSubstr("cannot create job 'shop/db'"),
                                HasSubstr("run the same command again to continue")));

@@ -34,14 +34,13 @@ TEST_F(Compose, UpStartsServersThatHaveExitedAndNoOneOffJob) {
     for (auto& job : jobs) {
         const auto name = job["name"].get<std::string>();
         job["slots"][0]["state"] = name == "p/db" ? "failed" : "complete";
-        node_.answers("POST /v1/jobs/" + url_escaped(name) + "/restart", answer_for(name, 4));
     }
     node_has(jobs);
+    node_releases("p", {});
     const auto ran = run({"up", "-d", "-"}, text);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ::testing::UnorderedElementsAre("POST /v1/jobs/p%2Fweb/restart",
-                                                          "POST /v1/jobs/p%2Fdb/restart",
-                                                          "POST /v1/jobs/p%2Fapi/restart"));
+    EXPECT_THAT(released(),
+                ::testing::UnorderedElementsAre("restart p/web", "restart p/db", "restart p/api"));
     EXPECT_THAT(ran.err, AllOf(HasSubstr("  start web: 1 replica of a\n"),
                                HasSubstr("to run it again: shoal restart p/migrate\n")));
 }
@@ -64,6 +63,7 @@ TEST_F(Compose, ADryRunShowsThatAnExitedServerWouldStart) {
     }
     node_has(jobs);
     node_.answers("GET /v1/images", "[]");
+    node_takes_everything();
     const auto ran = run({"up", "--dry-run", "-"}, kShop);
     EXPECT_THAT(ran.out, HasSubstr("  start web: 2 replicas of nginx:1\n")) << ran.err;
     EXPECT_TRUE(writes().empty());
@@ -93,6 +93,7 @@ TEST_F(Compose, UpAgainWaitsForWhatTheLastOneBegan) {
     auto jobs = running(jobs_of(kShop));
     jobs[1]["slots"][0]["outdated"] = true;
     node_has(jobs);
+    node_takes_everything();
     jobs[1]["slots"][0].erase("outdated");
     node_.answers("GET /v1/jobs/shop%2Fdb", jobs[1].dump());
     const auto ran = run({"up", "-"}, kShop);
@@ -150,7 +151,6 @@ TEST_F(Compose, AHookThatIsNotPlacedSuggestsRollingBackItsService) {
     hook["hooks"]["kind"] = "pre_start";
     hook["release"]["state"] = "current";
     hook["release"]["wanted"] = 1;
-    node_.answers("PUT /v1/jobs/shop%2Fweb%2Fpre-1", answer_for("shop/web/pre-1"));
     node_.answers("GET /v1/jobs/shop%2Fweb%2Fpre-1", hook.dump());
     const auto ran = run({"up", "-y", "-", "--timeout", "1s"},
                          "name: shop\nservices:\n"
@@ -168,7 +168,6 @@ TEST_F(Compose, UpFailsIfTheDataOfItsHookWasReplacedMeanwhile) {
     auto hook = job_now("shop/web/pre-1", {{.state = "complete"}});
     hook["hooks"]["kind"] = "pre_start";
     hook["hook_data"] = "outdated";
-    node_.answers("PUT /v1/jobs/shop%2Fweb%2Fpre-1", answer_for("shop/web/pre-1"));
     node_.answers("GET /v1/jobs/shop%2Fweb%2Fpre-1", hook.dump());
     const auto ran = run({"up", "-y", "-"},
                          "name: shop\nservices:\n"

@@ -97,16 +97,6 @@ TEST_F(Execs, AReplicaWithoutANodeIsNotLookedForHere) {
     EXPECT_THAT(run({"exec", "web.0", "true"}).err, HasSubstr("web.0 is not running on any node"));
 }
 
-TEST_F(Execs, AnOlderNodeIsNamed) {
-    runs({"healthy"});
-    node_.refuses("POST /v1/slots/shop%2Fweb.0/exec", 404, "not-found",
-                  "there is nothing at /v1/slots/shop/web.0/exec",
-                  "docs/reference/api.md lists what there is");
-    const auto ran = run({"exec", "shop/web", "true"});
-    EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("node a runs an older shoal, which has no exec"));
-}
-
 TEST_F(Execs, WhatCannotWorkIsRefusedHere) {
     EXPECT_THAT(run({"exec", "web"}).err, HasSubstr("shoal exec -it web sh"));
     EXPECT_THAT(run({"exec", "-it", "web", "sh"}).err, HasSubstr("not a terminal"));

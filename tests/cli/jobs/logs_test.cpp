@@ -217,7 +217,8 @@ TEST_F(LogsTest, OfAProjectThatIsGoneAreAskedForByItsJobs) {
     nodes({{"a", "alive"}});
     node_.answers("GET /v1/jobs", "[]");
     node_.answers("GET /v1/logs/shop", R"({"lines": [], "containers": [], "cursor": ""})");
-    node_.refuses("GET /v1/jobs/shop", 404, "not-found", "there is no job 'shop'");
+    node_.refuses("GET /v1/jobs/shop", 404, "not-found", "there is no job 'shop'", {},
+                  "no-such-job");
     EXPECT_THAT(run({"logs", "shop"}).err,
                 HasSubstr("for a service of a project: shoal logs shop/SERVICE"));
 }
@@ -288,7 +289,8 @@ TEST_F(LogsTest, GoesOnWithoutANodeThatIsAwayAndSaysSoOnce) {
 TEST_F(LogsTest, StopsFollowingWhenTheTokenExpires) {
     nodes({{"a", "alive"}});
     then(page({line(1, 0, "one")}, "c1"));
-    node_.refuses(kAsk, 401, "unauthorized", "the access token is missing, wrong or expired");
+    node_.refuses(kAsk, 401, "unauthorized", "the access token is missing, wrong or expired", {},
+                  "token-refused");
     stops_after(3);
     const auto ran = run({"logs", "-f", "web"});
     EXPECT_EQ(ran.exit, Exit::Failed);
@@ -319,7 +321,7 @@ TEST_F(LogsTest, WarnsThatANodeListsOnlyItsLatestContainers) {
 TEST_F(LogsTest, AnUnknownJobIsAnErrorUnlessItLeftLogs) {
     nodes({{"a", "alive"}});
     node_.answers(kAsk, R"({"job": "web", "lines": [], "containers": [], "cursor": ""})");
-    node_.refuses("GET /v1/jobs/web", 404, "not-found", "there is no job 'web'");
+    node_.refuses("GET /v1/jobs/web", 404, "not-found", "there is no job 'web'", {}, "no-such-job");
     auto ran = run({"logs", "web"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("there is no job 'web'"));

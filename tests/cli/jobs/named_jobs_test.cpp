@@ -16,7 +16,7 @@ protected:
         std::filesystem::current_path(stage_);
         for (const auto* question : {"GET /v1/jobs/db", "GET /v1/jobs/db/explain",
                                      "DELETE /v1/jobs/db", "POST /v1/jobs/db/scale"}) {
-            node_.refuses(question, 404, "not-found", "there is no job 'db'");
+            node_.refuses(question, 404, "not-found", "there is no job 'db'", {}, "no-such-job");
         }
         node_.answers("GET /v1/nodes", R"([{"name": "a", "id": "id-a", "standing": "alive"}])");
     }

@@ -61,7 +61,8 @@ TEST_F(Everyday, ScaleChecksEveryWordBeforeItChangesAnything) {
 }
 
 TEST_F(Everyday, OneWriteThatFailsDoesNotStopTheOthers) {
-    node_.refuses("POST /v1/jobs/none/scale", 404, "not-found", "there is no job 'none'");
+    node_.refuses("POST /v1/jobs/none/scale", 404, "not-found", "there is no job 'none'", {},
+                  "no-such-job");
     node_.answers("POST /v1/jobs/web/scale", write_answer("web"));
     const auto ran = run({"scale", "none=1", "web=2"});
     EXPECT_EQ(ran.exit, Exit::Failed);
@@ -207,8 +208,7 @@ TEST_F(Turning, AServiceIsFoundWithoutItsProjectWhereThatIsClear) {
                   R"([{"name": "app/front"}, {"name": "app/db"}, {"name": "shop/db"}])");
     for (const auto* verb :
          {"POST /v1/jobs/front/scale", "DELETE /v1/jobs/front", "DELETE /v1/jobs/db"}) {
-        node_.answers(
-            verb, R"({"error": {"code": "not-found", "message": "there is no job 'front'"}})", 404);
+        node_.refuses(verb, 404, "not-found", "there is no job 'front'", {}, "no-such-job");
     }
     node_.answers("POST /v1/jobs/app%2Ffront/scale", write_answer("app/front"));
     node_.answers("DELETE /v1/jobs/app%2Ffront", write_answer("app/front"));

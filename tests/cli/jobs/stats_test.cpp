@@ -85,7 +85,7 @@ TEST_F(StatsTest, AReplicaOrAPodCanBeNamed) {
 }
 
 TEST_F(StatsTest, AJobThatDoesNotExistIsSaidNotToExist) {
-    node_.refuses("GET /v1/jobs/wbe", 404, "not-found", "there is no job 'wbe'");
+    node_.refuses("GET /v1/jobs/wbe", 404, "not-found", "there is no job 'wbe'", {}, "no-such-job");
     const auto ran = run({"stats", "wbe"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("there is no job 'wbe'"));

@@ -78,7 +78,10 @@ TEST_F(Waits, WhatHasEndedWellIsDone) {
 
 TEST_F(Waits, WhatEndsWellAgainAndAgainIsNoCrash) {
     for (int restarts = 0; restarts <= 6; ++restarts) {
-        becomes({{.state = "backoff", .restarts = restarts, .detail = "exited with status 0"}});
+        becomes({{.state = "backoff",
+                  .restarts = restarts,
+                  .detail = "exited with status 0",
+                  .cause = "completed"}});
     }
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Unhealthy);
@@ -206,7 +209,8 @@ TEST_F(Waits, AJobThatIsNoLongerQueuedIsGivenUp) {
 TEST_F(Waits, AMissingExternalVolumeEndsTheWaitAlthoughNodesBid) {
     becomes({{.state = "pending"}});
     node_.answers("GET /v1/jobs/web/explain", R"({"name": "web", "pending": [{"index": 0,
-        "sentence": "web.0 waits for volume e.0, which is external and which no node holds"}],
+        "sentence": "web.0 waits for volume e.0, which is external and which no node holds",
+        "cause": "volume-unavailable"}],
         "nodes": [{"node": "a", "bids": true, "price": 1}]})");
     EXPECT_EQ(run_web().exit, Exit::NotPlaced);
     EXPECT_LT(now_, seconds{12});
@@ -215,7 +219,8 @@ TEST_F(Waits, AMissingExternalVolumeEndsTheWaitAlthoughNodesBid) {
 TEST_F(Waits, APortInUseIsNotReportedAsACrash) {
     const std::string detail = "port 80/tcp on every address is in use on this host";
     for (int restarts = 0; restarts <= 5; ++restarts) {
-        becomes({{.state = "backoff", .restarts = restarts, .detail = detail}});
+        becomes(
+            {{.state = "backoff", .restarts = restarts, .detail = detail, .cause = "port-in-use"}});
     }
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Unhealthy);
@@ -295,7 +300,7 @@ TEST_F(Waits, AnAgentThatStaysAwayIsNot) {
 
 TEST_F(Waits, AJobSomebodyDeletesIsNotWaitedFor) {
     becomes({{.state = "starting"}});
-    node_.refuses("GET /v1/jobs/web", 404, "not-found", "there is no job 'web'");
+    node_.refuses("GET /v1/jobs/web", 404, "not-found", "there is no job 'web'", {}, "no-such-job");
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_LT(now_, seconds{2});

@@ -159,7 +159,7 @@ TEST_F(AuditCommand, MergesPagesAndNamesMissingNodes) {
     EXPECT_EQ(ran.exit, Exit::Unreachable);
     EXPECT_EQ(std::count(ran.out.begin(), ran.out.end(), '\n'), 3);
     EXPECT_THAT(ran.out, ::testing::ContainsRegex("/first.*/x%20ok%0Ay"));
-    EXPECT_THAT(ran.err, HasSubstr("b: the node runs an older shoal"));
+    EXPECT_THAT(ran.err, HasSubstr("b: there is nothing at"));
     EXPECT_THAT(ran.err, HasSubstr("c: its status is dead"));
     EXPECT_THAT(ran.err, HasSubstr("could not write 3"));
     EXPECT_EQ(node_.lines().at(2), "GET /v1/audit?since=1769850000000&cursor=f%3A1&node=1");

@@ -237,8 +237,9 @@ TEST_F(Doctor, WantsAClockThatIsKeptRight) {
 
 TEST_F(Doctor, PassesOnWhatTheAgentSaysOfThePort) {
     const auto deaf = after("port", [](Patient& patient) {
-        patient.status.warnings = {"UDP from b does not arrive here, TCP does",
-                                   "2 nodes are named 'x'"};
+        patient.status.warning_details = {
+            {"connection", "UDP from b does not arrive here, TCP does"},
+            {"other", "2 nodes are named 'x'"}};
         patient.status.nodes["unreachable"] = 1U;
     });
     EXPECT_EQ(deaf.state, State::Warning);
@@ -299,16 +300,19 @@ TEST_F(Doctor, TellsTheKindsOfCgroupsApart) {
 }
 
 TEST_F(Doctor, RepeatsWhatTheAgentSaysOfItsJournalAndOfContainers) {
-    const auto told = [](const std::string& name, const std::string& warning) {
-        return after(name, [&](Patient& patient) { patient.status.warnings = {warning}; });
+    const auto told = [](const std::string& name, const api::Warning& warning) {
+        return after(name, [&](Patient& patient) { patient.status.warning_details = {warning}; });
     };
-    const std::string aside = "a damaged journal is kept in /data/state/db.damaged-2026-12-22";
+    const api::Warning aside{"database",
+                             "a damaged journal is kept in /data/state/db.damaged-2026-12-22"};
     EXPECT_EQ(told("data", aside).state, State::Warning);
-    EXPECT_EQ(told("data", aside).finding, aside);
-    EXPECT_EQ(told("data", "the database refuses writes: no space").state, State::Warning);
-    const std::string none = "no container can be started here: nft is missing";
+    EXPECT_EQ(told("data", aside).finding, aside.text);
+    EXPECT_EQ(told("data", {"database", "the database refuses writes: no space"}).state,
+              State::Warning);
+    const api::Warning none{"container-network",
+                            "no container can be started here: nft is missing"};
     EXPECT_EQ(told("network", none).state, State::Failed);
-    EXPECT_EQ(told("network", none).finding, none);
+    EXPECT_EQ(told("network", none).finding, none.text);
     EXPECT_EQ(told("data", none).state, State::Ok);
 }
 

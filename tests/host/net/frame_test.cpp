@@ -30,7 +30,7 @@ protected:
         return rest_of(out);
     }
 
-    const TransportKey key{key_of(1)};
+    const SessionKey key{};
     const SessionId session{1, 2, 3};
     FrameSeal sender{key, session, Direction::FromCaller};
     FrameSeal receiver{key, session, Direction::FromCaller};

@@ -36,30 +36,25 @@ protected:
     Party answerer{2};
 };
 
-TEST(HandshakeNegotiation, ChoosesTheNewestCommonProtocol) {
-    struct Case {
-        ProtoRange caller;
-        ProtoRange answerer;
-        int protocol;
-    };
-
-    for (const auto& one : std::vector<Case>{{kProto, kProto, 2},
-                                             {kProto, {1, 1}, 1},
-                                             {{1, 1}, kProto, 1},
-                                             {{2, 2}, kProto, 2},
-                                             {kProto, {1, 3}, 2}}) {
+TEST(HandshakeNegotiation, NeedsOnlyACommonProtocol) {
+    for (const auto& [of_caller, of_answerer] : std::vector<std::pair<ProtoRange, ProtoRange>>{
+             {kProto, kProto}, {{2, 2}, kProto}, {kProto, {1, 3}}}) {
         Party caller{1};
         Party answerer{2};
-        caller.config.proto = one.caller;
-        answerer.config.proto = one.answerer;
+        caller.config.proto = of_caller;
+        answerer.config.proto = of_answerer;
         caller.call();
         finish_handshake(caller, answerer);
         ASSERT_TRUE(caller.handshake.done() && answerer.handshake.done());
-        EXPECT_EQ(int{caller.session.protocol}, one.protocol);
-        EXPECT_EQ(int{answerer.session.protocol}, one.protocol);
         EXPECT_EQ(caller.session.peer.from, answerer.identity.id());
         EXPECT_EQ(answerer.session.peer.from, caller.identity.id());
     }
+}
+
+TEST_F(HandshakeTest, RejectsACallerOfProtocol1) {
+    answerer.receive(make_call(caller.config.cluster, {1, 1}, caller.keys.key_for({})));
+    ASSERT_TRUE(answerer.failure);
+    EXPECT_EQ(answerer.failure->reject, Reject::ProtoTooOld);
 }
 
 TEST(HandshakeIntegrity, FailsIfAnyByteOfAGreetingOrKeyExchangeIsModified) {
@@ -83,46 +78,6 @@ TEST(HandshakeIntegrity, FailsIfAnyByteOfAGreetingOrKeyExchangeIsModified) {
         }
         EXPECT_FALSE(caller.handshake.done() || answerer.handshake.done()) << position;
     }
-}
-
-// The intermediary has the cluster key, and tells each side that the other has only protocol 1.
-TEST_F(HandshakeTest, DetectsADowngradeByAHolderOfTheClusterKey) {
-    const auto key = caller.keys.key_for({});
-    const ClusterId cluster = caller.config.cluster;
-    caller.call();
-    const Bytes first = caller.take_output();
-    const HelloBytes call = OctetReader{first}.array<kHelloBytes>();
-    const HelloBytes false_answer =
-        answer_call(call, *parse_hello(call), cluster, {1, 1}, caller.keys).bytes;
-    caller.receive(false_answer);
-    const HelloBytes false_call = make_call(cluster, {1, 1}, key);
-    answerer.receive(false_call);
-    const Bytes reply = answerer.take_output();
-    const HelloBytes answer = OctetReader{reply}.array<kHelloBytes>();
-
-    FrameSeal from_caller{*key.key, session_id(call, false_answer), Direction::FromCaller};
-    const Bytes frame = caller.take_output();
-    const auto intro = from_caller.open(ByteView{frame}.subspan(kFrameHead));
-    ASSERT_TRUE(intro);
-    FrameSeal to_answerer{*key.key, session_id(false_call, answer), Direction::FromCaller};
-    Bytes forwarded;
-    to_answerer.seal(FrameType::Intro, intro->payload, forwarded);
-    answerer.receive(forwarded);
-    ASSERT_TRUE(answerer.failure);
-    EXPECT_EQ(answerer.failure->why, "an identity message with an invalid signature");
-}
-
-TEST_F(HandshakeTest, DoesNotDeriveItsKeysFromTheClusterKeyAndPublicValues) {
-    caller.call();
-    round_trip(caller, answerer);
-    round_trip(caller, answerer);
-    const Bytes recorded = caller.take_output();
-    const auto size = frame_size(recorded, kIntroFrameMax);
-    ASSERT_TRUE(size);
-    const auto intro = ByteView{recorded}.first(*size).subspan(kFrameHead);
-    FrameSeal listener{*caller.keys.key_for({}).key, caller.session.id, Direction::FromCaller};
-    EXPECT_FALSE(listener.open(intro));
-    EXPECT_TRUE(answerer.session.unseal->open(intro));
 }
 
 TEST_F(HandshakeTest, ExchangesRecordsBeforeItChecksMembership) {
@@ -179,14 +134,6 @@ TEST_F(HandshakeTest, DoesNotOpenForACallerThatTheAnswererRefuses) {
     ASSERT_TRUE(caller.failure);
     EXPECT_EQ(caller.failure->kind, EndKind::Denied);
     EXPECT_EQ(received, "revoked");
-}
-
-TEST_F(HandshakeTest, ChecksMembershipInProtocol1) {
-    caller.config.proto = ProtoRange{1, 1};
-    answerer.config.trust.is_member = [](const NodeId&) { return false; };
-    run();
-    ASSERT_TRUE(answerer.failure);
-    EXPECT_EQ(answerer.failure->kind, EndKind::Denied);
 }
 
 TEST_F(HandshakeTest, EndsAtTheFirstInvalidRecord) {

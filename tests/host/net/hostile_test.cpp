@@ -34,12 +34,8 @@ Bytes random_bytes(Random& random, std::size_t size) {
 // A connection driven by hand, as far through the greeting as a test wants.
 class RawCaller {
 public:
-    RawCaller(asio::io_context& loop, const Endpoint& at, int protocol = kProtocol2)
-        : loop_(loop),
-          socket_(loop),
-          signer_(signer(99)),
-          keys_(cluster_key()),
-          protocol_(static_cast<std::uint8_t>(protocol)) {
+    RawCaller(asio::io_context& loop, const Endpoint& at)
+        : loop_(loop), socket_(loop), signer_(signer(99)), keys_(cluster_key()) {
         socket_.connect({asio::ip::make_address(at.ip), at.port});
     }
 
@@ -69,14 +65,11 @@ public:
     }
 
     [[nodiscard]] bool greet() {
-        call_ = make_call({1, 2}, {1, protocol_}, keys_.key_for({}));
+        call_ = make_call({1, 2}, kProto, keys_.key_for({}));
         write(call_);
         HelloBytes answer{};
         if (!read(answer) || parse_hello(answer)->kind != HelloKind::Answer) return false;
-        if (protocol_ == kProtocol2) return exchange_keys(answer);
-        session_ = session_id(call_, answer);
-        out_.emplace(*keys_.key_for({}).key, session_, Direction::FromCaller);
-        return true;
+        return exchange_keys(answer);
     }
 
     [[nodiscard]] Bytes sealed(FrameType type, ByteView payload) {
@@ -85,14 +78,12 @@ public:
         return out;
     }
 
-    // In protocol 2, an empty summary and the end of the records follow.
+    // An empty summary and the end of the records follow.
     [[nodiscard]] Bytes introduction(const NodeId& to = {}) {
         Bytes out = sealed(FrameType::Intro, encode_intro({Purpose::Gossip, 0, 1, to, {}}, session_,
                                                           Direction::FromCaller, signer_));
-        if (protocol_ == kProtocol2) {
             out_->seal(FrameType::Record, {}, out);
             out_->seal(FrameType::Record, {}, out);
-        }
         return out;
     }
 
@@ -130,7 +121,6 @@ private:
     tcp::socket socket_;
     SodiumSigner signer_;
     ClusterKeyRing keys_;
-    std::uint8_t protocol_;
     HelloBytes call_{};
     SessionId session_{};
     std::optional<FrameSeal> out_;
@@ -173,11 +163,6 @@ protected:
                     {asio::ip::make_address(victim.at.ip), victim.at.port});
     }
 };
-
-// The parameter is the caller's newest protocol.
-class HostileStreamTest : public HostileTest, public ::testing::WithParamInterface<int> {};
-
-INSTANTIATE_TEST_SUITE_P(Protocols, HostileStreamTest, ::testing::Values(1, 2));
 
 TEST_F(HostileTest, ReplayedDatagramsArriveOnce) {
     const auto sealed = *seal_datagram({victim.id(), {5, 5}, 1, 1, to_bytes("x")}, kProto, keys);
@@ -249,12 +234,12 @@ TEST_F(HostileTest, AGreetingThatNeverComesTimesOut) {
 }
 
 // On a busy machine the deadline can pass during the greeting. The caller then tries again.
-TEST_P(HostileStreamTest, AnIntroductionThatNeverComesTimesOut) {
+TEST_F(HostileTest, AnIntroductionThatNeverComesTimesOut) {
     Node host{loop, with_deadline(std::chrono::milliseconds{50})};
     std::size_t calls = 0;
     bool has_greeted = false;
     for (; !has_greeted && calls < 100; ++calls) {
-        RawCaller caller{loop, host.at, GetParam()};
+        RawCaller caller{loop, host.at};
         has_greeted = caller.greet();
         ASSERT_TRUE(caller.sees_the_end());
     }
@@ -276,8 +261,8 @@ TEST_F(HostileTest, ManyMuteConnectionsDoNotKeepOthersOut) {
     EXPECT_EQ(peer.probes.front().reach, membership::Reach::Answered);
 }
 
-TEST_P(HostileStreamTest, AnOversizeFrameEndsTheConnection) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, AnOversizeFrameEndsTheConnection) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.enter());
     caller.write(Bytes{0x7F, 0xFF, 0xFF, 0xFF, 1, 2, 3});
     EXPECT_TRUE(caller.sees_the_end());
@@ -285,16 +270,16 @@ TEST_P(HostileStreamTest, AnOversizeFrameEndsTheConnection) {
     expect_alive();
 }
 
-TEST_P(HostileStreamTest, AnOversizeIntroductionEndsTheConnection) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, AnOversizeIntroductionEndsTheConnection) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.greet());
     caller.write(Bytes{0, 0, 0x10, 0, 1, 2, 3});
     EXPECT_TRUE(caller.sees_the_end());
     EXPECT_EQ(victim.strangers, std::vector{Stranger::Noise});
 }
 
-TEST_P(HostileStreamTest, AFrameRepeatedOnItsConnectionEndsIt) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, AFrameRepeatedOnItsConnectionEndsIt) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.enter());
     const auto frame = caller.sealed(FrameType::Data, to_bytes("once"));
     caller.write(frame);
@@ -304,8 +289,8 @@ TEST_P(HostileStreamTest, AFrameRepeatedOnItsConnectionEndsIt) {
     EXPECT_EQ(victim.broken, std::vector{caller.id()});
 }
 
-TEST_P(HostileStreamTest, AFlippedFrameEndsTheConnection) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, AFlippedFrameEndsTheConnection) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.enter());
     auto frame = caller.sealed(FrameType::Data, to_bytes("changed"));
     frame.back() ^= 1U;
@@ -314,10 +299,10 @@ TEST_P(HostileStreamTest, AFlippedFrameEndsTheConnection) {
     EXPECT_TRUE(victim.messages.empty());
 }
 
-TEST_P(HostileStreamTest, ARecordedConnectionCannotBePlayedAgain) {
+TEST_F(HostileTest, ARecordedConnectionCannotBePlayedAgain) {
     Bytes recorded;
     {
-        RawCaller caller{loop, victim.at, GetParam()};
+        RawCaller caller{loop, victim.at};
         ASSERT_TRUE(caller.greet());
         const auto intro = caller.introduction();
         const auto frame = caller.sealed(FrameType::Data, to_bytes("pay me"));
@@ -326,31 +311,31 @@ TEST_P(HostileStreamTest, ARecordedConnectionCannotBePlayedAgain) {
         caller.write(recorded);
         ASSERT_TRUE(run_until(loop, [&] { return victim.messages.size() == 1; }));
     }
-    RawCaller again{loop, victim.at, GetParam()};
+    RawCaller again{loop, victim.at};
     ASSERT_TRUE(again.greet());
     again.write(recorded);
     EXPECT_TRUE(again.sees_the_end());
     EXPECT_EQ(victim.messages.size(), 1U);
 }
 
-TEST_P(HostileStreamTest, ASecondIntroductionEndsTheConnection) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, ASecondIntroductionEndsTheConnection) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.enter());
     caller.write(caller.introduction());
     EXPECT_TRUE(caller.sees_the_end());
     expect_alive();
 }
 
-TEST_P(HostileStreamTest, ARecordAfterTheHandshakeEndsTheConnection) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, ARecordAfterTheHandshakeEndsTheConnection) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.enter());
     caller.write(caller.sealed(FrameType::Record, to_bytes("late")));
     ASSERT_TRUE(run_until(loop, [&] { return !victim.broken.empty(); }));
     EXPECT_TRUE(victim.messages.empty());
 }
 
-TEST_P(HostileStreamTest, AConnectionMeantForAnotherNodeCarriesNothing) {
-    RawCaller caller{loop, victim.at, GetParam()};
+TEST_F(HostileTest, AConnectionMeantForAnotherNodeCarriesNothing) {
+    RawCaller caller{loop, victim.at};
     ASSERT_TRUE(caller.greet());
     caller.write(caller.introduction({8, 8}));
     caller.write(caller.sealed(FrameType::Data, to_bytes("secret of 8")));

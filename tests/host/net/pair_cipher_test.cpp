@@ -16,7 +16,6 @@ struct PairNode {
 
     void meet(const PairNode& other) {
         cipher.note_identity(other.party.identity.public_key());
-        cipher.note_protocol(other.party.identity.id(), kProtocol2);
     }
 
     [[nodiscard]] Datagram ping(const PairNode& other) const {
@@ -91,12 +90,9 @@ TEST_F(PairCipherTest, ComputesNoKeyForAStrangerOrANonMember) {
     EXPECT_EQ(bob.party.key_exchanges, 0);
 }
 
-TEST_F(PairCipherTest, LooksUpTheKeyOfARecipientThatSupportsProtocol2) {
-    PublicKey found = alice.party.identity.public_key();
+TEST_F(PairCipherTest, LooksUpTheKeyOfARecipient) {
+    PublicKey found = bob.party.identity.public_key();
     bob.party.config.identity_of = [&](const NodeId&) { return std::optional{found}; };
-    EXPECT_FALSE(bob.cipher.seal(bob.ping(alice))) << "its protocol is not known";
-    bob.cipher.note_protocol(alice.party.identity.id(), kProtocol2);
-    found = bob.party.identity.public_key();
     EXPECT_FALSE(bob.cipher.seal(bob.ping(alice))) << "the key belongs to another node";
     found = alice.party.identity.public_key();
     EXPECT_TRUE(bob.cipher.seal(bob.ping(alice)));
@@ -106,7 +102,6 @@ TEST_F(PairCipherTest, RefusesAnInvalidPublicKey) {
     const PublicKey invalid{};
     const NodeId id = alice.party.identity.id_of(invalid);
     alice.cipher.note_identity(invalid);
-    alice.cipher.note_protocol(id, kProtocol2);
     EXPECT_FALSE(alice.cipher.seal({id, alice.party.identity.id(), 1, 1, {}}));
 }
 
@@ -121,7 +116,7 @@ TEST_F(PairCipherTest, FitsTheLargestPayloadAndNoMore) {
 TEST_F(PairCipherTest, KeepsALimitedNumberOfKeys) {
     bob.party.config.limits.senders_max = 1;
     EXPECT_TRUE(bob.cipher.open(from_alice()));
-    bob.cipher.note_protocol({9, 9}, kProtocol2);
+    bob.cipher.note_identity(PublicKey{});
     EXPECT_TRUE(bob.cipher.open(from_alice()));
     EXPECT_EQ(bob.party.key_exchanges, 2);
 }

@@ -318,11 +318,11 @@ TEST_F(TransportTest, TellsAJoinerWhyItIsTurnedAway) {
     NodeOptions cluster = second();
     cluster.cluster = {3, 4};
     NodeOptions old = second();
-    old.proto = {1, 1};
+    old.proto = {2, 2};
     NodeOptions young = second();
     young.proto = {4, 5};
     NodeOptions member{};
-    member.proto = {2, 3};
+    member.proto = {3, 3};
     const std::vector<RejectCase> cases{
         {"another key", key, Reject::WrongKey, Stranger::WrongKey},
         {"another cluster", cluster, Reject::WrongCluster, Stranger::WrongCluster},

@@ -46,14 +46,6 @@ protected:
         return until([&] { return to.messages.size() > before; });
     }
 
-    static NodeOptions released(std::uint8_t seed) {
-        NodeOptions options{};
-        options.seed = seed;
-        options.boot = 2;
-        options.proto = ProtoRange{1, 1};
-        return options;
-    }
-
     static NodeOptions with_token(std::uint8_t seed) {
         NodeOptions options{};
         options.seed = seed;
@@ -63,7 +55,7 @@ protected:
     }
 };
 
-TEST_F(Protocol2Test, UsesPairKeysOnceThePeerIsKnownToSupportThem) {
+TEST_F(Protocol2Test, UsesPairKeysOnceThePeersKeyIsKnown) {
     const auto& a = node();
     const auto& b = node(second());
     ASSERT_TRUE(deliver_datagram(a, b));
@@ -76,30 +68,13 @@ TEST_F(Protocol2Test, UsesPairKeysOnceThePeerIsKnownToSupportThem) {
     EXPECT_EQ(b.datagrams.back().from, a.id());
 }
 
-TEST_F(Protocol2Test, ReturnsToTheClusterKeyForAPeerThatWasDowngraded) {
-    const auto& a = node();
-    const auto& b = node(second());
-    ASSERT_TRUE(deliver_message(a, b));
-    const auto& downgraded = node(released(2));
-    ASSERT_TRUE(deliver_datagram(downgraded, a));
-    ASSERT_TRUE(deliver_datagram(a, downgraded));
-    EXPECT_EQ(downgraded.counters().pair_datagrams_received, 0U);
-}
-
 TEST_F(Protocol2Test, RefusesProtocol1OnceProtocol2IsRequired) {
     const auto& a = node();
     const auto& b = node(second());
-    const auto& old = node(released(3));
     ASSERT_TRUE(deliver_message(b, a));
-    ASSERT_TRUE(deliver_message(old, a));
     a.transport->require_protocol_2(std::chrono::milliseconds{0});
-    ASSERT_TRUE(until([&] { return !old.broken.empty(); }));
-    old.transport->send_stream(a.id(), a.at, to_bytes("again"));
-    ASSERT_TRUE(until([&] { return !old.rejects.empty(); }));
-    EXPECT_EQ(old.rejects.front(), Reject::ProtoTooOld);
-    a.transport->send_datagram(old.id(), old.at, to_bytes("ping"));
-    a.transport->send_datagram({9, 9}, old.at, to_bytes("ping"));
-    EXPECT_EQ(a.counters().datagrams_unsent, 1U) << "only the node with a known key is addressed";
+    a.transport->send_datagram({9, 9}, b.at, to_bytes("ping"));
+    EXPECT_EQ(a.counters().datagrams_unsent, 1U) << "only a node with a known key is addressed";
     b.transport->send_datagram({}, a.at, to_bytes("with the cluster key"));
     ASSERT_TRUE(
         until([&] { return !a.strangers.empty() && a.strangers.back() == Stranger::SharedKey; }));

@@ -108,7 +108,6 @@ TEST_F(OneNetworkTable, AnIsolatedJobIsInItsNetworksAloneUntilItsContainerHasEnd
     EXPECT_EQ(table().projects.at(0).name, "~shop_back");
     EXPECT_THAT(table().projects.at(1).services, SizeIs(1));
     EXPECT_THAT(table().projects.at(1).addresses, IsEmpty());
-    EXPECT_EQ(table().guarded.at(0).ports.at(0).host_port, 20'001);
     view_.see(placement::JobChanged{.job = "shop/db", .gen = 2});
     EXPECT_THAT(table().projects.at(1).containers, ElementsAre(promised_[0]));
     EXPECT_THAT(table().internal, ElementsAre(promised_[1]));

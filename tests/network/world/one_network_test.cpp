@@ -262,7 +262,7 @@ TEST_F(OneNetwork, KeepsContainersFromWhatIsNotTheirs) {
     EXPECT_EQ(fetch(stranger_.namespace_path, "10.192.1.2", 80), "refused");
     EXPECT_THAT(fetch(stranger_.namespace_path, kNeighbourAddress, 20001), StartsWith("api"));
     around_.internal = {"web"};
-    around_.guarded = {{Protocol::Tcp, {ip(kNeighbourAddress), 20001}}};
+    around_.fallback = {{Protocol::Tcp, {ip(kNeighbourAddress), 20001}}};
     serve();
     EXPECT_FALSE(reaches(stranger_.namespace_path, kNeighbourAddress, 20001));
     EXPECT_EQ(fetch(web_.namespace_path, kNeighbourAddress, 90), "refused");

@@ -4,28 +4,8 @@
 namespace shoal::placement {
 namespace {
 
-// A node of the previous release comes before this one for the subjects of these tests.
-struct AlertingBehindOlder : Alerting {
-    AlertingBehindOlder() {
-        const std::vector<std::string> notes{node_note(kSelf), address_note("192.0.2.1"), "web",
-                                             webhook_note("ops")};
-        const auto is_first = [&](const auto& note) { return Rank::all_above(view, note).empty(); };
-        meets(older, Standing::Alive);
-        while (std::ranges::any_of(notes, is_first)) {
-            meets(older, Standing::Left);
-            ++older.low;
-            meets(older, Standing::Alive);
-        }
-        view.see(FactsSeen{kSelf, NodeFacts{.name = "self", .level = kLevel}});
-        view.see(FactsSeen{older, NodeFacts{.name = "old", .level = kAlertLevel}});
-    }
-
-    NodeId older{7, 1};
-};
-
-TEST_F(AlertingBehindOlder, SendsOnlyTheKindsThatTheOlderNodeLacks) {
-    adds("ops", {.id = 1, .heartbeat_ms = kHeartbeatMinMs});
-    learns(job());
+TEST_F(Alerting, ReportsAFillingDiskAndANearLimit) {
+    adds("ops", {.id = 1});
     view.facts[kSelf].disk_warning = "running out of inodes for data";
     view.near_limits.emplace().warnings[node_note(kSelf)] = "many tokens";
     EXPECT_EQ(waits(minutes{5}), (AlertKinds{AlertKind::LimitNear, AlertKind::DiskFilling}));
@@ -35,7 +15,7 @@ TEST_F(AlertingBehindOlder, SendsOnlyTheKindsThatTheOlderNodeLacks) {
     EXPECT_EQ(waits(minutes{5}), (AlertKinds{AlertKind::LimitOk, AlertKind::DiskOk}));
 }
 
-TEST_F(AlertingBehindOlder, ReportsAConflictOfAnAddressAndItsEnd) {
+TEST_F(Alerting, ReportsAConflictOfAnAddressAndItsEnd) {
     auto& address = view.addresses["192.0.2.1"];
     address = {AddressSpec{}, {{kSelf, {.holds = true, .foreign = "a printer"}}}};
     ASSERT_EQ(waits(minutes{1}), AlertKinds{AlertKind::AddressConflict});

@@ -1,4 +1,5 @@
 // What the simulator's scenarios do not check: refusals, merged options and the choice of standbys.
+#include "node/base/level.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/standby_choice.h"
@@ -21,7 +22,7 @@ job::Spec job_with_standby(const std::string& name, const std::vector<std::strin
 NodeFacts copy_node_facts(const std::string& zone = "z1") {
     NodeFacts facts = facts_of("node");
     facts.zone = zone;
-    facts.level = kCopiesLevel;
+    facts.level = kLevel;
     return facts;
 }
 
@@ -76,8 +77,9 @@ TEST_F(CopyRequests, AMoveNeedsAnOpenTargetWithRoomAndNoOlderNode) {
     facts = copy_node_facts();
     facts.availability.mode = NodeMode::Cordoned;
     EXPECT_EQ(move_to(facts), CopyStatus::NoPlace);
-    facts.level = kCopiesLevel - 1;
-    EXPECT_EQ(move_to(facts), CopyStatus::Conflict);
+    facts = copy_node_facts();
+    facts.level = kSupportedLevel - 1;
+    EXPECT_EQ(move_to(facts), CopyStatus::NoPlace);
     EXPECT_EQ(move_to(copy_node_facts()), CopyStatus::Accepted);
     EXPECT_EQ(world.running("db"), (std::vector<std::size_t>{0, 1}));
 }
@@ -324,11 +326,20 @@ TEST_F(CopyGroups, OverlappingHostDirectoriesDoNotMove) {
     EXPECT_TRUE(obstacle_for_group(view, kAnn, {{"b", 0}}).ends_with("overlap: b.0, a.0"));
 }
 
+TEST_F(CopyGroups, AStandbyStaysWhileItsNodeStillHasTheLevelOfAnOldRelease) {
+    add(job_with_standby("one", {"a"}));
+    EXPECT_EQ(standbys_after({}), std::vector{kBob});
+    view.older[kBob] = kSupportedLevel - 1;
+    EXPECT_EQ(standbys_after({}), std::vector{kBob});
+}
+
 TEST_F(CopyGroups, AShortageOfStandbysIsExplained) {
+    add(job_with_standby("one", {"a"}));
     view.facts[kAnn].runtime = false;
-    view.facts[kBob].level = kCopiesLevel - 1;
+    view.older[kBob] = kSupportedLevel - 1;
     EXPECT_TRUE(standbys_after({}).empty());
-    EXPECT_EQ(group.shortage, "node runs an older version of shoal; node runs no containers");
+    EXPECT_EQ(group.shortage,
+              "node needs an upgrade of shoal to run this job; node runs no containers");
 }
 
 TEST_F(CopyRequests, AStandbyKeepsTheExpiryOfAHolderWhoseRecordsAreGone) {

@@ -150,9 +150,9 @@ TEST_F(HookJobs, AFirstVersionThatStillStartsIsKeptUpWhileTheNextOneWaits) {
     learns(good);
     shows(claim_of(good, 0, 1, ClaimState::Starting));
     service.before.reset();
-    EXPECT_TRUE(accept_job(view, Instant{}, service, &good, 2).before.has_value());
+    EXPECT_TRUE(accept_job(view, service, &good, 2).before.has_value());
     service.after.clear();
-    EXPECT_FALSE(accept_job(view, Instant{}, service, &good, 2).before.has_value());
+    EXPECT_FALSE(accept_job(view, service, &good, 2).before.has_value());
 }
 
 struct ContainerHooks : testing::Test {

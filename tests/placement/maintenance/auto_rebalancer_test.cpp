@@ -102,14 +102,10 @@ TEST_F(CrowdedNode, ASuspicionOrACordonWithdrawsTheMoveAndRestartsTheQuietTime) 
     EXPECT_TRUE(moves_after(seconds{6}));
 }
 
-TEST_F(CrowdedNode, ADeadMemberDoesNotPreventMovesButAnOlderMemberDoes) {
+TEST_F(CrowdedNode, ADeadMemberDoesNotPreventMoves) {
     add_node(kBob, "bob");
     view_.see(now_, PeerChanged{kBob, Standing::Dead});
     EXPECT_TRUE(moves_after(seconds{123}));
-    NodeFacts older = view_.facts.at(kBob);
-    older.level = kAutoRebalanceLevel - 1;
-    view_.see(FactsSeen{kBob, older});
-    EXPECT_FALSE(moves_after(seconds{2}));
 }
 
 TEST_F(CrowdedNode, ARebalancerThatIsOffOrAloneNeedsNoWakeup) {

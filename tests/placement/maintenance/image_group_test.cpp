@@ -1,6 +1,7 @@
 // Services with one image avoid each other and take turns; other services fill the nodes evenly.
 #include "placement/model/image_group.h"
 
+#include "node/base/level.h"
 #include "placement/coordinator/turns.h"
 #include "placement/copies/member_moves.h"
 #include "placement/failover/shared_nodes.h"
@@ -162,17 +163,10 @@ struct GroupView : testing::Test {
     View view{.self = kSelf};
 };
 
-TEST_F(GroupView, AnOlderMemberKeepsTheEarlierPricesAndCoordinators) {
+TEST_F(GroupView, ItsMembersHaveOneCoordinator) {
     write(group_member("db1"));
     write(group_member("db2"));
     EXPECT_EQ(view.order_key("kv/db1"), view.order_key("kv/db2"));
-    auto older = facts_of("ann");
-    older.level = 4;
-    view.see(FactsSeen{kAnn, older});
-    EXPECT_FALSE(view.balances());
-    EXPECT_EQ(view.order_key("kv/db1"), "kv/db1");
-    view.see(kMorning, PeerChanged{kAnn, Standing::Left});
-    EXPECT_TRUE(view.balances());
 }
 
 TEST_F(GroupView, ABrokenMemberWithoutANumberHoldsUpOnlyAChangeThatIncludesIt) {

@@ -169,12 +169,9 @@ TEST_F(MaintainedNodes, ADepartureEndsWhenNoNodeTakesAReplica) {
     EXPECT_EQ(phase_after(seconds{6}), Departure::Finished);
 }
 
-TEST_F(MaintainedNodes, ADepartureEndsAtOnceWhenAllOthersShutDownOrOneIsOlder) {
+TEST_F(MaintainedNodes, ADepartureEndsAtOnceWhenAllOthersShutDown) {
     runs(job(), {kSelf});
     availability_of(kAnn).departure = availability_of(kBob).departure = Departure::Announced;
-    maintenance_.depart(kMorning, seconds{30});
-    EXPECT_EQ(phase_after(seconds{0}), Departure::Finished);
-    view_.see(FactsSeen{kAnn, facts_of("ann")});  // It is open again, and has the first level.
     maintenance_.depart(kMorning, seconds{30});
     EXPECT_EQ(phase_after(seconds{0}), Departure::Finished);
 }

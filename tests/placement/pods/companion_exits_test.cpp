@@ -1,4 +1,5 @@
 // Companions that exit before they are healthy, and main containers that exit before a companion.
+#include "node/base/cause.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
 // Pods and probes, as the executor runs them.
+#include "node/base/cause.h"
 #include "node/job/pod.h"
 #include "placement/rules/slots.h"
 #include "tests/placement/lone_executor.h"

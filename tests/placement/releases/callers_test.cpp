@@ -1,4 +1,5 @@
 // A replacement waits for the callers of replicas that register themselves.
+#include "node/base/cause.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

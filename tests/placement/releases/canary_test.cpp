@@ -30,7 +30,7 @@ struct CanaryRelease : testing::Test {
 
     job::Spec writes(const job::Spec& spec) {
         ++generation;
-        job::Spec out = accept_job(view, kMorning, spec, view.wish("web"), generation);
+        job::Spec out = accept_job(view, spec, view.wish("web"), generation);
         view.see(JobChanged{"web", generation, out});
         return out;
     }

@@ -1,4 +1,5 @@
 // What a replica waits for while it replaces another, or is replaced.
+#include "node/base/cause.h"
 #include "placement/rules/drain_status.h"
 #include "tests/placement/lone_executor.h"
 

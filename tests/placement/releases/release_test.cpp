@@ -1,4 +1,5 @@
 // What a write adds to a job, which template is in force, and how a release is judged.
+#include "node/base/level.h"
 #include "node/job/route_rules.h"
 #include "node/job/sealed.h"
 #include "placement/controllers/release_controller.h"
@@ -29,7 +30,7 @@ struct Releases : testing::Test {
 
     job::Spec writes(const job::Spec& spec) {
         ++generation;
-        job::Spec out = accept_job(view, kMorning, spec, view.wish("web"), generation);
+        job::Spec out = accept_job(view, spec, view.wish("web"), generation);
         view.see(JobChanged{"web", generation, out});
         return out;
     }
@@ -176,8 +177,8 @@ TEST_F(Releases, FailOnceMoreReplicasStumbleThanTheRatioAllows) {
 }
 
 TEST_F(Releases, BeforeSurvivesASeal) {
-    const job::Spec sealed = job::seal(fresh, job::kSealLevel).value();
-    EXPECT_EQ(job::open(job::encode(sealed), job::kSealLevel).value().spec, fresh);
+    const job::Spec sealed = job::seal(fresh, kSupportedLevel).value();
+    EXPECT_EQ(job::open(job::encode(sealed), kSupportedLevel).value().spec, fresh);
 }
 
 }  // namespace

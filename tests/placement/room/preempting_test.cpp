@@ -1,4 +1,5 @@
 // An executor whose four cores are full makes room for a job with a higher priority.
+#include "node/base/cause.h"
 #include "tests/placement/lone_executor.h"
 #include "tests/placement/room/sized_jobs.h"
 

@@ -1,6 +1,7 @@
 // Which replicas wait for batch tasks to end, and which were preempted, according to a view.
 #include "placement/rules/room/queued_work.h"
 
+#include "node/base/cause.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

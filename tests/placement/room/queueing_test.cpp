@@ -1,4 +1,5 @@
 // The coordinator of a job for which none of four nodes has free room.
+#include "node/base/cause.h"
 #include "tests/placement/lone_coordinator.h"
 #include "tests/placement/room/sized_jobs.h"
 

@@ -1,4 +1,5 @@
 // The OOM scores with which containers start, and placement beside a node that is short of memory.
+#include "node/base/level.h"
 #include "placement/coordinator/auction.h"
 #include "placement/model/prices.h"
 #include "placement/rules/room/oom_score.h"

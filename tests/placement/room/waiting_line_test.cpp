@@ -1,4 +1,6 @@
 // The waiting line of an executor whose four cores are full of batch tasks.
+#include "node/base/cause.h"
+#include "node/base/level.h"
 #include "tests/placement/lone_executor.h"
 #include "tests/placement/room/sized_jobs.h"
 
@@ -15,17 +17,13 @@ using ::testing::Not;
 struct WaitingLines : testing::Test {
     WaitingLines() {
         (void)lone.starts();
-        set_coordinator_level(kLevel);
+        auto facts = facts_of("ann");
+        facts.level = kLevel;
+        lone.view().see(FactsSeen{kAnn, facts});
         (void)lone.learns(tasks);
         for (std::uint32_t index = 0; index < 4; ++index) {
             (void)lone.runs(tasks, index);
         }
-    }
-
-    void set_coordinator_level(std::uint32_t level) {
-        auto facts = facts_of("ann");
-        facts.level = level;
-        lone.view().see(FactsSeen{kAnn, facts});
     }
 
     // Returns the causes of the refusal. The first request of a coordinator keeps no room.
@@ -205,16 +203,6 @@ TEST_F(WaitingLines, ForgetTheJobsOfALostCoordinator) {
     both_wait();
     lone.machine().line().asker_lost(kAnn);
     EXPECT_FALSE(lone.machine().line().contains(site.name));
-}
-
-TEST_F(WaitingLines, KeepRoomForAnOlderCoordinatorWithoutInvitingIt) {
-    set_coordinator_level(kWaitingLineLevel - 1);
-    EXPECT_THAT(is_declined(tasks), Not(Contains(Cause::Queued)));
-    EXPECT_THAT(is_declined(site), Contains(Cause::Queued));
-    EXPECT_THAT(task_ends(), IsEmpty());
-    EXPECT_THAT(task_ends(), IsEmpty());
-    EXPECT_THAT(is_declined(tasks), Contains(Cause::RoomKept));
-    EXPECT_EQ(accepted(lone.takes(site, {{0, 1, {}}})).size(), 1U);
 }
 
 TEST_F(WaitingLines, GiveATaskFromAnOfferThePlaceOfItsProject) {

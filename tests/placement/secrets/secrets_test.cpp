@@ -1,5 +1,4 @@
 // Who may read a secret, and what follows from that for bids and slots.
-#include "node/job/newer.h"
 #include "placement/model/secret_index.h"
 #include "placement/rules/slots.h"
 #include "tests/placement/lone_executor.h"
@@ -59,10 +58,6 @@ TEST(Secrets, AreUsedByAJobAndByItsLastGoodVersion) {
     EXPECT_THAT(index.users("new"), testing::ElementsAre("db"));
     index.see_job("db", std::nullopt);
     EXPECT_TRUE(index.users("new").empty());
-}
-
-TEST(Secrets, NeedNodesOfLevelFour) {
-    EXPECT_THAT(job::members_above(3, job_with_secret("db")), testing::Contains("secrets"));
 }
 
 TEST(Secrets, WithConstraintsButNoReadersAreDamaged) {

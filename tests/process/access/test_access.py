@@ -372,12 +372,11 @@ class Access(FacesTest):
     def test_only_admin_is_relayed_to_an_older_node(self):
         a, = self.cluster("a")
         tokens = {role: self.add(a, role, role) for role in ("admin", "read")}
-        old = self.node("old", program=releases.unpack("0.2.0", self.root)).start()
+        old = self.node("old", program=releases.unpack("0.4.0", self.root)).start()
         self.assertEqual(old.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode()).code, 0)
         self.all_see([a], old, "alive")
         for role, status in (("admin", 200), ("read", 409)):
             self.assertEqual(a.api("GET", "/v1/jobs?node=old", headers=bearer(tokens[role]))[0], status)
-        self.assertEqual(a.cli("access", "add", "more", "--role", "read").code, 6)
 
     def test_a_strict_permit_is_for_one_template(self):
         a, = self.joined(self.node("a", flags=["--strict-permits"]))

@@ -1,5 +1,4 @@
 """Access tokens for a prefix of project names."""
-import releases
 from harness import ProcessTest, main
 
 
@@ -35,18 +34,6 @@ class Prefixes(ProcessTest):
         a, = self.cluster("a")
         token = self.token(a, "*")
         self.assertEqual([self.put(a, token, name) for name in ("any/web", "web")], [200, 403])
-
-    def test_an_older_node_refuses_the_token(self):
-        a, = self.cluster("a")
-        token = self.token(a, "pr-*")
-        old = self.node("old", program=releases.unpack("0.3.0", self.root)).start()
-        self.assertEqual(old.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode()).code, 0)
-        self.all_see([a], old, "alive")
-        self.assertEqual(a.api("GET", "/v1/jobs?node=old", headers=token)[0], 409)
-        self.assertEqual(old.api("GET", "/v1/jobs", headers=token)[0], 401)
-        self.assertEqual(a.cli("access", "add", "more", "--role", "read", "--project", "pr-*").code, 6)
-        self.assertEqual(a.cli("access", "add", "more", "--role", "read", "--project", "pr-1").code, 0)
-        self.assertEqual(old.cli("image", "prune", "--all", "-y").code, 6)
 
 
 if __name__ == "__main__":

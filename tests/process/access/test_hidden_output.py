@@ -3,7 +3,6 @@ import contextlib
 import glob
 import json
 
-import releases
 from harness import UnixConnection, main, until
 from team_case import MARKER, TeamTest, leaks_in
 
@@ -118,10 +117,6 @@ class HiddenOutput(TeamTest):
         self.assertEqual(ran.code, 0, ran)
         until(lambda: MARKER in self.story("deploy", "web/pre-1"), "the hook fails", self.b)
         self.assertEqual(leaks_in(self.responses("read", ["web", "web/pre-1"])), [])
-
-    def test_nor_does_one_about_the_replicas_of_an_earlier_release(self):
-        self.start(releases.unpack("0.3.0", self.root))
-        self.check({**JOBS, "health": (JOBS["health"][0], "its health check failed 2 times: (hidden)")})
 
     def test_the_name_of_a_job_does_not_make_its_output_public(self):
         self.start()

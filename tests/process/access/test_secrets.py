@@ -3,7 +3,6 @@ import base64
 import hashlib
 import pathlib
 
-import releases
 from harness import ProcessTest, main, until
 
 FIRST, SECOND = b"the-first-value-of-the-test\n", b"\x00\xffthe-second-value-of-the-test"
@@ -147,17 +146,6 @@ class Secrets(ProcessTest):
         self.put(a, "key", b"x" * 65536, "--constraint", "node.name == a")
         self.apply(a, name="db", image="fake/files", secrets=[{"source": "key"}])
         self.is_given(a, "db", "/run/secrets/key", b"x" * 65536)
-
-    def test_they_are_refused_beside_a_released_node(self):
-        a, b = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.2.0", self.root)))
-        until(lambda: "older shoal" in str(a.api("GET", "/v1/status")[1]["warnings"]), "a knows the level of b", a)
-        self.assertIn("node b runs an older shoal", self.put(a, "site", FIRST, code=6).err)
-        self.assertIn("older shoal", self.put(b, "site", FIRST, code=6).err)
-        self.assertIn("secrets: node b runs an older shoal", self.up(6, a).err)
-        for node in (a, b):
-            ran = self.up(0, node, "--allow-ignored", "secrets.key.external", "--allow-ignored", "configs.*.external")
-            self.assertIn("ignored: secrets.key.external", ran.err)
-        self.assertEqual(self.job(a, "shop/web")["secrets"], [])
 
 
 if __name__ == "__main__":

@@ -324,7 +324,6 @@ class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
             self.ask(a, f"DELETE /v1/isolation/{kind}/{{name}}", name)
             self.assertEqual(a.api("DELETE", f"/v1/isolation/{kind}/{name}")[0], 404)
             self.assertEqual(a.api("PUT", f"/v1/isolation/{kind}/Shop", {})[0], 400)
-        self.ask(a, "POST /v1/isolation/enforce", body={})
 
     def webhooks(self, a):
         self.ask(a, "PUT /v1/notify/{name}", "ops", body={"url": Receiver(self, status=500).url})

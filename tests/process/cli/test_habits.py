@@ -71,9 +71,9 @@ class Habits(ProcessTest):
         self.assertIn("on n2 itself", self.shoal("--node n2 run-service web true", 1).err)
         self.assertIn("on n2 itself", self.shoal("run-service web true", 3).err)
 
-    def test_names_and_owners_replace_no_container_of_a_release_and_wait_for_its_nodes(self):
+    def test_names_and_owners_replace_no_container_of_a_release(self):
         released = releases.unpack("0.4.0", self.root)
-        a, b = self.joined(self.node("x"), self.node("y", program=released))
+        a, = self.joined(self.node("x", program=released))
 
         def up(project, program=SHOAL, **keys):
             web = {"image": "web", "restart": "always", "container_name": "site", "user": "fish",
@@ -86,16 +86,9 @@ class Habits(ProcessTest):
             return ran.err, job["generation"], name, "user_owned" in job["files"][0]
 
         _, *old = up("old", released)
-        err, *new = up("new", volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"])
-        self.assertEqual(new[1:], ["site", False])
-        self.assertRegex(err, "node y runs an older shoal, whose Docker socket(.|\n)* belong to root")
-        for flags in (["--rm", "-i"], ["--network", "none"], ["--pid", "host"]):
-            ran = a.cli("run", *flags, "web")
-            self.assertEqual((ran.code, "node y runs" in ran.err), (6, True), ran)
-        b.kill()
-        b.program = AGENT
-        b.start()
-        until(lambda: {node["level"] for node in a.api("GET", "/v1/nodes")[1]} == {7}, "y is upgraded", a, b)
+        a.kill()
+        a.program = AGENT
+        a.start()
         err, *same = up("old")
         self.assertEqual(same, old)
         self.assertIn("belong to root until a change", err)

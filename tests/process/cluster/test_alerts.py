@@ -2,7 +2,6 @@
 import glob
 import os
 
-import releases
 from faces import FacesTest
 from harness import main, until
 from webhook_receiver import SECRET, Receiver
@@ -143,13 +142,6 @@ class Alerts(FacesTest):
         self.add(a, "ops", receiver.url.replace("127.0.0.1", "127.1"), "--node", "b")
         self.assertIn("connects to loopback", b.cli("notify", "test", "ops").err)
         self.assertEqual(receiver.requests, [])
-
-    def test_a_webhook_is_refused_beside_a_released_node(self):
-        a, b = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.2.0", self.root)))
-        self.shows(a, ("status",), "b runs an older shoal")
-        url = Receiver(self).url
-        self.assertIn("upgrade b first", self.add(a, "ops", url, code=6).err)
-        self.assertIn("runs an older shoal", self.add(b, "ops", url, code=6).err)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@ import subprocess
 from urllib.error import HTTPError
 from urllib.request import urlopen
 
-import releases
 from harness import DEADLINE, ProcessTest, Ran, free_port, main, until
 
 VOLUME = [{"type": "volume", "source": "rows", "target": "/rows"}]
@@ -111,18 +110,6 @@ class Maintenance(ProcessTest):
         self.assertIs(a.api("GET", "/v1/nodes/a/drain")[1]["finished"], False)
         self.shows(a, ["audit"], "/v1/nodes/b/drain")
 
-    def test_an_older_node_that_joins_during_a_drain_is_named_and_the_drain_still_holds(self):
-        a, b = self.cluster("a", "b")
-        self.succeeds(a, "node", "drain", "b")
-        old = self.node("old", program=releases.unpack("0.2.0", self.root))
-        old.start()
-        ran = old.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
-        self.assertEqual(ran.code, 0, ran)
-        self.shows(a, ("status",), "old runs an older shoal that does not support cordons and drains")
-        self.apply(old, name="web", image="example/web", replicas=3)
-        until(lambda: len(self.healthy_on(a, "web")) == 3, "web runs", a, old)
-        self.assertNotIn("b", self.healthy_on(a, "web"))
-
     def test_labels_override_the_configuration_and_survive_a_restart(self):
         a, b = self.joined(self.node("a"), self.node("b", flags=["--label", "gpu=yes", "--label", "disk=hdd"]))
         self.apply(a, name="train", image="x", mode="global", constraints=["node.labels.gpu"])
@@ -193,23 +180,6 @@ class Maintenance(ProcessTest):
             until(lambda: node.api("GET", "/v1/ready")[0] == 200, f"{node.name} is ready", node)
             until(lambda: self.replicas(node) == before, f"{node.name} sees the same replicas", *nodes)
             self.assertNotIn("stops on", node.read_log())
-
-    def test_beside_a_released_node_only_labels_and_the_old_shutdown_and_leave_work(self):
-        a, b = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.2.0", self.root)))
-        self.shows(a, ("status",), "b runs an older shoal")
-        for words in (("node", "drain", "a"), ("node", "cordon", "a"), ("node", "label", "b", "k=v"), ("rebalance",)):
-            for node, text in ((a, "node b runs shoal 0.2.0"), (b, "runs an older shoal")):
-                ran = node.cli(*words)
-                self.assertEqual(ran.code, 6, ran)
-                self.assertIn(text, ran.err)
-        self.succeeds(a, "node", "label", "a", "disk=ssd")
-        self.apply(b, name="web", image="x", constraints=["node.labels.disk == ssd"])
-        self.runs_on(a, "web", "a")
-        ran = drain_for_shutdown(a)
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn("b runs an older shoal", ran.err)
-        self.succeeds(a, "leave", "-y")
-        self.assertEqual(a.process.wait(DEADLINE), 0)
 
     def test_a_drain_is_not_over_when_the_agent_of_a_lingering_replica_goes_down(self):
         a, b = self.cluster("a", "b")

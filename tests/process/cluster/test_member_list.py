@@ -4,7 +4,7 @@ import shutil
 import signal
 import socket
 
-import releases
+import version_fixtures
 from faces import FacesTest
 from harness import free_port, main, until
 
@@ -281,19 +281,16 @@ class MemberList(FacesTest):
         self.admit(b, a, "--again", "-y")
         self.has_value(b, "kept")
 
-    def test_a_shared_key_is_replaced_once_all_nodes_are_new(self):
-        a, b, old = self.joined(self.node("a"), self.node("b"),
-                                self.node("old", program=releases.unpack("0.2.0", self.root)))
+    def test_a_shared_key_is_replaced_and_the_unencrypted_backup_is_deleted(self):
+        a, b, old = self.node("a"), self.node("b"), self.node("old")
+        version_fixtures.unpack("0.2.0", old.dir)
+        self.joined(old, a, b)
         shared = self.token_of(a)
         self.shows(a, ["status"], "shared-key", "shoal cluster secure")
         self.fails(a.cli("token", "--uses", "1"), 6, "shoal cluster secure")
         self.fails(a.cli("init", "--secure"), 6, "shoal cluster secure")
-        self.fails(a.cli("cluster", "secure", "-y"), 6, "node old runs an older shoal")
-        old.kill()
-        old.program = a.program
-        backup = os.path.join(old.start().data, "backup-format-1")
+        backup = os.path.join(old.data, "backup-format-1")
         self.assertTrue(os.path.exists(backup))
-        until(lambda: a.api("GET", "/v1/nodes/old")[1]["level"] >= 4, "a knows of the upgrade", a)
 
         self.ok(a, "cluster", "secure", "-y")
         for node in (a, b, old):

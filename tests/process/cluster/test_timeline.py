@@ -2,7 +2,6 @@
 import glob
 import os
 
-import releases
 from harness import ProcessTest, main, until
 
 
@@ -53,13 +52,6 @@ class Timeline(ProcessTest):
                 file.write('{"time":"2099-01-01T00:00:00.000Z","code":"to')
         a.start()
         self.assertLessEqual(before | {("node-returned", "a")}, set(self.events(a)))
-
-    def test_an_older_node_is_named(self):
-        a, b = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.4.0", self.root)))
-        self.assertEqual(self.gaps(a), [("b", "older")])
-        ran = b.cli("events", "--cluster")
-        self.assertEqual(ran.code, 6, ran)
-        self.assertIn("older shoal", ran.err)
 
     def test_bad_requests_are_refused_and_a_reset_deletes_the_timeline(self):
         a = self.node("a").start("--init")

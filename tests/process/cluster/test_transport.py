@@ -2,8 +2,7 @@
 import select
 import socket
 
-import releases
-from harness import AGENT, DEADLINE, ProcessTest, free_port, main, until
+from harness import DEADLINE, ProcessTest, free_port, main, until
 
 GREETING, NOISE_MESSAGE = 68, 48
 KIND, PROTO_MAX, REJECT_CODE = 4, 6, 7  # offsets in a greeting
@@ -61,23 +60,23 @@ class Proxy:
 
 
 class Transport(ProcessTest):
-    def join_through_proxy(self, seed_program=AGENT, joiner_program=AGENT):
-        seed = self.node("seed", program=seed_program).start()
-        joiner = self.node("joiner", program=joiner_program).start()
+    def join_through_proxy(self):
+        seed = self.node("seed").start()
+        joiner = self.node("joiner").start()
         self.assertEqual(seed.cli("init").code, 0)
         proxy = Proxy(seed)
         self.addCleanup(proxy.close)
         joiner.cli("join", proxy.address, "--token-file", "-", "--timeout", "100ms", stdin=self.token_of(seed).encode())
         return seed, joiner, proxy
 
-    def check_protocol(self, protocol, **programs):
-        seed, joiner, proxy = self.join_through_proxy(**programs)
-        intro = GREETING + (NOISE_MESSAGE if protocol == 2 else 0)
+    def test_two_nodes_use_noise_and_a_pair_key(self):
+        seed, joiner, proxy = self.join_through_proxy()
+        intro = GREETING + NOISE_MESSAGE
         for sent in proxy.conversation(lambda answer: len(answer) > GREETING + NOISE_MESSAGE):
             self.assertEqual(sent[intro:intro + len(INTRO_HEAD)], INTRO_HEAD)
         request, reply = proxy.forward_datagram()
         self.assertEqual(request[:4], b"shd\x01", "the seed's identity is not known yet")
-        self.assertEqual(reply[:4], b"shd" + bytes([protocol]))
+        self.assertEqual(reply[:4], b"shd\x02")
         for node in (seed, joiner):
             self.all_see([seed, joiner], node, "alive")
         for writer, reader in ((seed, joiner), (joiner, seed)):
@@ -85,21 +84,6 @@ class Transport(ProcessTest):
             until(lambda: reader.api("GET", f"/v1/kv/{writer.name}")[1].get("value") == "sent", "it arrives", reader)
         for node in (seed, joiner):
             self.assertNotIn("not shoal's protocol", node.read_log())
-
-    def test_two_new_nodes_use_noise_and_a_pair_key(self):
-        self.check_protocol(2)
-
-    def test_a_new_node_joins_release_0_1_0_with_protocol_1(self):
-        self.check_protocol(1, seed_program=releases.unpack("0.1.0", self.root))
-
-    def test_a_new_node_joins_release_0_2_0_with_protocol_1(self):
-        self.check_protocol(1, seed_program=releases.unpack("0.2.0", self.root))
-
-    def test_release_0_1_0_joins_a_new_node_with_protocol_1(self):
-        self.check_protocol(1, joiner_program=releases.unpack("0.1.0", self.root))
-
-    def test_release_0_2_0_joins_a_new_node_with_protocol_1(self):
-        self.check_protocol(1, joiner_program=releases.unpack("0.2.0", self.root))
 
     def test_a_greeting_that_was_changed_to_protocol_1_is_rejected_and_logged(self):
         seed, _, proxy = self.join_through_proxy()

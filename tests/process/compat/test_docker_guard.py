@@ -3,7 +3,6 @@ import json
 import os
 import pathlib
 
-import releases
 from harness import ProcessTest, main, until
 from mock_docker import CONTAINERS, MockDocker, container, response
 
@@ -138,8 +137,6 @@ class DockerGuard(ProcessTest):
 
     def test_a_check_that_is_not_possible_is_reported(self):
         self.assertIn(UNCHECKED + "that needs", self.run_job(0, self.root + "/open/db:/db", "--node", "a"))
-        self.a = self.node("old", program=releases.unpack("0.3.0", self.root)).start("--init")
-        self.assertIn(UNCHECKED + "the agent that answered runs an older shoal", self.up(0))
 
 
 if __name__ == "__main__":

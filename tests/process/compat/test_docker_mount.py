@@ -6,7 +6,6 @@ import os
 import socket
 import stat
 
-import releases
 from harness import ProcessTest, UnixConnection, main, until
 
 SOCKET = "/var/run/docker.sock"
@@ -153,14 +152,6 @@ class DockerMount(ProcessTest):
         a.start("--face", "docker=" + path)
         self.assertEqual(ask(path, "/_ping"), (200, "OK"))
         self.assertEqual(stat.S_IMODE(os.stat(path).st_mode), 0o660)
-
-    def test_beside_a_released_node_only_a_file_without_it_comes_up(self):
-        a, _ = self.joined(self.node("a"), self.node("old", program=releases.unpack("0.2.0", self.root)))
-        file = compose(proxy=service(f"{SOCKET}:{SOCKET}:ro"))
-        refused = a.cli("up", "-d", "-", stdin=file)
-        self.assertIn("Docker socket: node old runs an older shoal", " ".join(refused.err.split()), refused)
-        self.shoal(a, "up", "-d", "--allow-ignored", "services.proxy.volumes[0]", "-", stdin=file)
-        self.assertEqual(self.mounts(a, "shop/proxy"), [])
 
 
 if __name__ == "__main__":

@@ -6,11 +6,10 @@ import os
 import unittest.mock
 import urllib.parse
 
-import releases
 from clients import NodeProgram, node_program
+from compat.test_face_tables import examples
 from faces import WEB, FacesTest
 from harness import AGENT, free_port, main, until
-from compat.test_face_tables import examples
 
 ORDERS = {"serviceName": "orders", "ip": "192.0.2.1", "port": 9100}
 APP = {"dataId": "app.yml", "group": "DEFAULT_GROUP"}
@@ -26,8 +25,6 @@ class NacosTest(FacesTest):
         self.addCleanup(cache.stop)
 
     def node(self, name, **options):
-        if name == "old":
-            return super().node(name, program=releases.unpack("0.2.0", self.root), **options)
         node = super().node(name, program=AGENT, **options)
         node.nacos, node.read_only, node.guarded = (free_port(1000) for _ in range(3))
         node.flags += ["--face", f"nacos=127.0.0.1:{node.nacos},write",
@@ -149,8 +146,8 @@ class Naming(NacosTest):
         self.call(b.nacos, "DELETE ns/instance", **{**ORDERS, "port": 9101})
         self.assertEqual((self.holders(b), self.hosts(b)[0]["metadata"]["long"]), (["b"], "x" * 600))
 
-    def test_lists_keep_places_apart_and_a_released_node_lists_all(self):
-        a, old = self.with_faces("a", "old")
+    def test_lists_keep_places_apart(self):
+        a, = self.with_faces("a")
         metadata = {"nacos.group": "mine", "long": "x" * 3000, **{f"k{n}": "" for n in range(70)}}
         self.add(a, metadata, port=1)
         self.add(a, port=2, namespaceId="dev")
@@ -161,7 +158,6 @@ class Naming(NacosTest):
             [[1, 4], [2], [3], [4], [1]])
         self.assertEqual(self.hosts(a, clusters="DEFAULT")[0]["metadata"], {**LASTING, **metadata})
         self.assertEqual(self.call(a.nacos, "GET ns/service/list", namespaceId="other")["doms"], [])
-        until(lambda: len(self.services(old)) == 4, "the released node lists all", old)
 
         for change, ports in (({"enabled": "false"}, []), ({}, [2]), ({"weight": 0}, [])):
             self.call(a.nacos, "PUT ns/instance", **{**ORDERS, "port": 2, "namespaceId": "dev", **change})

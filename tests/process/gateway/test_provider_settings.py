@@ -1,7 +1,6 @@
 """The setting `acme-dns` and the secrets of providers. No provider is installed, so nothing is ordered."""
-import releases
 from backup_case import BackupTest
-from harness import AGENT, free_port, main, until
+from harness import free_port, main, until
 
 ZONES = "shop.example:absent"
 WILDCARD = ("run", "-d", "--name", "web", "--route", "*.shop.example:80", "example/web")
@@ -70,26 +69,6 @@ class ProviderSettings(BackupTest):
         self.ok(a, "secret", "put", "provider:other")
         self.ok(a, "cluster", "secure", "-y")
         self.assertIn("provider:other", self.ok(a, "node", "revoke", "b", "-y"))
-
-    def test_beside_an_older_node(self):
-        released = releases.unpack("0.3.0", self.root)
-        old, a = self.joined(self.node("old", program=released), self.node("a"))
-        self.fails(a, "node old runs an older shoal", "gateway", "set", "acme-dns=" + ZONES)
-
-        def restart(program):
-            old.terminate()
-            old.program = program
-            old.start()
-
-        restart(AGENT)
-        until(lambda: a.cli("gateway", "set", "acme-dns=" + ZONES).code == 0, "the setting is accepted", a)
-        self.set_zones(a)
-        self.ok(a, *WILDCARD)
-
-        restart(released)
-        self.shows(a, ["status"], "node old runs an older shoal, which ignores acme-dns")
-        self.assertEqual(old.cli("gateway", "set", "acme-email=a@shop.example", program=released).code, 0)
-        self.shows(a, ["gateway", "show"], "a@shop.example", ZONES)
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 import os
 import shutil
 
-import releases
 from harness import ProcessTest, main, until
 
 NIGHTLY = """{name: shop, jobs: {
@@ -89,14 +88,6 @@ class Schedules(ProcessTest):
         self.assertEqual(self.up(a, "Asia/Shanghai").code, 0)
         self.assertTrue(self.job(a, "shop/report")["next_run"].endswith("+09:00"))
         self.assertNotIn("time zone", a.cli("status").out)
-
-    def test_a_released_node_is_named_in_the_refusal(self):
-        a, _ = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.2.0", self.root)))
-        until(lambda: "older shoal" in a.cli("status").out, "a knows the version of b", a)
-        ran = self.up(a, "UTC")
-        self.assertEqual(ran.code, 6, ran)
-        self.assertIn("schedule: node b runs an older shoal", ran.err)
-        self.assertEqual(a.api("PUT", "/v1/jobs/x", {"name": "x", "image": "x", "batch": {"retries": 1}})[0], 409)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,6 @@ import hashlib
 import json
 import os
 
-import releases
 from harness import ProcessTest, main, until
 
 MIB = 1 << 20
@@ -106,18 +105,6 @@ class LargeFiles(ProcessTest):
             status, answer = a.api("PUT", "/v1/jobs/other", job_with("other", *too_much))
             self.assertEqual(status, 413, answer)
             self.assertIn(message, answer["error"]["message"])
-
-    def test_they_are_refused_beside_a_released_node(self):
-        a, b = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.2.0", self.root)))
-        until(lambda: "older shoal" in str(a.api("GET", "/v1/status")[1]["warnings"]), "a knows the level of b", a)
-        ran = self.up(a, content("", 100_000))
-        self.assertNotEqual(ran.code, 0, ran)
-        self.assertIn("files over 64 KiB: node b runs", ran.err)
-        status, answer = a.api("PUT", "/v1/jobs/web", job_with("web", content("", 100_000)))
-        self.assertEqual(status, 409, answer)
-        self.assertIn("files over 64 KiB: node b runs shoal 0.2.0", answer["error"]["message"])
-        self.apply(a, **job_with("small", content("", 60_000)), constraints=["node.name == b"])
-        until(lambda: self.healthy_on(a, "small") == ["b"], "the released node runs a job that fits", a, b)
 
 
 if __name__ == "__main__":

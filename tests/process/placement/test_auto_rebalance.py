@@ -1,7 +1,6 @@
 """The automatic rebalance with real agents: its setting, its advice, and the backup of the setting."""
 from pathlib import Path
 
-import releases
 import version_fixtures
 from backup_case import BackupTest
 from harness import main, until
@@ -90,16 +89,6 @@ class AutoRebalance(BackupTest):
         version_fixtures.unpack("0.4.0", a.dir)
         a.start("--init")
         self.assertEqual(self.setting(a), OFF)
-
-    def test_it_cannot_be_turned_on_beside_an_older_node(self):
-        old, b = self.joined(self.node("old", program=releases.unpack("0.4.0", self.root)), self.node("b"))
-        self.shows(b, ["status"], "old runs an older shoal")
-        for node, text in ((b, "node old runs an older shoal"), (old, "runs an older shoal")):
-            ran = node.cli("rebalance", "--auto", "on")
-            self.assertEqual(ran.code, 6, ran)
-            self.assertIn(text, ran.err)
-        self.assertEqual(self.setting(b), OFF)
-        self.succeeds(b, "rebalance", "--auto", "off")
 
     def test_an_interrupted_founding_is_finished_only_for_its_own_cluster(self):
         a = self.node("a")

@@ -1,5 +1,4 @@
 """An arm64 node beside amd64 nodes and a released node, with the fake runtime."""
-import releases
 from harness import ProcessTest, main, until
 
 COMPOSE = b"name: shop\nservices: {web: {image: web, restart: always, platform: linux/amd64}}\n"
@@ -16,24 +15,6 @@ class Platforms(ProcessTest):
                   f"{node.name} knows all nodes", node)
         until(lambda: pi.api("GET", "/v1/status")[1]["settled"], "pi bids", pi)
         return pi
-
-    def test_a_job_of_a_released_node_stays_on_amd64_whoever_coordinates_it(self):
-        old, new = self.joined(self.node("old", program=releases.unpack("0.2.0", self.root)), self.node("new"))
-        ran = new.cli("up", "-y", "-", stdin=COMPOSE)
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn("node old runs an older shoal", " ".join(ran.err.split()))
-        pi = self.add_arm()
-        names = [f"web{number}" for number in range(8)]
-        for name in names:
-            self.apply(old, name=name, image="web", replicas=3, restart="always")
-        for name in names:
-            until(lambda: len(self.healthy_on(new, name)) == 3, f"{name} runs", *self.nodes)
-            self.assertNotIn("pi", self.healthy_on(new, name))
-        self.apply(pi, name="logs", image="logs", mode="global", restart="always")
-        until(lambda: sorted(self.healthy_on(new, "logs")) == ["new", "old", "pi"], "logs runs on all", *self.nodes)
-        ran = pi.cli("run", "-d", "--platform", "linux/arm64", "web")
-        self.assertEqual(ran.code, 6, ran)
-        self.assertIn("upgrade old", ran.err)
 
     def test_a_change_of_platform_moves_the_replica(self):
         x86, = self.cluster("x86")

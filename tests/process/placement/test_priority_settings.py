@@ -1,7 +1,6 @@
 """The ways to set a priority: flags, Compose files and manifests, and the limit of a deploy token."""
 import json
 
-import releases
 from harness import BRIEF_UPDATE, BRIEF_WATCH, ProcessTest, main
 
 MANIFESTS = b"""
@@ -132,12 +131,6 @@ class PrioritySettings(ProcessTest):
         self.assertEqual(self.priority(a), -10)
         self.assertNotIn("priority", self.up(a, shop(), "--dry-run", token=token))
         self.up(a, shop(-5), token=token, code=1)
-
-    def test_priorities_wait_for_the_last_older_node(self):
-        a, _ = self.joined(self.node("a"), self.node("old", program=releases.unpack("0.4.0", self.root)))
-        self.assertIn("priority: node old runs", self.up(a, shop(100), "-d", code=6))
-        self.ran(a, "access", "add", "ci", "--role", "deploy", "--project", "shop", "--max-priority", "-1", code=6)
-        self.up(a, shop(0), "-d")
 
 
 if __name__ == "__main__":

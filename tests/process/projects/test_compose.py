@@ -4,7 +4,7 @@ import os
 import subprocess
 
 import releases
-from harness import SHOAL, ProcessTest, main, until
+from harness import AGENT, SHOAL, ProcessTest, main, until
 
 SHOP = b"""
 name: shop
@@ -130,6 +130,9 @@ services:
             return {name: (slot["epoch"], slot["restarts"]) for name, slot in slots.items()}
 
         before = containers()
+        a.kill()
+        a.program = AGENT
+        a.start()
         plan = a.cli("up", "-y", path).err
         self.assertIn("    changes  files./private; its containers are replaced\n", plan)
         self.assertIn("  keep same: ", plan)

@@ -129,7 +129,6 @@ class History(ProcessTest):
     def test_the_first_rollback_after_an_upgrade_returns_to_the_job_of_the_older_agent(self):
         a, = self.joined(self.node("a", program=releases.unpack("0.2.0", self.root)))
         self.apply(a, name="web", image="example/web:1")
-        self.assertIn("keeps no history", a.cli("history", "web").err)
         a.kill()
         a.program = AGENT
         a.start()

@@ -82,31 +82,16 @@ class Manifests(ProcessTest):
         self.shoal("down", "-y", "-v", "k8s")
         self.assertEqual(self.a.api("GET", "/v1/jobs")[1], [])
 
-    def test_redirects_and_replacing_runs_need_upgraded_nodes_and_change_no_stored_probe(self):
-        _, old = self.joined(self.a, self.node("old", program=releases.unpack("0.3.0", self.root)))
-
-        def has_level(level):
-            until(lambda: min(one.get("level", 0) for one in self.a.api("GET", "/v1/nodes")[1]) >= level,
-                  "the levels are known", self.a)
-
-        def up(project):
-            self.shoal("up", "-y", "-d", "-p", project, "--allow-ignored", "*.spec.concurrencyPolicy", "-f", "-",
-                       stdin=PROBED)
-            return (self.job(self.a, project + "%2Fweb")["probes"][0].get("follow_redirects"),
-                    self.job(self.a, project + "%2Freport")["schedule"][0]["concurrency"])
-        has_level(4)
-        self.assertEqual(up("shop"), (None, "queue"))
-        replacing = {"name": "shop/report", "image": "example/report", "restart": "never",
-                     "schedule": [{"cron": "@yearly", "concurrency": "replace"}]}
-        status, refusal = self.a.api("PUT", "/v1/jobs/shop%2Freport", replacing)
-        self.assertEqual((status, "concurrency: replace" in str(refusal)), (409, True), refusal)
-        old.kill()
-        old.program = self.a.program
-        old.start()
-        has_level(5)
-        self.assertEqual(up("shop"), (None, "replace"))
-        self.assertEqual([up("blog"), up("blog")], [(True, "replace")] * 2)
-        self.shoal(*"run -d --name tidy --cron @yearly --concurrency replace example/tidy".split())
+    def test_only_the_probes_of_new_jobs_follow_redirects(self):
+        def up(project, **options):
+            ran = self.a.cli("up", "-y", "-d", "-p", project, "--allow-ignored", "*.spec.concurrencyPolicy", "-f", "-",
+                             stdin=PROBED.encode(), **options)
+            self.assertEqual(ran.code, 0, ran)
+            return self.job(self.a, project + "%2Fweb")["probes"][0].get("follow_redirects")
+        self.joined(self.a)
+        up("shop", program=releases.unpack("0.3.0", self.root))
+        self.assertEqual([up("shop"), up("blog"), up("blog")], [None, True, True])
+        self.assertEqual(self.job(self.a, "blog%2Freport")["schedule"][0]["concurrency"], "replace")
 
     def test_ports_get_their_names_after_an_upgrade_without_a_restart(self):
         self.write({"shop/k8s/web.yaml": web() + NAMED_PORTS})
@@ -117,7 +102,6 @@ class Manifests(ProcessTest):
         self.assertEqual(self.a.cli("up", "-y", "k8s", program=released).code, 0)
         before = self.job(self.a, "shop%2Fweb")
         self.a.program = program
-        self.assertIn("no SRV records", self.shoal("up", "-d", "k8s").err)
         self.a.kill()
         self.a.start()
         until(lambda: self.a.api("GET", "/v1/nodes")[1][0].get("level", 0) >= 5, "the level is known", self.a)

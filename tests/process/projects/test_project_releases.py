@@ -259,15 +259,8 @@ class Failures(Project):
         first, second = (self.a.api("POST", "/v1/releases/shop?submission=" + "7" * 32, body)[:2] for _ in range(2))
         self.assertEqual((first[0], first), (200, second))
 
-    def test_beside_an_older_node_the_client_writes_job_by_job(self):
-        self.a, _ = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.3.0", self.root)))
-        self.shows(self.a, ["status"], "b runs an older shoal")
-        self.assertIn("node b runs an older shoal", self.up("--deadline", "1m", code=6, web=service()).err)
-        self.assertIn("one by one", self.up("-d", web=service(), api=service()).err)
-        self.assertEqual(self.versions(), {"web": 1, "api": 1})
-
     def test_beside_the_last_release_either_node_releases_and_rolls_back_a_project_as_a_whole(self):
-        nodes = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.4.0", self.root)))
+        nodes = self.joined(self.node("a"), self.node("b", program=releases.unpack("0.5.0", self.root)))
         for number, (writer, other) in enumerate((nodes, reversed(nodes)), 1):
             self.a = writer
             self.deploy(web=service(number), api=service(number))

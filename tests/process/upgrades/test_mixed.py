@@ -2,7 +2,6 @@
 import hashlib
 import pathlib
 import string
-import subprocess
 
 import releases
 from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
@@ -10,10 +9,10 @@ from harness import AGENT, BRIEF_WATCH, SHOAL, ProcessTest, main, until
 MANY_FIELDS = pathlib.Path(__file__).parents[2] / "fixtures/released/many-fields.yaml"
 
 
-class Mixed:
-    """What holds beside every release."""
-    VERSION = None
-    BUILD = ""  # the rest of the version that nodes list
+class BesideTheLastRelease(ProcessTest):
+    VERSION = "0.5.0"
+    BUILD = "+2170.g92ac4fa"  # the rest of the version that nodes list
+    cli_environment = BRIEF_WATCH
 
     def setUp(self):
         super().setUp()
@@ -88,147 +87,6 @@ class Mixed:
               f"the versions are {expected}", a)
         self.shows(a, ("node", "ls"), *expected.values())
 
-
-class BesideTheFirstRelease(Mixed, ProcessTest):
-    VERSION = "0.1.0"
-
-    def test_ports_are_those_of_the_host_beside_a_released_node(self):
-        a, b = self.mixed(AGENT, self.released)
-        web = {"name": "web", "image": "example/web", "replicas": 2, "ports": ["8080:80"]}
-        status, answer = a.api("PUT", "/v1/jobs/web", {**web, "publish": "all"})
-        self.assertEqual(status, 409, answer)
-        self.apply(a, **web, publish="host")
-        self.runs((a, b), "web", 2)
-
-    def test_networks_can_be_ignored_beside_a_released_node_as_they_could_before(self):
-        a, _ = self.mixed(AGENT, self.released)
-        text = b"""{name: shop, networks: {back: {internal: true}},
-                    services: {web: {image: example/web}, db: {image: example/db, networks: [back]}}}"""
-        self.assertIn("runs shoal 0.1.0", a.cli("up", "-y", "-d", "-", stdin=text).err)
-        ran = a.cli("up", "-y", "-", "--allow-ignored", "services.*.networks",
-                    "--allow-ignored", "networks.back.internal", stdin=text)
-        self.assertEqual(ran.code, 0, ran)
-
-    def test_what_a_released_node_does_not_know_is_refused_until_it_is_upgraded(self):
-        a, b = self.mixed(AGENT, self.released)
-        newer = {"name": "web", "image": "example/web", "process": {"seccomp": "unconfined"}}
-        status, answer = a.api("PUT", "/v1/jobs/web", newer)
-        self.assertEqual(status, 409, answer)
-        self.assertIn("process.seccomp: node b runs shoal 0.1.0", answer["error"]["message"])
-        self.shows(a, ("status",), "b runs an older shoal")
-        self.apply(a, name="web", image="example/web")  # All else is as ever.
-        self.upgrade(b)
-        until(lambda: a.api("PUT", "/v1/jobs/web", newer)[0] == 200, "the upgraded node knows it", a, b)
-        for node in (a, b):
-            until(lambda: self.job(node, "web")["process"] == newer["process"], f"{node.name} has it", node)
-
-
-class BesideTheSecondRelease(Mixed, ProcessTest):
-    VERSION = "0.2.0"
-
-    def test_what_it_introduced_is_accepted_and_runs_on_both(self):
-        nodes = a, b = self.mixed(AGENT, self.released)
-        self.apply(a, name="web", image="example/web", mode="global", networks=["back"], isolated=True)
-        self.runs(nodes, "web", 2)
-        self.assertEqual(b.api("PUT", "/v1/services/db-1", {"name": "db", "address": "192.0.2.1", "port": 1})[0], 200)
-        self.shows(a, ("service", "ls"), "db")
-        self.upgrade(b)
-        self.shows(b, ("service", "ls"), "db")
-        self.runs(nodes, "web", 2)
-
-    def test_port_ranges_are_single_ports_beside_it_and_the_same_job_after_its_upgrade(self):
-        nodes = a, b = self.mixed(AGENT, self.released)
-        large = {"name": "pbx", "image": "example/web", "ports": ["10000-20000:10000-20000/udp"]}
-        until(lambda: b.name in [node["name"] for node in a.api("GET", "/v1/nodes")[1] if node["level"] == 3],
-              "a knows the level of b", a)
-        status, answer = a.api("PUT", "/v1/jobs/pbx", large)
-        self.assertEqual(status, 409, answer)
-        self.assertIn("port range: node b runs shoal 0.2.0", answer["error"]["message"])
-        self.assertEqual(a.cli("run", "-d", "--name", "small", "-p", "90-91:80-81", "example/web").code, 0)
-        self.assertEqual(self.job(a, "small")["ports"], ["90:80", "91:81"])
-        text = """{name: shop, services: {web: {image: example/web, restart: %s, expose: [7000-7001],
-                   ports: ['9001:8001', '9000-9002:8000-8002', '127.0.0.1:70-71:70-71/udp']}}}"""
-        subprocess.run([self.released, "up", "-y", "-"], input=(text % "always").encode(), check=True,
-                       env={"SHOAL_ADDR": "unix://" + b.socket}, capture_output=True)
-        self.runs(nodes, "shop%2Fweb", 1)
-        before = self.job(a, "shop%2Fweb")
-        self.upgrade(b)
-        until(lambda: a.api("PUT", "/v1/jobs/pbx", large)[0] == 200, "the upgraded node knows ranges", a, b)
-        self.assertEqual(self.job(a, "pbx")["ports"], large["ports"])
-        # Without -d, `up` would wait for a replica that the upgraded agent has just adopted.
-        self.assertIn("project shop is up to date with ", a.cli("up", "-d", "-", stdin=(text % "always").encode()).out)
-        self.assertIn("    changes  restart\n", a.cli("up", "-y", "-", stdin=(text % "on-failure").encode()).err)
-        after = self.job(a, "shop%2Fweb")
-        self.assertEqual((after["ports"], after["expose"]), (before["ports"], before["expose"]))
-        self.assertEqual(after["slots"][0]["epoch"], before["slots"][0]["epoch"])
-
-    def test_a_project_comes_up_as_under_the_release_until_that_node_is_upgraded(self):
-        nodes = a, b = self.mixed(AGENT, self.released)
-        until(lambda: [node["level"] for node in a.api("GET", "/v1/nodes")[1] if node["counts_for_level"]][1:] == [3],
-              "a knows the level of b", a)
-        text = b"""{name: shop, services: {
-            web: {image: example/web, environment: {ID: '{{.Task.Slot}}'}, ports: ['9000-9002:9000-9002'],
-                  deploy: {endpoint_mode: dnsrr, resources: {reservations: {memory: 32M}}}},
-            plain: {image: example/web}}}"""
-
-        def up(asked, file=text, **how):
-            return asked.cli("up", "-y", "-d", "-", stdin=file, **how)
-
-        def generations(node):
-            return [(self.job(node, "shop%2F" + name) or {}).get("generation") for name in ("web", "plain")]
-
-        ran = up(a)
-        self.assertEqual(ran.code, 0, ran)
-        for loss in ("the memory reservation is the limit too", "the templates", "its name resolves"):
-            self.assertIn("node b runs an older shoal, so " + loss, ran.err)
-        before = generations(a)
-        until(lambda: generations(b) == before, "b has the jobs", b)
-        # Neither this program nor the released one finds anything to change at the released agent.
-        self.assertIn("node b runs an older shoal", up(b).err)
-        self.assertEqual(up(b, program=self.released).code, 0)
-        self.assertEqual(generations(b), before)
-        for node in nodes:
-            ran = up(node, file=text.replace(b"plain: {", b"plain: {hostname: '{{.Node.Hostname}}', "))
-            self.assertEqual(ran.code, 6, ran)
-            self.assertIn("upgrade b first", ran.err)
-            ran = node.cli("up", "-y", "-d", "-p", "pr-1", "--ttl", "1h", "-", stdin=text)
-            self.assertEqual(ran.code, 6, ran)
-            self.assertIn("--ttl: node b runs an older shoal", ran.err)
-        status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "on_change": {"signal": "HUP"},
-                                                       "files": [{"target": "/site", "content": "x"}]})
-        self.assertEqual(status, 409, answer)
-        self.assertIn("on_change.signal: node b", answer["error"]["message"])
-        status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "memory_reservation": "32MiB"})
-        self.assertEqual(status, 409, answer)
-        self.assertIn("memory_reservation: node b", answer["error"]["message"])
-        pod = {"name": "web", "image": "web", "containers": [{"name": "proxy", "image": "proxy"}]}
-        status, answer = a.api("PUT", "/v1/jobs/web", pod)
-        self.assertEqual(status, 409, answer)
-        self.assertRegex(answer["error"]["message"], "containers.*: node b")
-        ran = up(a, file=text.replace(b"plain: {", b"plain: {network_mode: 'service:web', "))
-        self.assertEqual(ran.code, 6, ran)
-        self.assertIn("more than one container in a replica: node b runs an older shoal", ran.err)
-        self.upgrade(b)
-        until(lambda: "older" not in up(a).err, "the upgraded node knows it all", a, b)
-        web = self.job(a, "shop%2Fweb")
-        self.assertEqual((web["memory"], web["memory_reservation"], web["templates"], web["endpoint_mode"]),
-                         (0, 32 << 20, True, "dnsrr"))
-        self.assertEqual(generations(a)[1], before[1])
-
-    def test_a_released_agent_keeps_its_service_when_that_of_an_absent_node_is_meant(self):
-        a, b = self.mixed(self.released, AGENT)
-        for node in (a, b):
-            self.assertEqual(node.api("PUT", "/v1/services/api", {"name": "api"})[0], 200)
-        b.kill()
-        self.all_see([a], b, "agent-down")
-        ran = a.cli("service", "deregister", "api", "--node", "b")
-        self.assertNotEqual(ran.code, 0, ran)
-        self.assertEqual(a.api("DELETE", "/v1/services/api")[0], 200)
-
-
-class BesideTheThirdRelease(Mixed, ProcessTest):
-    VERSION = "0.3.0"
-
     def succeeds(self, node, *words, **options):
         ran = node.cli(*words, **options)
         self.assertEqual(ran.code, 0, ran)
@@ -285,11 +143,6 @@ class BesideTheThirdRelease(Mixed, ProcessTest):
             self.runs(nodes, "shop%2F" + name, 1)
         self.assertEqual(state(b), before)
 
-
-class BesideTheFourthRelease(BesideTheThirdRelease):
-    VERSION = "0.4.0"
-    BUILD = "+1831.g8398092"
-
     def test_the_release_gets_replicas_of_jobs_with_its_own_fields(self):
         nodes = self.mixed(AGENT, self.released)
         for node in nodes:
@@ -297,12 +150,6 @@ class BesideTheFourthRelease(BesideTheThirdRelease):
                        routes=[{"host": node.name + ".test", "port": 80, "tls": "off", "compress": True}])
             self.runs(nodes, "from-" + node.name, 2)
         self.assertNotIn("gets no replicas", nodes[0].cli("status").out)
-
-
-class BesideTheFifthRelease(BesideTheFourthRelease):
-    VERSION = "0.5.0"
-    BUILD = "+2170.g92ac4fa"
-    cli_environment = BRIEF_WATCH
 
     def up(self, node, program, project, *flags, site="first"):
         """Deploys a project with many fields. `site` is the content of a file that is reloaded when it changes."""
@@ -395,13 +242,6 @@ class BesideTheFifthRelease(BesideTheFourthRelease):
         for node in nodes:
             until(lambda: self.levels(node) == {"a": 7, "b": 7, "c": 7}, f"{node.name} knows of the upgrade", *nodes)
             self.assertEqual(warnings(node), [])
-
-    def test_all_versions_share_a_cluster(self):
-        nodes = self.mixed(*(releases.unpack(version, self.root) for version in releases.COMMITS), AGENT)
-        for node in nodes:
-            self.apply(node, name="from-" + node.name, image="example/web", mode="global")
-        for node in nodes:
-            self.runs(nodes, "from-" + node.name, len(nodes))
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 import json
 import os
 
-import releases
 from faces import FacesTest
 from harness import DEADLINE, free_port, main, until
 
@@ -161,13 +160,6 @@ class ReleasedPrograms(FacesTest):
                             (ttl, [{**ttl, "other": 1}])):
             status, answer = a.api("PUT", "/v1/services/bad", {"name": "bad", "check": first, "more_checks": more})
             self.assertEqual(status, 400, (more, answer))
-
-    def test_several_checks_are_reported_if_the_agent_is_too_old_for_them(self):
-        for version, code, text in (("0.2.0", 0, "applies only --check-tcp"), ("0.3.0", 6, "runs an older shoal")):
-            old, = self.joined(self.node("old" + version[2], program=releases.unpack(version, self.root)))
-            ran = old.cli("service", "register", "api", "--ttl", "1h", "--check-tcp", old.address)
-            self.assertEqual(ran.code, code, ran)
-            self.assertIn(text, " ".join(ran.err.split()))
 
     def test_an_explicit_deadline_limits_the_drain_of_a_leave(self):
         # A node that waited for its own limit would exceed the deadline of the test.

@@ -5,22 +5,10 @@ import pathlib
 import releases
 from harness import AGENT, ProcessTest, main, until
 
-LEVEL_4 = {"memory_reservation": "16MiB"}
-LEVEL_3 = {"networks": ["back"], "isolated": True}
-PROJECT = """
-name: shop
-services:
-  reserves: {image: example/web, mem_reservation: 16m, volumes: ["data:/data"]}
-  templates: {image: example/web, hostname: "db-{{.Task.Slot}}", deploy: {endpoint_mode: dnsrr}}
-  range: {image: example/web, ports: ["20000-20400:20000-20400"]}
-  large: {image: example/web, configs: [large]}
-  near-the-limit: {image: example/web, mem_reservation: 16m, configs: [near]}
-volumes: {data: {}}
-configs: {large: {file: large}, near: {file: near}}
-"""
+NEW_FIELDS = {"backup": {"disabled": True}}
 
 
-class OldAndNew:
+class OldAndNew(ProcessTest):
     VERSION = None
 
     def setUp(self):
@@ -50,7 +38,7 @@ class OldAndNew:
 
 
 class Returning(OldAndNew):
-    FIELDS = None  # what the release does not know
+    VERSION = "0.5.0"
 
     def is_sealed(self, name):
         until(lambda: "a newer shoal" in str((self.job(self.old, name) or {}).get("constraints")),
@@ -62,7 +50,7 @@ class Returning(OldAndNew):
     def change_at_old(self, name, verb, body, replicas):
         """The change takes effect, and the job keeps all else."""
         def fields(job):
-            return {key: job[key] for key in (*self.FIELDS, "constraints", "environment", "entrypoint", "files")}
+            return {key: job[key] for key in (*NEW_FIELDS, "constraints", "environment", "entrypoint", "files")}
         before = self.job(self.new, name)
         self.assertEqual(self.old.api("POST", f"/v1/jobs/{name}/{verb}", body)[0], 200)
         until(lambda: self.job(self.new, name)["generation"] > before["generation"], f"{verb} arrives", self.new)
@@ -81,31 +69,29 @@ class Returning(OldAndNew):
         self.runs("logs", ["new", "old"])
         old.kill()
         until(lambda: new.standings()["old"] not in ("alive", "suspect"), "it is away", new)
-        self.assertEqual(new.api("PUT", f"/v1/jobs/{name}", {**web, **self.FIELDS})[0], 409)
+        self.assertEqual(new.api("PUT", f"/v1/jobs/{name}", {**web, **NEW_FIELDS})[0], 409)
 
         self.day.touch()
-        self.apply(new, **web, **self.FIELDS)
-        self.apply(new, **everywhere, **self.FIELDS)
+        self.apply(new, **web, **NEW_FIELDS)
+        self.apply(new, **everywhere, **NEW_FIELDS)
         self.runs(name, ["new", "new"])
         old.start()
         self.all_see((new, old), old, "alive")
         self.is_sealed(name)
-        self.shows(new, ("status",), f"old runs shoal {self.VERSION} and gets no replicas of job logs and 1 more: "
-                                     "upgrade old")
+        self.shows(new, ("status",), "old runs shoal 0.5.0", "gets no replicas of job logs and 1 more: upgrade old")
         self.runs("logs", ["new"])
         until(lambda: not self.replicas_on_old(), f"it runs none of them: {self.replicas_on_old()}", new, old)
 
         for path in ("status", "jobs", "slots", "nodes", f"jobs/{name}/explain", "jobs/logs"):
             self.assertEqual(old.api("GET", "/v1/" + path)[0], 200, path)
         self.change_at_old(name, "scale", {"replicas": 3}, 3)
-        if self.VERSION != "0.1.0":
-            self.change_at_old(name, "stop", {}, 0)
-            self.change_at_old(name, "start", {}, 3)
-            self.change_at_old(name, "restart", {}, 3)
-        self.apply(new, **{**web, "replicas": 4}, **self.FIELDS)
+        self.change_at_old(name, "stop", {}, 0)
+        self.change_at_old(name, "start", {}, 3)
+        self.change_at_old(name, "restart", {}, 3)
+        self.apply(new, **{**web, "replicas": 4}, **NEW_FIELDS)
         self.runs(name, ["new"] * 4)
         self.shows(new, ("explain", name), "needs an upgrade of shoal")
-        self.assertEqual(new.api("PUT", "/v1/jobs/other", {**web, "name": "other", **self.FIELDS})[0], 409)
+        self.assertEqual(new.api("PUT", "/v1/jobs/other", {**web, "name": "other", **NEW_FIELDS})[0], 409)
         self.apply(new, **{**everywhere, "name": "plain"})
         self.runs("plain", ["new", "old"])
 
@@ -118,8 +104,8 @@ class Returning(OldAndNew):
 
     def test_it_joins(self):
         new, = self.joined(self.new)
-        self.apply(new, name="web", image="example/web", **self.FIELDS)
-        self.apply(new, name="logs", image="example/web", mode="global", **self.FIELDS)
+        self.apply(new, name="web", image="example/web", **NEW_FIELDS)
+        self.apply(new, name="logs", image="example/web", mode="global", **NEW_FIELDS)
         self.old_joins()
         self.is_sealed("web")
         self.is_sealed("logs")
@@ -128,66 +114,32 @@ class Returning(OldAndNew):
         until(lambda: not self.replicas_on_old(), f"it runs none of them: {self.replicas_on_old()}", new, self.old)
 
 
-class FirstRelease(Returning, ProcessTest):
-    VERSION = "0.1.0"
-    FIELDS = LEVEL_4
+class Unsupported(OldAndNew):
+    VERSION = "0.4.0"
 
-
-class FirstReleaseAndFieldsOfTheSecond(Returning, ProcessTest):
-    VERSION = "0.1.0"
-    FIELDS = LEVEL_3
-
-
-class SecondRelease(Returning, ProcessTest):
-    VERSION = "0.2.0"
-    FIELDS = LEVEL_4
-
-    def test_a_project_with_every_newer_field_stays_as_it_is_when_it_joins(self):
-        new, = self.joined(self.new)
-        pathlib.Path(self.root, "large").write_text("x" * 100_000, encoding="utf-8")
-        pathlib.Path(self.root, "near").write_text("x" * 65_200, encoding="utf-8")
-        file = pathlib.Path(self.root, "compose.yaml")
-        file.write_text(PROJECT, encoding="utf-8")
-        ran = new.cli("up", "-y", str(file))
-        self.assertEqual(ran.code, 0, ran)
-        before = new.api("GET", "/v1/jobs")[1]
-        self.old_joins()
-        for job in before:
-            self.is_sealed(job["name"].replace("/", "%2F"))
-        self.shows(new, ("status",), "upgrade old")
-        ran = new.cli("up", "-y", str(file))
-        self.assertEqual(ran.code, 0, ran)
-        self.assertEqual(new.api("GET", "/v1/jobs")[1], before)
-
-
-class ThirdRelease(OldAndNew, ProcessTest):
-    """It knows every field of level 4, so it runs and coordinates such jobs."""
-    VERSION = "0.3.0"
-
-    def test_it_comes_back_after_a_day(self):
-        new, old = self.joined(self.new, self.old)
+    def test_it_stays_connected_gets_no_work_and_keeps_no_agent_from_restarting(self):
+        new = self.new
+        new.program = self.old.program
+        new, old = self.joined(new, self.old)
         name = self.coordinated_by_old("web")
-        old.kill()
-        until(lambda: new.standings()["old"] not in ("alive", "suspect"), "it is away", new)
-        self.day.touch()
-        self.apply(new, name=name, image="example/web", **LEVEL_4)
-        self.apply(new, name="logs", image="example/web", mode="global", **LEVEL_4)
-        self.runs(name, ["new"])
+        for node in (old, new):
+            node.terminate()
+        new.program = AGENT
+        new.start()
+        old.start()
+        self.all_see((new, old), old, "alive")
+        new.terminate()
+        new.start()
+        self.shows(new, ("status",), "old runs shoal 0.4.0", "gets no new replicas: upgrade old")
+        self.apply(new, name=name, image="example/web", replicas=2)
+        self.apply(new, name="logs", image="example/web", mode="global")
+        self.runs(name, ["new", "new"])
+        self.runs("logs", ["new"])
+        until(lambda: self.healthy_on(old, name) == ["new", "new"], "the old node has the state", new, old)
+        old.terminate()
+        old.program = AGENT
         old.start()
         self.runs("logs", ["new", "old"])
-        until(lambda: self.healthy_on(old, name) == ["new"], "it has the changed job", new, old)
-        self.assertEqual(old.api("POST", f"/v1/jobs/{name}/scale", {"replicas": 2})[0], 200)
-        self.runs(name, ["new", "old"])
-        self.assertEqual(self.job(new, name)["memory_reservation"], 16 << 20)
-        self.assertNotIn("upgrade old", new.cli("status").out)
-
-    def test_it_joins(self):
-        new, = self.joined(self.new)
-        self.apply(new, name="logs", image="example/web", mode="global", **LEVEL_4)
-        self.old_joins()
-        self.runs("logs", ["new", "old"])
-        self.assertEqual(self.job(self.old, "logs")["memory_reservation"], 16 << 20)
-        self.assertNotIn("upgrade old", new.cli("status").out)
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 import json
 import os
 
-import releases
 from faces import FacesTest
 from harness import BRIEF_UPDATE, BRIEF_WATCH, main, until
 from webhook_receiver import Receiver
@@ -120,18 +119,6 @@ class ProtectionSettings(FacesTest):
         self.ran(a, "volume", "use", "-y", "shop_data", "--node", "b", "--force")
         until(lambda: 'shoal_volume_kept_copies{volume="shop_data.0"} 1' in self.metrics(), "a keeps a copy", a, b)
         self.assertIn("shoal volume rm shop_data.0 --node a --kept", self.ran(a, "down", "-y", "-v", "-p", "shop"))
-
-    def test_a_released_node_lists_such_a_job_and_prevents_new_ones(self):
-        a, = self.cluster("a")
-        self.ran(a, "run", "--name", "db", "-v", "db:/data", "--on-volume-node-loss", "standby", "example/db")
-        b = self.node("b", program=releases.unpack("0.2.0", self.root))
-        b.start()
-        joined = b.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
-        self.assertEqual(joined.code, 0, joined)
-        until(lambda: b.api("GET", "/v1/jobs/db")[0] == 200, "b decodes the job", a, b)
-        self.assertEqual(self.job(b, "db")["on_volume_node_loss"], "wait")
-        self.shows(a, ("status",), "b runs an older shoal")
-        self.assertIn("upgrade b first", self.up(a, {"standby": True}, code=6))
 
 
 if __name__ == "__main__":

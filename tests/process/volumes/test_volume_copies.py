@@ -6,7 +6,6 @@ import shutil
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
-import releases
 from harness import ProcessTest, main, until
 
 # After the first round, only `volume sync` begins another.
@@ -280,19 +279,6 @@ class VolumeCopies(ProcessTest):
         self.shows(b, ["volume", "ls"], "may be the holder's own directory")
         self.says(b, "volume rm -y data.0 --node reinstalled", 6, "earlier identity", "shoal node forget b")
         self.assertEqual(file_of(b).read_text(), "first")
-
-    def test_beside_a_released_node_volumes_are_listed_but_not_moved(self):
-        released = releases.unpack("0.2.0", self.root)
-        old, new = self.joined(self.node("old", program=released), self.node("new"))
-        self.start_on(old, "db", "data")
-        self.start_on(new, "files", "files")
-        self.says(old, "volume ls", 0, "data.0 old", "files.0 new")
-        self.says(new, "volume ls", 0, "data.0 old", "files.0 new", program=released)
-        for node, line in ((old, "mv files"), (new, "mv data"), (new, "sync data"), (new, "use files --node old -y"),
-                           (new, "rm data --node old --kept -y")):
-            self.says(node, "volume " + line, 6, "older shoal")
-        self.says(new, "volume mv files old", 6, "old")
-        self.assertEqual([file_of(old).read_text(), file_of(new, "files").read_text()], ["first"] * 2)
 
 
 if __name__ == "__main__":

@@ -220,10 +220,6 @@ export type Responses = {
       created: boolean;
       trust: string;
     };
-    "/v1/isolation/enforce": Written & {
-      cut_off: string[];
-      name: string;
-    };
     "/v1/jobs/{name}/pause": Written & {
       name: string;
     };
@@ -690,9 +686,8 @@ export type Door = {
 };
 
 export type Drain = Maintenance & {
-  finished?: boolean;
+  finished: boolean;
   name: string;
-  remark: string;
   replicas: RemainingReplica[];
   standing: string;
 };
@@ -844,9 +839,7 @@ export type Instance = {
 };
 
 export type Isolation = {
-  enforced: boolean;
   jobs: string[];
-  legacy: LegacyAccess[];
   projects: string[];
 };
 
@@ -947,11 +940,6 @@ export type JoinToken = {
   made_on: string;
   used: number;
   uses: number | null;
-};
-
-export type LegacyAccess = {
-  job: string;
-  reached?: string;
 };
 
 export type Link = {

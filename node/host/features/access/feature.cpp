@@ -3,7 +3,6 @@
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/api/endpoints/access.h"
-#include "node/base/level.h"
 #include "node/catalog/leases.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/router/answers.h"

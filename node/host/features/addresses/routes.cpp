@@ -2,7 +2,6 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
-#include "node/host/core/required_level.h"
 #include "node/host/features/addresses/feature.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -27,9 +26,6 @@ api::AddressNode view_candidate(const ClusterView& cluster,
     const auto name = display_name(cluster, node);
     if (!cluster.view().is_present(node)) {
         return {name, "absent", "is " + std::string{to_string(standing_of(cluster, node))}};
-    }
-    if (cluster.view().is_below(node, placement::kAddressLevel)) {
-        return {name, "ineligible", "runs an older shoal"};
     }
     const auto found = address.nodes.find(node);
     if (found == address.nodes.end()) return {name, "checking"};
@@ -140,9 +136,6 @@ Result<AddressSpec> requested_spec(const CallOf<api::kPutAddress>& call) {
 
 OperationResult<void> check_new_address(const Call& call) {
     const auto& cluster = call.member().cluster();
-    auto supported = require_level(cluster, call.clock().now(), placement::kAddressLevel,
-                                   "does not support floating addresses");
-    if (!supported) return supported;
     for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left || member.claim.endpoint.ip != call.name) continue;
         return reject(Errc::Conflict,

@@ -2,7 +2,6 @@
 
 #include "node/base/alert_names.h"
 #include "node/base/ascii.h"
-#include "node/host/core/required_level.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/alerts/webhook_url.h"
 #include "node/host/router/answers.h"
@@ -115,9 +114,6 @@ Result<Webhook> webhook_of_call(const CallOf<api::kPutWebhook>& call) {
 
 OperationResult<void> check_new_webhook(const Call& call) {
     const auto& cluster = call.member().cluster();
-    auto supported = require_level(cluster, call.clock().now(), placement::kAlertLevel,
-                                   "does not support webhooks");
-    if (!supported) return supported;
     if (cluster.view().webhooks.size() < placement::kWebhooksMax) return {};
     return reject(Errc::Conflict,
                   fmt::format("a cluster has at most {} webhooks", placement::kWebhooksMax),

@@ -1,5 +1,6 @@
 // Prepares a target, and finds the backups in it.
 #include "node/agent/secret_content.h"
+#include "node/base/level.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
@@ -203,7 +204,7 @@ void prefer_current_lineage(const Task& task, const VolumeId& volume, Backups& b
 std::string older_member(const Member& member) {
     const auto& view = member.cluster().view();
     const auto common = placement::common_level(view, member.clock().now());
-    return common.held_by && common.level < kSafeDefaultsLevel ? view.name_of(*common.held_by) : "";
+    return common.held_by && common.level < kLevel ? view.name_of(*common.held_by) : "";
 }
 
 Result<void> turn_on_default(const Task& task) {

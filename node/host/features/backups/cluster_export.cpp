@@ -91,10 +91,10 @@ void collect_volumes(const placement::View& view, ClusterExport& out) {
     });
 }
 
-void collect_isolation(const isolation::Policy& policy, ClusterExport& out) {
+void collect_isolation(const ClusterView& cluster, ClusterExport& out) {
     for (const auto& spec : out.jobs) {
-        if (!policy.record_of(spec.name)) out.isolated.push_back(spec.name);
-        if (policy.exemption_of(spec.name) != Exemption::Allowed) continue;
+        out.isolated.push_back(spec.name);
+        if (!isolation::is_exempt(cluster, spec.name)) continue;
         out.notes.push_back(fmt::format(
             "job {} could reach other projects; in a new cluster, repeat shoal isolation allow",
             spec.name));
@@ -108,7 +108,7 @@ Result<ClusterExport> collect(const Member& member) {
         if (known.spec) collect_job(member, *placement::serving_version(cluster.view(), name), out);
     }
     collect_volumes(cluster.view(), out);
-    collect_isolation(isolation::Policy{cluster}, out);
+    collect_isolation(cluster, out);
     for (const auto& [key, held] : cluster.store().map().all()) {
         const auto* version = is_exported_key(key) ? cluster.store().find(key) : nullptr;
         if (version != nullptr && !version->tombstone)

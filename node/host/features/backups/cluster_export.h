@@ -19,9 +19,7 @@ struct ClusterExport {
     std::set<std::string> images{};         // pinned; those that no registry has
     Words origins{};                        // see Target
     Words notes{};                          // what a restore leaves out
-    Words isolated{};  // the jobs without legacy access; exports of 0.3.0 list none
-    // It is not among the entries, because 0.4.0 refuses an export with a key that it does not
-    // know.
+    Words isolated{};  // the other jobs had legacy access under an earlier release
     std::optional<placement::RebalanceSetting> rebalance{};
 };
 

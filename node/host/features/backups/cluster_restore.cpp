@@ -3,7 +3,6 @@
 #include "node/agent/node_settings.h"
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
-#include "node/host/core/isolation_policy.h"
 #include "node/host/core/volume_trash.h"
 #include "node/host/features/backups/restore_obstacles.h"
 #include "node/host/features/backups/selection.h"
@@ -97,7 +96,7 @@ public:
             done = restore_job(spec);
             if (done) report_.restored.push_back("job " + spec.name);
             note(fmt::format("job {} was not restored", spec.name), done);
-            if (done) note("the legacy access of " + spec.name, restore_legacy_access(spec.name));
+            if (done) note_legacy_access(spec.name);
         }
         return report_.to_json();
     }
@@ -386,15 +385,12 @@ private:
         });
     }
 
-    // After `shoal isolation enforce`, the record is void and is deleted again.
-    [[nodiscard]] Result<void> restore_legacy_access(const std::string& name) const {
-        if (task_.dry_run || std::ranges::count(state_.isolated, name) != 0) return {};
-        const auto record = task_.worker->on_loop<Blob>([&](Member& member) {
-            const auto* stored = member.cluster().store().find(job::key_of(name));
-            return isolation::encode_record({stored == nullptr ? 0 : stored->gen});
-        });
-        if (!record) return fail(record.error());
-        return task_.worker->write(isolation::kLegacyPrefix + name, *record);
+    void note_legacy_access(const std::string& name) {
+        if (std::ranges::count(state_.isolated, name) != 0) return;
+        report_.notes.push_back(
+            fmt::format("job {0} could reach the unpublished ports of other projects; if it needs "
+                        "that: shoal isolation allow --job {0}",
+                        name));
     }
 
     Task task_;

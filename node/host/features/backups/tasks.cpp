@@ -1,7 +1,6 @@
 #include "node/host/features/backups/tasks.h"
 
 #include "node/api/values.h"
-#include "placement/model/level.h"
 
 #include <algorithm>
 
@@ -17,12 +16,6 @@ Result<Target> new_target(const Member& member, const Caller& caller,
     if (target->url.starts_with('/') && !caller.is_trusted()) {
         return fail(Errc::Denied,
                     "a directory becomes the target only through a node's UNIX socket");
-    }
-    const auto& view = member.cluster().view();
-    const auto common = placement::common_level(view, member.clock().now());
-    if (common.held_by && common.level < placement::kCopiesLevel) {
-        return fail(Errc::Conflict, "node " + view.name_of(*common.held_by) +
-                                        " runs an older shoal, which does not support backups");
     }
     const auto known = find_target(member.cluster());
     if (!known) return target;

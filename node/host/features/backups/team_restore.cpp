@@ -87,10 +87,6 @@ Result<Task> choose_team_backup(Task task, const VolumeId& volume) {
     const auto run = find_run(task, volume, hidden);
     if (!run) return fail(run.error().code, unreadable_for_team(volume));
     const auto allowed = task.worker->on_loop<void>([&](Member& member) {
-        const auto& view = member.cluster().view();
-        // An older holder would not record the owner of the new volume.
-        if (view.is_below(view.holder(volume).value_or(view.self), kProjectReleaseLevel))
-            task.here = true;
         Result<void> good;
         for (const Backup& backup : *run) {
             if (good) good = check_team_backup(member.cluster(), task, backup);

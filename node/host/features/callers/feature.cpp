@@ -1,7 +1,6 @@
 #include "node/host/features/callers/feature.h"
 
 #include "node/api/endpoints/callers.h"
-#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/callers/collector.h"
 #include "node/host/features/replicas/all_nodes.h"
@@ -19,8 +18,6 @@ namespace shoal::host {
 namespace {
 
 using CallersCall = CallOf<api::kListCallers>;
-
-constexpr std::uint32_t kCallersLevel = 6;
 
 const char* kind_of_caller(network::Origin origin) {
     if (origin == network::Origin::Container) return "job";
@@ -88,18 +85,17 @@ void merge_calls(std::vector<api::ServiceCall>& calls) {
 void list_callers_of_all_nodes(const CallersCall& call) {
     if (!may_ask_all_nodes(call)) return;
     const auto unrecorded = jobs_on_host_network(call.member().cluster().view());
-    collect_node_records(
-        call, call.request, kCallersLevel, [unrecorded, reply = call.reply](NodeRecords records) {
-            api::Callers out{.unrecorded = unrecorded, .missing = std::move(records.missing)};
-            for (const auto& body : records.bodies) {
-                const auto part = api::read_response<api::Callers>(body);
-                out.since = std::max(out.since, part.since);
-                out.calls.insert(out.calls.end(), part.calls.begin(), part.calls.end());
-                out.missing.insert(out.missing.end(), part.missing.begin(), part.missing.end());
-            }
-            merge_calls(out.calls);
-            reply(std::move(out));
-        });
+    collect_node_records(call, call.request, [unrecorded, reply = call.reply](NodeRecords records) {
+        api::Callers out{.unrecorded = unrecorded, .missing = std::move(records.missing)};
+        for (const auto& body : records.bodies) {
+            const auto part = api::read_response<api::Callers>(body);
+            out.since = std::max(out.since, part.since);
+            out.calls.insert(out.calls.end(), part.calls.begin(), part.calls.end());
+            out.missing.insert(out.missing.end(), part.missing.begin(), part.missing.end());
+        }
+        merge_calls(out.calls);
+        reply(std::move(out));
+    });
 }
 
 void list_callers(const CallersCall& call) {

@@ -181,8 +181,7 @@ void Issuer::check_host(const std::string& host, const Snapshot& snapshot, const
 }
 
 // All nodes must get the same tag, or each would retry at once after a failure of another. So it
-// has the time of a provider's secret, which not all can read, and nothing that an older node
-// lacks.
+// has the time of a provider's secret, which not all can read.
 std::string Issuer::attempt_tag_of(const std::string& host, const Snapshot& snapshot) const {
     const auto& settings = snapshot.wanted.settings;
     const auto binding =
@@ -190,7 +189,7 @@ std::string Issuer::attempt_tag_of(const std::string& host, const Snapshot& snap
     const auto common =
         to_text(encode_settings(settings).view()) + binding.key_id + binding.hmac_key;
     const auto* zone = dns_zone_of(settings, host);
-    if (zone == nullptr || node_without_dns01(member_, settings)) return tag_of(common);
+    if (zone == nullptr) return tag_of(common);
     const auto* secret = member_.cluster().store().find(
         agent::secret_key(std::string{job::kProviderSecretPrefix} + zone->provider));
     return tag_of(fmt::format("{} {} {} {} {}", common, zone->provider, zone->alias,

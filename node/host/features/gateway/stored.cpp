@@ -1,7 +1,6 @@
 #include "node/host/features/gateway/stored.h"
 
 #include "node/agent/secret_content.h"
-#include "node/base/level.h"
 #include "node/gateway/text.h"
 #include "node/host/features/gateway/keys.h"
 #include "node/job/cidr.h"
@@ -58,15 +57,6 @@ Blob encode_settings(const Settings& settings) {
     std::erase_if(texts, [&](const auto& item) { return defaults.at(item.first) == item.second; });
     texts.erase("acme-dns");
     return encode_texts(texts);
-}
-
-std::optional<NodeId> node_without_dns01(const Member& member, const Settings& settings) {
-    if (settings.acme_dns.empty()) return std::nullopt;
-    const auto& view = member.cluster().view();
-    for (const auto& [node, level] : view.older) {
-        if (level < kProjectReleaseLevel && view.is_present(node)) return node;
-    }
-    return std::nullopt;
 }
 
 std::map<std::string, std::string> read_entries(const ClusterView& cluster,

@@ -19,7 +19,7 @@ inline constexpr std::size_t kBlocksMax = 5000;
 inline constexpr std::string_view kStatePrefix = "gateway/";
 inline constexpr const char* kSettingsKey =
     "gateway/settings";  // JSON: those that differ from the defaults
-// The text of `acme-dns`. An older node would drop it from the other settings when it changes one.
+// The text of `acme-dns`. It is stored apart from the other settings.
 inline constexpr const char* kDnsZonesKey = "gateway/acme-dns";
 inline constexpr const char* kPendingTxtPrefix = "gateway/txt/";  // VALUE: a PendingTxt as JSON
 inline constexpr const char* kBlockPrefix = "gateway/block/";     // RANGE: its end in ms, or 0
@@ -34,10 +34,6 @@ inline constexpr const char* kCertificateSecretPrefix = "shoal/certificate/";  /
 [[nodiscard]] Settings read_settings(const ClusterView& cluster);
 [[nodiscard]] Blob encode_settings(const Settings& settings);
 [[nodiscard]] Settings decode_settings(const Blob& stored);
-
-// Returns a present node that is too old for `acme-dns`, if that is set.
-[[nodiscard]] std::optional<NodeId> node_without_dns01(const Member& member,
-                                                       const Settings& settings);
 
 // The values of all keys below the prefix, by the rest of the key.
 [[nodiscard]] std::map<std::string, std::string> read_entries(const ClusterView& cluster,

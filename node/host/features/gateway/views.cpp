@@ -209,11 +209,6 @@ api::Warnings GatewayView::warnings() const {
     api::Warnings out;
     const auto error = supervisor_.error();
     if (!error.empty()) out.push_back({"gateway", "the gateway of this node: " + error});
-    if (const auto node = node_without_dns01(member_, snapshot_.wanted.settings)) {
-        out.push_back({"gateway", "the gateway of node " + display_name(member_.cluster(), *node) +
-                                      " runs an older shoal, which ignores acme-dns and its "
-                                      "wildcard routes; upgrade it"});
-    }
     const auto add = [&](const std::string& name, const job::Route& route,
                          const std::string& text) {
         if (out.size() == kWarningsMax) return;

@@ -1,6 +1,5 @@
 #include "node/gateway/admission.h"
 #include "node/host/core/node_names.h"
-#include "node/host/core/required_level.h"
 #include "node/host/features/gateway/handlers.h"
 #include "node/host/features/gateway/snapshot.h"
 #include "node/host/features/gateway/stored.h"
@@ -13,8 +12,6 @@
 
 namespace shoal::host::gateway {
 namespace {
-
-constexpr std::uint32_t kGatewayLevel = 4;
 
 // Writes or deletes the entry.
 void write_for_call(const Call& call, const std::string& key, std::optional<Blob> body,
@@ -97,20 +94,6 @@ void write_with_dns_zones(const CallOf<api::kChangeGateway>& call, const Setting
               if (!written) return respond(written);
               write(kDnsZonesKey, zones, id, respond);
           });
-}
-
-// `changes` has only the settings that the request names.
-OperationResult<void> check_levels(const Call& call, const Settings& settings,
-                                   const Settings& changes) {
-    const ClusterView& cluster = call.member().cluster();
-    // An older node would store the keys of the certificates without encryption.
-    auto supported = require_level(cluster, call.clock().now(), kGatewayLevel, "has no gateway");
-    if (!settings.ui.empty() && !supported) return supported;
-    const auto newer = shoal::gateway::newer_setting(changes);
-    if (newer.empty()) return {};
-    supported = require_level(cluster, call.clock().now(), kProjectReleaseLevel, "ignores it");
-    if (!supported) supported.error().detail = newer + ": " + supported.error().detail;
-    return supported;
 }
 
 }  // namespace
@@ -200,13 +183,11 @@ void put_settings(const CallOf<api::kChangeGateway>& call) {
     if (call.body.size() != 1 || !changes.is_object()) {
         return call.respond(error(Errc::Malformed, R"(expected {"settings": {NAME: VALUE}})"));
     }
-    Settings named;
     for (const auto& [name, value] : changes.items()) {
         const auto done = value.is_string()
                               ? apply_setting(settings, name, value.get<std::string>())
                               : fail(Errc::Malformed, name.substr(0, 64) + ": expected a string");
         if (!done) return call.respond(error(done.error()));
-        (void)apply_setting(named, name, value.get<std::string>());
     }
     auto admitted = shoal::gateway::admit_settings({cluster.view(), settings});
     if (admitted) {
@@ -217,9 +198,6 @@ void put_settings(const CallOf<api::kChangeGateway>& call) {
     if (const auto binding = read_account_binding(cluster, settings);
         !binding && changes.contains("acme-eab")) {
         return call.respond(error(Errc::Malformed, binding.error().detail));
-    }
-    if (const auto good = check_levels(call, settings, named); !good) {
-        return call.respond(error(good.error()));
     }
     if (changes.contains("acme-dns")) return write_with_dns_zones(call, settings);
     write_for_call(call, kSettingsKey, encode_settings(settings), "settings",

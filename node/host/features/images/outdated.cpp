@@ -17,8 +17,7 @@ constexpr std::size_t kOpenSurveysMax = 2;  // Each can occupy one of the thread
 
 bool checks_tags_for_cluster(const placement::View& view) {
     return view.reaches_half() && std::ranges::none_of(view.peers, [&](const auto& peer) {
-               return peer.first < view.self && present(peer.second.standing) &&
-                      !view.is_below(peer.first, kProjectReleaseLevel);
+               return peer.first < view.self && present(peer.second.standing);
            });
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/features/images/pulls.h"
 
 #include "node/api/image_name.h"
+#include "node/base/cause.h"
 #include "node/host/core/member_images.h"
 #include "node/host/features/images/login_json.h"
 #include "node/host/features/images/naming.h"

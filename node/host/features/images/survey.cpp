@@ -130,10 +130,8 @@ private:
     void check_at(const std::string& host) {
         const ClusterView& cluster = member_.cluster();
         const auto keepers = images::logged_in(cluster, host);
-        const auto keeper = std::ranges::find_if(keepers, [&](const NodeId& node) {
-            return cluster.view().is_present(node) &&
-                   !cluster.view().is_below(node, kProjectReleaseLevel);
-        });
+        const auto keeper = std::ranges::find_if(
+            keepers, [&](const NodeId& node) { return cluster.view().is_present(node); });
         if (!scope_.image.empty() || keepers.contains(cluster.self()) || keeper == keepers.end()) {
             return check_here(host);
         }

@@ -2,6 +2,7 @@
 
 #include "node/api/endpoints/images.h"
 #include "node/api/image_name.h"
+#include "node/base/cause.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/request_audit.h"
 #include "node/host/features/images/feature.h"

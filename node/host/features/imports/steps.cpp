@@ -96,8 +96,6 @@ private:
                 Errc::Conflict,
                 "this node has just started or reaches too few nodes to know which volumes exist");
         }
-        if (!request_.volume && !jobs::can_release_projects(member))
-            return fail(Errc::Conflict, "a node runs an older shoal; upgrade it first");
         // A crash may have interrupted the installation. The next step awaits it, and checks again.
         if (placement::copy_index(view).copies().contains({record_.copy, self_}) &&
             request_.step == "plan")

@@ -1,44 +1,22 @@
 #include "node/host/features/isolation/feature.h"
 
+#include "node/agent/subnets.h"
 #include "node/api/endpoints/isolation.h"
-#include "node/host/core/node_names.h"
-#include "node/host/features/isolation/legacy_keeper.h"
+#include "node/host/core/isolation_policy.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "placement/model/level.h"
-
-#include <fmt/format.h>
 
 #include <array>
-#include <map>
-#include <optional>
 #include <utility>
 
 namespace shoal::host {
 namespace isolation {
 namespace {
 
-// Returns the jobs that have only legacy access, each with what it has reached, if anything.
-std::map<std::string, std::string> legacy_jobs(const Policy& policy) {
-    std::map<std::string, std::string> out;
-    const std::string prefix{policy.is_upgrading() ? agent::kJobPrefix : kLegacyPrefix};
-    for (const auto& job : policy.names_below(prefix)) {
-        if (policy.subject_of(job) != job || policy.exemption_of(job) != Exemption::Legacy)
-            continue;
-        out[job] = policy.record_of(job).value_or(LegacyRecord{}).reached;
-    }
-    return out;
-}
-
 void list_exemptions(const CallOf<api::kListExemptions>& call) {
-    const Policy policy{call.member().cluster()};
-    api::Isolation out{.enforced = policy.has(kEnforcedKey),
-                       .projects = policy.names_below(kAllowedProjectPrefix),
-                       .jobs = policy.names_below(kAllowedJobPrefix)};
-    for (const auto& [job, reached] : legacy_jobs(policy)) {
-        out.legacy.push_back({job, reached});
-    }
-    call.reply(std::move(out));
+    const auto& cluster = call.member().cluster();
+    call.reply({.projects = names_below(cluster, kAllowedProjectPrefix),
+                .jobs = names_below(cluster, kAllowedJobPrefix)});
 }
 
 // Sets the key, or deletes it for the method DELETE.
@@ -53,7 +31,7 @@ void write_setting(const Call& call, const std::string& key, const std::string& 
                              .acks = options->acks};
     if (call.request.method != "DELETE") {
         write.body = to_blob("1");
-    } else if (!Policy{cluster}.has(key) && !was_written(cluster, key, options->submission)) {
+    } else if (!has_setting(cluster, key) && !was_written(cluster, key, options->submission)) {
         return call.respond(not_found("there is no setting for " + subject, "shoal isolation ls"));
     }
     call.member().write(std::move(write),
@@ -81,27 +59,8 @@ void change_job(const CallOf<kEndpoint>& call) {
                   call.reply.after_write({.name = call.name}));
 }
 
-void enforce(const CallOf<api::kEnforceIsolation>& call) {
-    const auto& cluster = call.member().cluster();
-    const Policy policy{cluster};
-    for (const NodeId& node : policy.older_nodes()) {
-        if (!placement::is_counted_on(cluster.view(), node, call.clock().now())) continue;
-        const auto name = display_name(cluster, node);
-        return call.respond(error(
-            Errc::Conflict,
-            fmt::format("node {} runs an older shoal, whose containers reach other projects", name),
-            fmt::format("upgrade {} first", name)));
-    }
-    api::EnforcedIsolation out{.name = "enforced"};
-    for (const auto& [job, reached] : legacy_jobs(policy)) {
-        if (!reached.empty()) out.cut_off.push_back(job);
-    }
-    write_setting(call, kEnforcedKey, "the isolation", call.reply.after_write(std::move(out)));
-}
-
 constexpr std::array kIsolationRoutes{
     route<api::kListExemptions, list_exemptions>(),
-    route<api::kEnforceIsolation, enforce>(),
     route<api::kExemptProject, change_project<api::kExemptProject>>(),
     route<api::kIsolateProject, change_project<api::kIsolateProject>>(),
     route<api::kExemptJob, change_job<api::kExemptJob>>(),
@@ -111,30 +70,11 @@ constexpr std::array kIsolationRoutes{
 }  // namespace
 }  // namespace isolation
 
-IsolationFeature::IsolationFeature(asio::io_context& loop, Node& node)
-    : Feature(isolation::kIsolationRoutes), loop_(loop), node_(node) {}
+IsolationFeature::IsolationFeature() : Feature(isolation::kIsolationRoutes) {}
 
 void IsolationFeature::begin(Member& member) {
-    keeper_ = std::make_shared<isolation::LegacyKeeper>(loop_, member, node_.changes());
-    keeper_->update();
-}
-
-// The job's own team sees the warning too, so it does not name the job that was reached.
-api::Warnings IsolationFeature::warnings(const Member& member) const {
-    api::Warnings out;
-    for (const auto& [job, reached] : isolation::legacy_jobs(isolation::Policy{member.cluster()})) {
-        if (reached.empty()) continue;
-        out.push_back(
-            {.kind = "legacy-access",
-             .text = fmt::format(
-                 "job {0} has used its legacy access to another project's unpublished port; to "
-                 "keep "
-                 "that: shoal isolation allow --job {0}; to end all legacy access: shoal isolation "
-                 "enforce",
-                 job),
-             .job = job});
-    }
-    return out;
+    if (member.cluster().store().own_log().records().contains(agent::kIsolatingFact)) return;
+    member.publish({{{agent::kIsolatingFact, to_blob("1")}}});
 }
 
 }  // namespace shoal::host

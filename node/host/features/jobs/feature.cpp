@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/feature.h"
 
 #include "node/base/ascii.h"
+#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/admission.h"
 #include "node/host/features/jobs/ending_view.h"

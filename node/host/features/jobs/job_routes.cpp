@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/job_routes.h"
 
 #include "node/api/job_json.h"
+#include "node/base/cause.h"
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/history_routes.h"

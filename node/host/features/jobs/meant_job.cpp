@@ -2,6 +2,7 @@
 
 #include "node/api/nearest.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 
 #include <algorithm>
 #include <optional>

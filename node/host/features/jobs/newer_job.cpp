@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/newer_job.h"
 
+#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/job/newer.h"
 #include "placement/model/level.h"
@@ -11,11 +12,6 @@
 
 namespace shoal::host {
 
-std::string version_of(const placement::NodeFacts& facts) {
-    if (facts.version == "0.2.0+1269.ge74303e") return "0.3.0";
-    return facts.version == "0.1.0" && facts.level > kFirstLevel ? "0.2.0" : facts.version;
-}
-
 std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& spec) {
     const auto& view = sight.cluster.view();
     const auto common = placement::common_level(view, sight.now);
@@ -26,7 +22,7 @@ std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& 
     if (newer.empty()) return std::nullopt;
     const auto name = display_name(sight.cluster, *common.held_by);
     const auto facts = view.facts.find(*common.held_by);
-    const auto version = facts == view.facts.end() ? std::string{} : version_of(facts->second);
+    const auto version = facts == view.facts.end() ? std::string{} : facts->second.version;
     return OperationError{
         Errc::Conflict,
         newer.front() + ": node " + name + " runs shoal " + version + ", which does not know it",
@@ -38,6 +34,14 @@ api::Warnings upgrade_warnings(const Sight& sight) {
     api::Warnings out;
     for (const auto& [node, level] : view.older) {
         if (!view.is_present(node)) continue;
+        if (level < kSupportedLevel) {
+            out.push_back(
+                {"older-node",
+                 fmt::format("{0} runs shoal {1}, which cannot share a cluster with this "
+                             "version, and gets no new replicas: upgrade {0}",
+                             display_name(sight.cluster, node), view.facts.at(node).version)});
+            continue;
+        }
         std::vector<std::string> jobs;
         for (const auto& [name, job] : view.jobs) {
             if (placement::is_too_old(view, node, name)) jobs.push_back(name);
@@ -47,7 +51,7 @@ api::Warnings upgrade_warnings(const Sight& sight) {
         out.push_back({.kind = "older-node",
                        .text = fmt::format(
                            "{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
-                           display_name(sight.cluster, node), version_of(view.facts.at(node)),
+                           display_name(sight.cluster, node), view.facts.at(node).version,
                            jobs.front(), more),
                        .job = jobs.front()});
     }

@@ -12,10 +12,6 @@
 
 namespace shoal::host {
 
-// The version that a node runs. The program of release 0.2.0 calls itself 0.1.0, but has a higher
-// level. That of release 0.3.0 calls itself a build after 0.2.0.
-[[nodiscard]] std::string version_of(const placement::NodeFacts& facts);
-
 // Refuses it and names the node to upgrade. A job that was accepted while that node was away can
 // still be changed.
 [[nodiscard]] std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& spec);

@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/image_name.h"
+#include "node/base/level.h"
 #include "node/host/features/jobs/job_platforms.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/time_zones.h"
@@ -90,14 +91,8 @@ OperationResult<agent::ClientJob> prepare_submission(const Member& member, job::
                                                      const WriteOptions& options,
                                                      const job::ReleaseInfo& release) {
     const auto& view = member.cluster().view();
-    // Older nodes do not know this value, and publish ports in no other way.
-    const auto common = placement::common_level(view, member.sight().now);
-    auto& publish = spec.container.publish;
-    if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
-        publish = job::Publish::Usual;
-    }
-    if (common.level < kSafeDefaultsLevel) spec.separate_volumes = false;  // Nothing asks for it.
-    if (common.level < kReservationLevel) job::expand_port_ranges(spec);
+    if (placement::common_level(view, member.sight().now).level < kLevel)
+        spec.separate_volumes = false;  // Nothing asks for it.
     if (auto refused = refuse_newer(member.sight(), spec)) {
         return reject(std::move(*refused));
     }
@@ -134,8 +129,7 @@ OperationResult<std::vector<std::string>> apply_images(const Member& member,
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
-    if (placement::common_level(view, member.sight().now).level >= kReservationLevel)
-        images::choose_implied_kinds(spec.container, before);
+    images::choose_implied_kinds(spec.container, before);
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
     if (auto refused = refuse_canary(view, spec)) return reject(std::move(*refused));
     return image ? images::unkept(image->volumes, spec.container) : std::vector<std::string>{};
@@ -150,9 +144,6 @@ OperationResult<void> prepare_storage(const Member& member, agent::ClientJob& jo
     // The digest of its image or an implied volume may have made the job too large.
     if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
     if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
-    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
-        return reject(std::move(*refused));
-    }
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/queue_views.h"
 
+#include "node/base/cause.h"
 #include "placement/rules/room/precedence.h"
 
 #include <algorithm>

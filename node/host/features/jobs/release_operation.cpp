@@ -10,7 +10,6 @@
 #include "node/host/features/jobs/preparation.h"
 #include "node/host/features/jobs/room_remarks.h"
 #include "node/images/records.h"
-#include "placement/model/level.h"
 #include "placement/rules/released_secret.h"
 
 #include <algorithm>
@@ -108,26 +107,15 @@ bool changes_nothing(const ClusterView& cluster, const agent::ClientRelease& rel
            std::ranges::all_of(release.secrets, is_stored);
 }
 
-OperationResult<void> check_only(const Member& member, const ReleaseRequest& request) {
-    auto good = Admission::check(member.cluster(), request.caller.grant, request.release);
-    if (!good || request.dry_run || can_release_projects(member)) return good;
-    const auto older = placement::common_level(member.cluster().view(), member.sight().now).held_by;
-    const auto name = display_name(member.cluster(), older.value_or(NodeId{}));
-    return reject(
-        {Errc::Conflict,
-         "node " + name + " runs an older shoal, which cannot release a project as a whole",
-         "upgrade " + name + " first", Cause::OlderNode});
-}
-
 void write_release(Member& member, const std::shared_ptr<ReleaseRun>& run) {
     ReleaseRequest& request = run->request;
     const auto current = check_plan_is_current(member.cluster(), request);
     if (!current) return run->done(reject(current.error()));
     auto receipt = complete_members(member, request);
     if (!receipt) return run->done(receipt);
-    if (request.dry_run || !can_release_projects(member) ||
-        changes_nothing(member.cluster(), request.release)) {
-        return run->done(check_only(member, request).and_then([&] { return receipt; }));
+    if (request.dry_run || changes_nothing(member.cluster(), request.release)) {
+        const auto good = Admission::check(member.cluster(), request.caller.grant, request.release);
+        return run->done(good.and_then([&] { return receipt; }));
     }
     const auto finish = [&member, run,
                          prepared = *receipt](const OperationResult<WriteReceipt>& written) {
@@ -158,11 +146,6 @@ WriteReceipt ReleaseReceipt::of_job(const ClusterView& cluster, const std::strin
     const auto* version = cluster.store().map().made_by(written.submission, job::key_of(name));
     out.generation = version == nullptr ? 0 : version->gen;
     return out;
-}
-
-bool can_release_projects(const Member& member) {
-    return placement::common_level(member.cluster().view(), member.sight().now).level >=
-           kProjectReleaseLevel;
 }
 
 void release_project(Member& member, ReleaseRequest request, const ReleaseCallback& done) {

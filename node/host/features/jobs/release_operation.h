@@ -28,10 +28,6 @@ struct ReleaseReceipt {
 
 using ReleaseCallback = std::function<void(const OperationResult<ReleaseReceipt>&)>;
 
-// Whether every member can take part in the release of a project.
-[[nodiscard]] bool can_release_projects(const Member& member);
-
-// Cause::OlderNode: the release is valid, but the client has to write it job by job.
 void release_project(Member& member, ReleaseRequest request, const ReleaseCallback& done);
 
 }  // namespace shoal::host::jobs

@@ -3,7 +3,6 @@
 #include "node/agent/release_records.h"
 #include "node/agent/secret_content.h"
 #include "node/api/progress.h"
-#include "node/api/released_texts.h"
 #include "node/host/core/node_names.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/released_secret.h"
@@ -169,7 +168,7 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
     for (auto& slot : slots) {
         const bool is_concerned = is_paused ? slot.outdated : slot.index == report.failure->index;
         if (!is_concerned) continue;
-        const auto own = api::with_code(slot.detail);
+        const auto own = with_code(slot.detail);
         const auto summary = placement::release_summary(report, spec);
         const bool is_repeated = summary.text.find(own.text) != std::string::npos;
         slot.detail = is_repeated ? summary : own + own_words("; ") + summary;

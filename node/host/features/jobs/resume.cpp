@@ -2,7 +2,6 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
-#include "placement/model/level.h"
 #include "placement/rules/runs/chain.h"
 
 #include <optional>
@@ -45,13 +44,6 @@ std::optional<OperationError> refuse_steps(const placement::View& view, const jo
 
 OperationResult<job::Spec> with_resumed_run(const Sight& sight, job::Spec spec) {
     const auto& view = sight.cluster.view();
-    const auto common = placement::common_level(view, sight.now);
-    if (common.held_by && common.level < kResumeLevel) {
-        const auto node = display_name(sight.cluster, *common.held_by);
-        return reject(Errc::Conflict,
-                      "node " + node + " runs an older shoal, which would repeat completed steps",
-                      "upgrade " + node + " first");
-    }
     job::RunRequest& request = spec.trigger.request;
     const auto& runs = view.notes.joined(spec.name).runs;
     const auto* run = request.at_ms == 0 ? placement::last_failed_run(runs)

@@ -160,17 +160,15 @@ OperationResult<void> add_earlier_secrets(const Member& member, const ReleaseHis
         }
         out.secrets[name] = std::move(*earlier);
     }
-    if (out.secrets.empty() || (!out.project.empty() && can_release_projects(member))) return {};
-    return reject(
-        Errc::Conflict,
-        "a stored secret is restored only with its whole project, and not beside an older node");
+    if (out.secrets.empty() || !out.project.empty()) return {};
+    return reject(Errc::Conflict, "a stored secret is restored only with its whole project");
 }
 
 // The steps that restore a job come first.
 void find_next_image(Member& member, const std::shared_ptr<RollbackRun>& run, std::size_t index) {
     if (index == run->steps.size() || run->steps[index].action != RollbackAction::Restore) {
         // With an ID of its own, the client adds the rollback to a release that it writes itself.
-        const bool is_whole = !run->project.empty() && can_release_projects(member) &&
+        const bool is_whole = !run->project.empty() &&
                               (run->release.id == run->options.submission || !run->secrets.empty());
         return is_whole ? write_as_release(member, run) : write_next_step(member, run);
     }
@@ -204,7 +202,7 @@ OperationResult<PreparedRollback> prepare_rollback(const Member& member,
                                                    const std::optional<job::ReleaseInfo>& to,
                                                    bool with_secrets) {
     const auto& cluster = member.cluster();
-    if (with_secrets && (!to || *to == history.releases.front()) && can_release_projects(member)) {
+    if (with_secrets && (!to || *to == history.releases.front())) {
         auto out = rollback_of_secrets(cluster, history);
         if (!out.secrets.empty()) return out;
     }

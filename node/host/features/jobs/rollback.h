@@ -40,7 +40,7 @@ struct RollbackRequest {
 };
 
 // Looks up all images of a prepared plan, and then writes it as a release of its project. A
-// single job, or a project beside an older node, is written job by job.
+// single job is written job by job.
 void carry_out_rollback(Member& member, const RollbackRequest& request, PreparedRollback prepared,
                         const RollbackCallback& done);
 

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/room_advice.h"
 
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/host/core/node_names.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/copy_groups.h"

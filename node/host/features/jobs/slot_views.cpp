@@ -1,6 +1,6 @@
 #include "node/host/features/jobs/slot_views.h"
 
-#include "node/api/released_texts.h"
+#include "node/base/cause.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -83,7 +83,7 @@ api::Replica view_claim(const ClusterView& agent, const job::Spec* spec, const H
     out.epoch = claim.epoch;
     out.restarts = claim.restarts;
     out.since = show_time(claim.since);
-    out.detail = api::with_code(status_of(claim));
+    out.detail = with_code(status_of(claim));
     out.ports = view_ports(claim);
     out.address = view_address(agent, held);
     out.health = to_word(claim.health);
@@ -140,7 +140,7 @@ void describe_predecessor(const std::vector<Held>& claims, api::Slot& slot) {
         claims, [](const Held& held) { return held.claim.state == ClaimState::Draining; });
     if (slot.state != to_string(ClaimState::Awarded) || slot.detail.empty() || old == claims.end())
         return;
-    slot.detail = with_reason(slot.detail, api::with_code(status_of(old->claim)));
+    slot.detail = with_reason(slot.detail, with_code(status_of(old->claim)));
 }
 
 void describe_lingering(const ClusterView& cluster, const std::vector<Held>& claims,

@@ -2,7 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/progress.h"
-#include "node/api/released_texts.h"
+#include "node/base/cause.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
@@ -198,7 +198,7 @@ NodeId coordinator_of(const placement::View& view, const std::string& job) {
 namespace {
 
 Cause cause_of(const placement::Reason& reason) {
-    return api::with_code({reason.detail, {reason.cause}}).code.cause;
+    return reason.cause == Cause::Unknown ? Cause::Other : reason.cause;
 }
 
 // A verdict is as old as the last round of bids, and the constraints may have changed since.
@@ -281,7 +281,7 @@ StatusText why_unplaced(const ClusterView& cluster, const job::Spec& spec, const
     const bool is_waiting = slot.state == "waiting";
     // Why the slot has no replica says more than where the last one was.
     const bool says_why = is_waiting || !volume_away(cluster, spec.name, index).empty();
-    auto why = says_why || sentence.empty() ? api::with_code(slot.detail) : own_words(sentence);
+    auto why = says_why || sentence.empty() ? with_code(slot.detail) : own_words(sentence);
     if (!is_waiting && lacks_volumes(view, spec, index)) {
         why.code.cause = Cause::VolumeUnavailable;
     } else if (!is_waiting && awaits_volumes(view, spec, index)) {

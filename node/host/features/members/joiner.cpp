@@ -67,7 +67,7 @@ TokenCall::Options Joiner::call_options(const JoinRequest& request,
     return out;
 }
 
-// Only a failed call back prevents this join: the seeds may be older, or not running yet.
+// Only a failed call back prevents this join: the seeds may not be running yet.
 void Joiner::join_with_shared_key(const JoinRequest& request, const Callback& done) {
     const auto proceed = [this, request, done] {
         done(join_result_of(node_.join(request.seeds, request.token)));

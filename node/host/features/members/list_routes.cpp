@@ -1,7 +1,6 @@
 // The routes that change the member list: secure, revoke and recover, and the plan that an operator
 // confirms first.
 #include "node/base/ascii.h"
-#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/request_audit.h"
@@ -67,23 +66,6 @@ OperationResult<void> add_recent_members(const Member& member, std::uint64_t sin
     return reject(Errc::NotFound, "this node has seen no node join in that time");
 }
 
-// An older node could not connect any more.
-OperationResult<void> check_member_levels(const ClusterView& cluster, const MemberPlan& plan) {
-    const auto& facts = cluster.view().facts;
-    for (const NodeId& node : plan.members) {
-        const auto found = facts.find(node);
-        if (node == cluster.self()) continue;
-        if (found != facts.end() && found->second.level >= kMemberListLevel) continue;
-        const auto name = display_name(cluster, node);
-        return reject(Errc::Conflict,
-                      found == facts.end()
-                          ? "the version of node " + name + " is not known yet"
-                          : "node " + name + " runs an older shoal, which has no member list",
-                      "upgrade it, or forget it if it will not come back");
-    }
-    return {};
-}
-
 // Only the nodes in the roster stay, because only those can be shown to the operator by name.
 OperationResult<MemberPlan> plan_members(const Member& member,
                                          const std::vector<std::string>& names,
@@ -110,8 +92,6 @@ OperationResult<MemberPlan> plan_members(const Member& member,
                              list.exclusion_of(node) != Exclusion::None;
         if (!is_gone && !plan.revoked.contains(node)) plan.members.insert(node);
     }
-    if (list.exists()) return plan;
-    if (const auto able = check_member_levels(cluster, plan); !able) return reject(able.error());
     return plan;
 }
 

@@ -2,11 +2,9 @@
 
 #include "node/agent/node_settings.h"
 #include "node/host/core/node_names.h"
-#include "node/host/core/required_level.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/router/requests.h"
 #include "placement/failover/shared_replicas.h"
-#include "placement/model/level.h"
 
 #include <fmt/format.h>
 
@@ -67,12 +65,7 @@ SpreadOutlook spread_outlook(const ClusterView& cluster, const placement::Shared
 
 // Describes what happens to the jobs that qualify for automatic moves. The fix is empty unless one
 // command helps all of them.
-SpreadOutlook automatic_outlook(const ClusterView& cluster, Instant now) {
-    const auto common = placement::common_level(cluster.view(), now);
-    if (common.held_by && common.level < kAutoRebalanceLevel) {
-        return {fmt::format("they do not spread by themselves while node {} runs an older shoal",
-                            display_name(cluster, *common.held_by))};
-    }
+SpreadOutlook automatic_outlook(const ClusterView& cluster) {
     const auto setting = agent::read_rebalance_setting(cluster.store());
     if (!setting.is_automatic) return {"automatic rebalancing is off", "shoal rebalance --auto on"};
     return {fmt::format("they spread by themselves once the nodes have been stable for {}s",
@@ -94,11 +87,6 @@ void set_rebalance_settings(const CallOf<api::kSetRebalanceSettings>& call) {
     const auto setting = changed_rebalance_setting(current_rebalance_setting(call), *body);
     if (!setting) return call.respond(error(setting.error()));
     const auto& cluster = call.member().cluster();
-    if (body->automatic.value_or(false)) {
-        const auto supported = require_level(cluster, call.clock().now(), kAutoRebalanceLevel,
-                                             "does not rebalance automatically");
-        if (!supported) return call.respond(error(supported.error()));
-    }
     auto done = call.reply.after_write({.settings = {setting->is_automatic, setting->quiet_ms}});
     call.member().write(
         {.key = std::string{placement::kRebalanceKey},
@@ -125,7 +113,7 @@ bool is_rebalance_setting_chosen(const ClusterView& cluster) {
 
 std::vector<api::Weakness> shared_replica_advice(const Member& member) {
     const auto& cluster = member.cluster();
-    const auto automatic = automatic_outlook(cluster, member.clock().now());
+    const auto automatic = automatic_outlook(cluster);
     std::vector<api::Weakness> out;
     for (const auto& shared : placement::shared_replicas(cluster.view())) {
         const auto outlook = spread_outlook(cluster, shared, automatic);

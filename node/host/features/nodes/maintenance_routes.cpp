@@ -2,12 +2,11 @@
 
 #include "node/agent/node_settings.h"
 #include "node/base/ascii.h"
+#include "node/base/cause.h"
 #include "node/host/core/node_names.h"
-#include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "placement/model/level.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/rebalance.h"
 
@@ -23,24 +22,6 @@ namespace shoal::host {
 namespace {
 
 using placement::NodeMode;
-
-OperationResult<void> require_maintenance_at(const ClusterView& cluster, const NodeId& node) {
-    const auto facts = cluster.view().facts.find(node);
-    if (facts == cluster.view().facts.end()) return {};
-    if (facts->second.level >= placement::kMaintenanceLevel) return {};
-    const auto name = display_name(cluster, node);
-    return reject(Errc::Conflict,
-                  fmt::format("node {} runs shoal {}, which does not support this", name,
-                              version_of(facts->second)),
-                  "upgrade " + name + " first");
-}
-
-// Any node may coordinate a job, so all of them have to know cordons, drains and moves.
-OperationResult<void> require_maintenance_everywhere(const Call& call) {
-    const auto& cluster = call.member().cluster();
-    const auto oldest = placement::common_level(cluster.view(), call.clock().now()).held_by;
-    return oldest ? require_maintenance_at(cluster, *oldest) : OperationResult<void>{};
-}
 
 OperationResult<NodeId> find_member(const ClusterView& cluster, const std::string& name) {
     const auto node = find_node(cluster, name);
@@ -79,11 +60,6 @@ void set_node_mode(const TypedCall<Declared>& call, NodeMode mode) {
         if (body->deadline_ms) {
             setting.deadline = WallTime{call.clock().wall().ms + *body->deadline_ms};
         }
-    }
-    if (mode != NodeMode::Open) {
-        auto supported = require_maintenance_at(cluster, *node);
-        if (supported) supported = require_maintenance_everywhere(call);
-        if (!supported) return call.respond(error(supported.error()));
     }
     write_node_settings(call, *node, agent::mode_key(*node), {.mode = setting});
 }
@@ -191,8 +167,6 @@ void label_node(const CallOf<api::kLabelNode>& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_member(cluster, call.name);
     if (!node) return call.respond(error(node.error()));
-    const auto supported = require_maintenance_at(cluster, *node);
-    if (!supported) return call.respond(error(supported.error()));
     const auto body = call.read_body();
     if (!body) return call.respond(error(body.error()));
     const auto known = cluster.view().facts.find(*node);
@@ -226,8 +200,6 @@ void show_ready(const CallOf<api::kShowReady>& call) {
 }
 
 void show_rebalance_plan(const CallOf<api::kShowRebalancePlan>& call) {
-    const auto supported = require_maintenance_everywhere(call);
-    if (!supported) return call.respond(error(supported.error()));
     const auto& cluster = call.member().cluster();
     std::set<std::string> jobs;
     if (const auto named = call.read_query().value().jobs) {
@@ -265,8 +237,6 @@ void move_replica(const CallOf<api::kMoveReplica>& call) {
             error(Errc::Malformed,
                   R"(expected {"job": NAME, "index": NUMBER, "epoch": NUMBER, "to": NODE})"));
     }
-    const auto supported = require_maintenance_everywhere(call);
-    if (!supported) return call.respond(error(supported.error()));
     const auto to = find_member(call.member().cluster(), body->to);
     if (!to) return call.respond(error(to.error()));
     placement::ReplicaMove move{.slot = {body->job, body->index},

@@ -55,15 +55,6 @@ std::string why_not_ready(const Node& node) {
     return serves ? std::string{} : placement::closed_reason(facts->second);
 }
 
-// An older node can join or return after a cordon or a drain has begun.
-std::string older_node_remark(const ClusterView& cluster) {
-    const auto older = placement::older_peer(cluster.view());
-    if (!older) return {};
-    return display_name(cluster, *older) +
-           " runs an older shoal that does not support cordons and drains, so replicas of the jobs "
-           "that it coordinates may not move or start; upgrade it";
-}
-
 }  // namespace
 
 api::Maintenance view_maintenance(const ClusterView& cluster, const NodeId& node) {
@@ -87,7 +78,6 @@ api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {
     out.standing = std::string{to_string(standing_of(cluster, node))};
     out.finished =
         api::is_drain_finished(out) && !placement::has_address_to_hand_over(cluster.view(), node);
-    out.remark = older_node_remark(cluster);
     return out;
 }
 
@@ -113,9 +103,6 @@ api::Warnings maintenance_warnings(const ClusterView& cluster) {
              fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
                          join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
                          one ? nodes.front() : std::string{"NODE"})});
-    }
-    if (auto remark = older_node_remark(cluster); !out.empty() && !remark.empty()) {
-        out.push_back({"older-node", std::move(remark)});
     }
     return out;
 }

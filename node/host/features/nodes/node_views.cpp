@@ -4,7 +4,6 @@
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/features/jobs/job_json.h"
-#include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/job/platform.h"
@@ -62,7 +61,7 @@ api::NodeDetails outline(const Sight& sight, const membership::Member& member) {
     if (const auto found = all.find(node); found != all.end()) facts = found->second;
     out.zone = facts.zone;
     out.labels = facts.labels;
-    out.version = version_of(facts);
+    out.version = facts.version;
     out.platform = all.contains(node) ? job::platform_name(facts.architecture) : "";
     out.level = facts.level;
     out.counts_for_level =

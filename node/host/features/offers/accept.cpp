@@ -156,7 +156,7 @@ void accept(const CallOf<api::kAcceptOffer>& call) {
     auto spec = parse_task(call.body);
     if (!spec) return call.respond(error(spec.error()));
     const auto& cluster = call.member().cluster();
-    spec->from_offer = spec->restart == job::RestartPolicy::Never && can_share_room(cluster.view());
+    spec->from_offer = spec->restart == job::RestartPolicy::Never;
     jobs::adapt_to_token(cluster, call.caller, *spec);
     const auto allowed = jobs::allow_job(cluster, call.caller, *spec);
     if (!allowed) return call.respond(error(allowed.error()));

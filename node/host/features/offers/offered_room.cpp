@@ -29,7 +29,6 @@ bool is_native_batch(const job::Spec* spec) {
 
 Projects projects_with_backlog(const placement::View& view, Instant now) {
     Projects out;
-    if (!can_share_room(view)) return out;
     for (const auto& [name, known] : view.jobs) {
         const auto project = job::project_of(name);
         if (!is_native_batch(known.spec.get()) || out.contains(project)) continue;
@@ -70,10 +69,6 @@ job::Resources rest_of_share(const RoomDivision& room, job::Resources need) {
 }
 
 }  // namespace
-
-bool can_share_room(const placement::View& view) {
-    return view.own_level() >= kWaitingLineLevel && !view.has_member_below(kWaitingLineLevel);
-}
 
 RoomByNode offered_room(const placement::View& view, Instant now, job::Resources need,
                         const RoomByNode& kept) {

@@ -10,9 +10,6 @@ namespace shoal::host::offers {
 
 using RoomByNode = std::map<NodeId, job::Resources>;
 
-// Whether all members have waiting lines, and can run a job with Spec::from_offer.
-[[nodiscard]] bool can_share_room(const placement::View& view);
-
 // `need` is that of one task. The room in `kept` is left out.
 [[nodiscard]] RoomByNode offered_room(const placement::View& view, Instant now, job::Resources need,
                                       const RoomByNode& kept = {});

@@ -18,7 +18,7 @@ void add_node_record(NodeRecords& out, const std::string& node, const http::Resp
 
 }  // namespace
 
-void collect_node_records(const Call& call, const http::Request& request, std::uint32_t level,
+void collect_node_records(const Call& call, const http::Request& request,
                           std::function<void(NodeRecords)> done) {
     const ClusterView& cluster = call.member().cluster();
     std::vector<api::NodeGap> gaps;
@@ -30,8 +30,6 @@ void collect_node_records(const Call& call, const http::Request& request, std::u
         const auto name = display_name(cluster, node);
         if (!present(standing)) {
             gaps.push_back({name, "absent", "its status is " + std::string{to_string(standing)}});
-        } else if (cluster.view().is_below(node, level)) {
-            gaps.push_back({name, "older", "it runs an older shoal, which does not record this"});
         } else {
             requests.push_back(request_to(request, node));
             names.push_back(name);

@@ -16,8 +16,8 @@ struct NodeRecords {
     std::vector<api::NodeGap> missing{};
 };
 
-// Sends the request to each member that is present and has at least this level.
-void collect_node_records(const Call& call, const http::Request& request, std::uint32_t level,
+// Sends the request to each member that is present.
+void collect_node_records(const Call& call, const http::Request& request,
                           std::function<void(NodeRecords)> done);
 
 }  // namespace shoal::host

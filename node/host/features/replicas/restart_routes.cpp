@@ -4,7 +4,6 @@
 #include "node/base/ascii.h"
 #include "node/host/copies/copies.h"
 #include "node/host/copies/copy_files.h"
-#include "node/host/core/required_level.h"
 #include "node/host/router/answers.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_groups.h"
@@ -153,9 +152,6 @@ void empty_replica(const CallOf<api::kEmptyReplica>& call) {
     if (!target) return call.respond(error(target.error()));
     const auto volumes = replica_volumes_to_empty(call, *target);
     if (!volumes) return call.respond(error(volumes.error()));
-    const auto level = require_level(member.cluster(), member.clock().now(),
-                                     placement::kCopiesLevel, "does not know copies of volumes");
-    if (!level) return call.respond(error(level.error()));
     api::EmptiedReplica result{{call.name, member.cluster().view().highest_epoch(target->slot)}};
     for (const auto& id : *volumes) {
         result.volumes.push_back(to_string(id));

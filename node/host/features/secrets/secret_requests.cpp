@@ -5,7 +5,6 @@
 #include "node/api/content.h"
 #include "node/base/ascii.h"
 #include "node/host/core/member.h"
-#include "node/host/core/required_level.h"
 #include "node/job/text.h"
 #include "node/platform/identity/limited_secret.h"
 #include "placement/rules/slots.h"
@@ -71,10 +70,7 @@ OperationResult<void> check_new_secret(const Call& call) {
     const auto& cluster = call.member().cluster();
     const auto owned = access::check_new_secret_name(call.caller.grant, cluster.view(), call.name);
     if (!owned) return reject(owned.error());
-    // An older node would store the entry without encryption, and could not run the jobs that use
-    // it.
-    return require_level(cluster, call.clock().now(), placement::kSecretLevel,
-                         "does not support secrets");
+    return {};
 }
 
 // The members that match, present or not, so that a node keeps a secret that is rotated while it
@@ -83,9 +79,8 @@ std::map<NodeId, PublicKey> secret_readers(const Sight& sight, const SecretRecor
     const auto& view = sight.cluster.view();
     std::map<NodeId, PublicKey> out;
     for (const auto& [node, facts] : view.facts) {
-        const bool can_read = !view.has_left(node) && facts.level >= placement::kSecretLevel;
         if (sight.cluster.trust().list().exclusion_of(node) != Exclusion::None) continue;
-        if (!can_read || !placement::holds_all(record.constraints, facts)) continue;
+        if (view.has_left(node) || !placement::holds_all(record.constraints, facts)) continue;
         const auto* log = sight.cluster.store().log(node);
         if (node == view.self) {
             out.emplace(node, sight.signer.public_key());

@@ -8,8 +8,7 @@ namespace shoal::host {
 
 ReachedProjects projects_reached_by(const ClusterView& cluster, const std::string& job) {
     constexpr std::string_view kWholeProject = "_default";
-    if (job.empty() || isolation::Policy{cluster}.exemption_of(job) == Exemption::Allowed)
-        return {};
+    if (job.empty() || isolation::is_exempt(cluster, job)) return {};
     const auto& view = cluster.view();
     const std::string project{job::project_of(job)};
     std::set<std::string> networks{project + std::string{kWholeProject}};

@@ -82,7 +82,6 @@ placement::View view_for(const catalog::ServiceFacts& registrations, const place
     if (registrations.empty()) return out;
     out.peers = view.peers;
     out.facts = view.facts;
-    out.older = view.older;
     out.plain_names = view.plain_names;
     for (const auto& [name, job] : view.jobs) {
         if (job.spec) out.jobs[name].spec = job.spec;

@@ -1,6 +1,5 @@
 #include "node/host/features/timeline/feature.h"
 
-#include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/features/replicas/all_nodes.h"
@@ -46,7 +45,7 @@ void show_timeline_of_all_nodes(const TimelineCall& call, WallTime since) {
     if (!may_ask_all_nodes(call)) return;
     http::Request request = call.request;
     request.query["since"] = std::to_string(since.ms);
-    collect_node_records(call, request, kTimelineLevel, [reply = call.reply](NodeRecords records) {
+    collect_node_records(call, request, [reply = call.reply](NodeRecords records) {
         api::Timeline out{.missing = std::move(records.missing)};
         for (const auto& body : records.bodies) {
             const auto part = api::read_response<api::Timeline>(body);

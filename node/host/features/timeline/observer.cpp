@@ -1,7 +1,6 @@
 #include "node/host/features/timeline/observer.h"
 
 #include "node/agent/facts.h"
-#include "node/base/level.h"
 #include "node/job/names.h"
 #include "node/platform/sys/clock.h"
 
@@ -92,8 +91,7 @@ bool is_recorder(const placement::View& view) {
     std::size_t earlier = 0;
     for (const auto& [node, peer] : view.peers) {
         if (view.self < node) break;
-        const bool records = present(peer.standing) && !view.is_below(node, kTimelineLevel);
-        if (records && ++earlier == kRecorders) return false;
+        if (present(peer.standing) && ++earlier == kRecorders) return false;
     }
     return true;
 }

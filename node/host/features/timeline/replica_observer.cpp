@@ -1,5 +1,6 @@
 #include "node/host/features/timeline/replica_observer.h"
 
+#include "node/base/cause.h"
 #include "node/job/batch.h"
 #include "node/platform/sys/clock.h"
 

@@ -1,6 +1,7 @@
 #include "node/host/features/values/operations.h"
 
 #include "node/api/endpoints/values.h"
+#include "node/base/cause.h"
 #include "placement/rules/defaults/cut_off.h"
 
 #include <utility>

@@ -10,7 +10,6 @@
 #include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "placement/model/level.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/slots.h"
 
@@ -59,8 +58,6 @@ std::string restore_target_conflict(const Member& member, const VolumeId& target
     const auto node = view.name_of(view.self);
     const auto name = to_string(target);
     if (!member.cluster().settled()) return node + " has not reached another node yet";
-    if (placement::common_level(view, member.clock().now()).level < placement::kCopiesLevel)
-        return "a node runs a version of shoal before 0.3.0; upgrade it first";
     const auto holder = view.holder(target);
     if (holder && !view.volumes.at(target).at(*holder).path.empty())
         return "volume " + name + " is a host directory";

@@ -59,9 +59,9 @@ api::Volume view_volume(const ClusterView& cluster, const VolumeId& id, const No
     out.since = show_time(record.since);
     out.job = record.job;
     out.slots = slots_using(cluster, id);
-    // A node of 0.3.0 has no trash, and records no owner. Up to 0.5.0, it takes no named volumes.
+    // The trash of 0.5.0 takes no named volumes.
     out.recoverable = placement::goes_to_trash(record) && !record.owner.is_zero() &&
-                      (!record.job.empty() || !view.is_below(node, kSafeDefaultsLevel));
+                      (!record.job.empty() || !view.is_below(node, kLevel));
     if (const auto* owner = view.spec(record.job)) {
         for (const auto& mount : owner->container.mounts) {
             if (mount.implied && mount.source == id.name) out.target = mount.target;

@@ -2,6 +2,8 @@
 #include "node/host/features/jobs/views.h"
 
 #include "node/agent/facts.h"
+#include "node/base/cause.h"
+#include "node/base/level.h"
 #include "tests/agent/lone.h"
 #include "tests/store/lone.h"
 
@@ -17,10 +19,12 @@ namespace {
 // All replicas are on one other node.
 struct JobView : testing::Test {
     JobView() {
+        lone.sets_level(kLevel);
         (void)lone.starts();
         (void)lone.meets(ann.id());
         auto facts = agent::our_facts();
         facts.name = "ann";
+        facts.level = kLevel;
         says(agent::kSelfFact, placement::encode_facts(facts));
     }
 
@@ -90,6 +94,7 @@ TEST_F(JobView, ShowsAFailedUpdateOfAnAdoptedReplica) {
                            .template_hash = job::template_hash(spec.container),
                            .state = placement::ClaimState::Healthy};
     claim.detail = "adopted after an agent restart";
+    claim.detail_code = {Cause::Adopted};
     says(placement::claim_key(claim.slot, claim.epoch), placement::encode_claim(claim));
     (void)lone.submits(spec);
     const auto detail = [&] {
@@ -105,6 +110,7 @@ TEST_F(JobView, ShowsAFailedUpdateOfAnAdoptedReplica) {
     claim.template_hash = job::template_hash(spec.container);
     claim.state = placement::ClaimState::Backoff;
     claim.detail = "exited with status 2";
+    claim.detail_code = {Cause::Exited};
     says(placement::claim_key(claim.slot, claim.epoch), placement::encode_claim(claim));
     EXPECT_EQ(detail(),
               "runs the previous version of the job; its replacement on ann keeps crashing: "

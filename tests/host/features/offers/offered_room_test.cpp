@@ -11,11 +11,8 @@ struct OfferedRoom : testing::Test {
     static constexpr NodeId kNode{0, 100};
     static constexpr job::Resources kTask{1000, 1U << 20U};
 
-    OfferedRoom() { has_member(kNode, kLevel); }
-
-    void has_member(const NodeId& node, std::uint32_t level) {
-        const placement::NodeFacts facts{.capacity = {8000, 8U << 20U}, .level = level};
-        view.see(placement::FactsSeen{node, facts});
+    OfferedRoom() {
+        view.see(placement::FactsSeen{kNode, placement::NodeFacts{.capacity = {8000, 8U << 20U}}});
     }
 
     void runs(const job::Spec& spec, std::uint32_t replicas) {
@@ -76,14 +73,6 @@ TEST_F(OfferedRoom, EndsWhenTheFrameworkHasItsShare) {
     EXPECT_EQ(offered_cpus(), 1000U) << "half a task is missing";
     view.see(placement::ClaimSeen{kNode, {"web", 0}, 1, std::nullopt});
     runs_accepted(4);
-    EXPECT_EQ(offered_cpus(), 0U);
-}
-
-TEST_F(OfferedRoom, HasNoShareBesideAnOlderMember) {
-    runs_batch("night/index", 8, 100);
-    EXPECT_EQ(offered_cpus(), 4000U);
-    has_member({0, 1}, kWaitingLineLevel - 1);
-    EXPECT_FALSE(can_share_room(view));
     EXPECT_EQ(offered_cpus(), 0U);
 }
 

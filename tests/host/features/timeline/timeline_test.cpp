@@ -1,5 +1,5 @@
 // Which changes of the cluster state are events of the timeline, and how several nodes' are merged.
-#include "node/base/level.h"
+#include "node/base/cause.h"
 #include "node/host/features/timeline/observer.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,6 @@ struct Timeline : testing::Test {
     Timeline() {
         view.self = a;
         view.facts[a].name = "a";
-        view.facts[a].level = kTimelineLevel;
         view.facts[b].name = "b";
         view.facts[c].name = "c";
         restart();
@@ -99,9 +98,6 @@ TEST_F(Timeline, OnlyFiveNodesRecordWhatOthersDo) {
     publish(b, {.slot = {"web", 0}, .state = ClaimState::Failed, .since = moment.now});
     publish(a, {.slot = {"web", 1}, .state = ClaimState::Failed, .since = moment.now});
     EXPECT_EQ(texts(), Words{"replica-failed: web.1 has failed on a"});
-    view.older[numbered_node(1)] = kTimelineLevel - 1;
-    EXPECT_TRUE(is_recorder(view));
-    view.older.clear();
     view.peers[numbered_node(1)].standing = Standing::Dead;
     EXPECT_TRUE(is_recorder(view));
 }

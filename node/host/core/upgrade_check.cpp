@@ -1,0 +1,150 @@
+#include "node/host/core/upgrade_check.h"
+
+#include "node/agent/agent.h"
+#include "node/api/progress.h"
+#include "node/base/ascii.h"
+#include "node/base/level.h"
+#include "node/base/wire.h"
+#include "node/host/core/isolation_policy.h"
+#include "node/host/core/journal.h"
+#include "node/host/core/seeds.h"
+#include "node/platform/identity/cluster_file.h"
+#include "node/platform/identity/token.h"
+#include "node/platform/sys/address.h"
+#include "node/platform/sys/files.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <tuple>
+
+namespace shoal::host {
+namespace {
+
+// Releases 0.4.0 and 0.5.0 keep this for each job that is older than the isolation of projects.
+struct LegacyAccessRecord {
+    std::uint64_t generation = 0;
+    std::string reached{};  // the first foreign job that the job was seen to reach
+};
+
+auto fields(Is<LegacyAccessRecord> auto& v) {
+    return std::tie(v.generation, v.reached);
+}
+
+Result<void> check_legacy_access(const ClusterView& stored) {
+    const std::string prefix = "isolation/legacy/";
+    if (isolation::has_setting(stored, "isolation/enforced")) return {};
+    for (const auto& job : isolation::names_below(stored, prefix)) {
+        const auto record =
+            wire::decode<LegacyAccessRecord>(stored.store().find(prefix + job)->body.view());
+        if (!record || record->reached.empty() || isolation::is_exempt(stored, job)) continue;
+        return fail(Errc::Conflict,
+                    fmt::format("job {0} uses its legacy access to another project, which this "
+                                "version would cut off, so nothing was changed. With the previous "
+                                "version, run 'shoal isolation allow --job {0}' to keep that "
+                                "access, or 'shoal isolation enforce' to end it",
+                                job));
+    }
+    return {};
+}
+
+std::optional<std::uint32_t> published_level(const ClusterView& stored, const NodeId& node) {
+    const auto store = stored.store();
+    const auto* log = node == stored.self() ? &store.own_log() : store.log(node);
+    if (log == nullptr) return std::nullopt;
+    const auto found = log->records().find(agent::kSelfFact);
+    if (found == log->records().end()) return std::nullopt;
+    const auto facts = placement::decode_facts(found->second.record.value.view());
+    return facts ? std::optional{facts->level} : std::nullopt;
+}
+
+// `is_evidence` selects the rows that show a running agent.
+Result<void> refuse_unsupported_members(const SurveyCaller& caller,
+                                        const std::vector<Endpoint>& agents,
+                                        bool (*is_evidence)(const api::Node&)) {
+    std::set<std::string> found;
+    for (const auto& members : survey_members(caller, agents)) {
+        for (const api::Node& node : members) {
+            if (!is_evidence(node) || node.id == to_hex(caller.signer.id())) continue;
+            if (!node.counts_for_level || node.level >= kSupportedLevel) continue;
+            found.insert(in_one_line(fmt::format("node {} runs {}", node.name, node.version)));
+        }
+    }
+    if (found.empty()) return {};
+    return fail(Errc::Conflict,
+                fmt::format("this version shares a cluster only with shoal {0} and later, but {1}, "
+                            "so nothing was changed. Either upgrade every node to {0} first, or "
+                            "stop the agents on all nodes, install this version on each, and "
+                            "start them again; containers keep running meanwhile",
+                            kSupportedRelease, fmt::join(found, ", ")));
+}
+
+std::optional<Secret> read_unencrypted_key(const std::string& path, std::size_t size) {
+    auto text = read_private_file(path, size);
+    if (!text || text->size() != size) return std::nullopt;
+    Bytes bytes = to_bytes(*text);
+    Secret out{ByteView{bytes}};
+    wipe(*text);
+    wipe(bytes);
+    return out;
+}
+
+}  // namespace
+
+// The stored levels may be outdated, and a node that has just started takes the members that it
+// remembers for alive. So only a member's own answer counts.
+Result<void> check_upgrade(const SurveyCaller& caller, const ClusterView& stored) {
+    if (published_level(stored, stored.self()).value_or(kLevel) >= kLevel) return {};
+    std::vector<Endpoint> suspects;
+    for (const auto& member : stored.membership().members()) {
+        const NodeId& node = member.claim.about;
+        if (node == stored.self() || member.standing == Standing::Left) continue;
+        if (published_level(stored, node).value_or(0) < kSupportedLevel)
+            suspects.push_back(member.claim.endpoint);
+    }
+    const auto is_own_row = [](const api::Node& node) { return node.self; };
+    return refuse_unsupported_members(caller, suspects, is_own_row).and_then([&] {
+        return check_legacy_access(stored);
+    });
+}
+
+// DataDirectory::open() reports whatever cannot be read here.
+Result<void> check_upgrade_of_format_1(const std::string& data_dir, const std::string& bind) {
+    const auto path = data_dir + "/" + kClusterFile;
+    const auto file = read_private_file(path, kClusterFileMax).and_then([&](const auto& text) {
+        return read_cluster_file(text, DataDirectory::kFormat, path);
+    });
+    if (!file || file->format != 1) return {};
+    const auto key = read_unencrypted_key(data_dir + "/cluster.key", kClusterKeyBytes);
+    const auto seed = read_unencrypted_key(data_dir + "/identity.key", SodiumSigner::kSeedBytes);
+    if (!key || !seed || exists(data_dir + "/migrating")) return {};
+    const auto signer = SodiumSigner::from_seed(*seed);
+    const auto rows = read_unencrypted_journal(data_dir + "/state/db");
+    if (!signer || !rows) return {};
+    const agent::Agent stored{{signer->id(), 0}, agent::Config{}, Random{0}, *signer, *rows};
+    return check_upgrade({file->cluster, *key, *signer, bind}, stored);
+}
+
+Result<void> check_cluster_to_join(const SurveyCaller& caller,
+                                   const std::vector<std::string>& seeds) {
+    constexpr std::chrono::seconds kNameLookUpLimit{1};
+    std::vector<Endpoint> agents;
+    std::vector<HostPort> names;
+    for (const auto& seed : seeds) {
+        const auto at = parse_host_port(seed, kDefaultPort);
+        if (!at) return fail(at.error());
+        if (to_address(at->host)) {
+            agents.push_back({at->host, at->port});
+        } else {
+            names.push_back(*at);
+        }
+    }
+    if (const auto named = look_up_soon(names, kNameLookUpLimit)) agents.push_back(*named);
+    return refuse_unsupported_members(
+        caller, agents, [](const api::Node& node) { return api::is_present(node.standing); });
+}
+
+}  // namespace shoal::host
