@@ -61,10 +61,12 @@ std::optional<std::uint32_t> published_level(const ClusterView& stored, const No
     return facts ? std::optional{facts->level} : std::nullopt;
 }
 
-// `is_evidence` selects the rows that show a running agent.
+// `is_evidence` selects the rows that show a running agent. `outcome` tells the user what the
+// refusal has left.
 Result<void> refuse_unsupported_members(const SurveyCaller& caller,
                                         const std::vector<Endpoint>& agents,
-                                        bool (*is_evidence)(const api::Node&)) {
+                                        bool (*is_evidence)(const api::Node&),
+                                        std::string_view outcome) {
     std::set<std::string> found;
     for (const auto& members : survey_members(caller, agents)) {
         for (const api::Node& node : members) {
@@ -76,10 +78,10 @@ Result<void> refuse_unsupported_members(const SurveyCaller& caller,
     if (found.empty()) return {};
     return fail(Errc::Conflict,
                 fmt::format("this version shares a cluster only with shoal {0} and later, but {1}, "
-                            "so nothing was changed. Either upgrade every node to {0} first, or "
-                            "stop the agents on all nodes, install this version on each, and "
-                            "start them again; containers keep running meanwhile",
-                            kSupportedRelease, fmt::join(found, ", ")));
+                            "so {2}. Either upgrade every node to {0} first, or stop the agents "
+                            "on all nodes, install this version on each, and start them again; "
+                            "containers keep running meanwhile",
+                            kSupportedRelease, fmt::join(found, ", "), outcome));
 }
 
 std::optional<Secret> read_unencrypted_key(const std::string& path, std::size_t size) {
@@ -106,9 +108,10 @@ Result<void> check_upgrade(const SurveyCaller& caller, const ClusterView& stored
             suspects.push_back(member.claim.endpoint);
     }
     const auto is_own_row = [](const api::Node& node) { return node.self; };
-    return refuse_unsupported_members(caller, suspects, is_own_row).and_then([&] {
-        return check_legacy_access(stored);
-    });
+    return refuse_unsupported_members(
+               caller, suspects, is_own_row,
+               "nothing was changed, and the previous version can be started again")
+        .and_then([&] { return check_legacy_access(stored); });
 }
 
 // DataDirectory::open() reports whatever cannot be read here.
@@ -143,8 +146,11 @@ Result<void> check_cluster_to_join(const SurveyCaller& caller,
         }
     }
     if (const auto named = look_up_soon(names, kNameLookUpLimit)) agents.push_back(*named);
+    // Only a node that is admitted can ask, so a secured cluster has already used the token.
+    const auto is_present = [](const api::Node& node) { return api::is_present(node.standing); };
     return refuse_unsupported_members(
-        caller, agents, [](const api::Node& node) { return api::is_present(node.standing); });
+        caller, agents, is_present,
+        "this node has not joined; repeat the command when the cluster is upgraded");
 }
 
 }  // namespace shoal::host

@@ -148,11 +148,16 @@ class OldClusters(VolumeTest):
             with self.subTest(version=version, secure=secure):
                 seed, = self.old_cluster(version, f"seed-{version[2]}-{int(secure)}", secure=secure)
                 new = self.node("new-" + seed.name).start()
-                ran = new.cli("join", seed.address, "--token-file", "-", stdin=self.token_of(seed).encode())
+                token = self.token_of(seed).encode()
+                ran = new.cli("join", seed.address, "--token-file", "-", stdin=token)
                 self.assertEqual(ran.code, 6, ran)
-                self.assert_names(ran.err, "runs " + version)
+                self.assert_names(ran.err, "runs " + version, "this node has not joined")
                 self.assertEqual(new.api("GET", "/v1/status")[1]["state"], "idle")
                 self.assertEqual(list(seed.standings()), [seed.name])
+                seed.terminate()
+                seed.program = AGENT
+                ran = new.cli("join", seed.start().address, "--token-file", "-", stdin=token)
+                self.assertEqual(ran.code, 0, ran)
 
 
 if __name__ == "__main__":

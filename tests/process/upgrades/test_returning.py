@@ -131,6 +131,7 @@ class Unsupported(OldAndNew):
         new.terminate()
         new.start()
         self.shows(new, ("status",), "old runs shoal 0.4.0", "gets no new replicas: upgrade old")
+        self.assertNotIn("runs an older shoal", new.cli("status").out)
         self.apply(new, name=name, image="example/web", replicas=2)
         self.apply(new, name="logs", image="example/web", mode="global")
         self.runs(name, ["new", "new"])

@@ -69,10 +69,11 @@ api::Warning shared_node_warning(const ClusterView& cluster, placement::SharedNo
             shared.job};
 }
 
+// upgrade_warnings() reports the nodes below the supported level.
 api::Warnings older_node_warnings(const ClusterView& cluster, Instant now) {
     std::vector<std::string> names;
     for (const auto& [node, facts] : cluster.view().facts) {
-        if (node != cluster.view().self && facts.level < kLevel &&
+        if (node != cluster.view().self && facts.level >= kSupportedLevel && facts.level < kLevel &&
             placement::is_counted_on(cluster.view(), node, now)) {
             names.push_back(display_name(cluster, node));
         }
