@@ -53,7 +53,7 @@ ON_A_THREAD = """
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp
-    daemon/agent_main.cpp daemon/options_file.cpp host/core/journal.cpp host/core/node.cpp
+    daemon/agent_main.cpp daemon/options_file.cpp host/core/journal.cpp host/core/node.cpp host/core/upgrade_check.cpp
     network/netlink/program.cpp network/netlink/wire.cpp platform/http/unix_socket.cpp
     platform/identity/data_directory.cpp platform/identity/disk_encryption.cpp platform/identity/disk_key.cpp
     platform/identity/disk_key.h platform/identity/migration.cpp platform/identity/token.cpp

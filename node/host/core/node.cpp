@@ -67,8 +67,8 @@ Node::Node(asio::io_context& loop, const Clock& clock, AgentOptions options,
 Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& clock,
                                          AgentOptions options, MakeRuntime make_containerd,
                                          Events events) {
-    if (const auto good = check_upgrade_of_format_1(options.data_dir, options.bind); !good)
-        return fail(good.error());
+    const auto good = check_upgrade_of_format_1(loop, clock, options.data_dir, options.bind);
+    if (!good) return fail(good.error());
     auto data = DataDirectory::open(options.data_dir, {options.disk_key, encrypt_journal});
     if (!data) return fail(data.error());
     if (const auto& migrated = data->migrated()) {

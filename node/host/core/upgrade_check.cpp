@@ -1,28 +1,94 @@
 #include "node/host/core/upgrade_check.h"
 
-#include "node/agent/agent.h"
+#include "node/agent/facts.h"
+#include "node/api/endpoints/nodes.h"
 #include "node/api/progress.h"
 #include "node/base/ascii.h"
 #include "node/base/level.h"
 #include "node/base/wire.h"
 #include "node/host/core/isolation_policy.h"
 #include "node/host/core/journal.h"
+#include "node/host/core/machine.h"
 #include "node/host/core/seeds.h"
+#include "node/platform/http/client.h"
 #include "node/platform/identity/cluster_file.h"
 #include "node/platform/identity/token.h"
+#include "node/platform/net/transport.h"
 #include "node/platform/sys/address.h"
 #include "node/platform/sys/files.h"
 
+#include <asio/io_context.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
 #include <tuple>
+#include <utility>
 
 namespace shoal::host {
 namespace {
+
+constexpr std::chrono::seconds kSurveyLimit{2};
+
+std::vector<api::Node> listed_members(const Result<http::Response>& answer) {
+    std::vector<api::Node> out;
+    if (!answer || answer->status != 200) return out;
+    const auto rows = nlohmann::ordered_json::parse(answer->body, nullptr, false);
+    if (!rows.is_array()) return out;
+    for (const auto& row : rows) {
+        out.push_back(api::read_response<api::Node>(row));
+    }
+    return out;
+}
+
+api::Node member_with_older_protocol(const Endpoint& at) {
+    api::Node out;
+    out.name = to_string(at);
+    out.version = "0.2.0 or older";
+    out.standing = "alive";
+    out.self = true;
+    out.counts_for_level = true;
+    out.level = 0;
+    return out;
+}
+
+// Returns the list of members of each agent that answers. An agent whose protocol is too old for
+// the request yields only its own row, with level 0.
+std::vector<std::vector<api::Node>> survey_members(const SurveyCaller& caller,
+                                                   const std::vector<Endpoint>& agents) {
+    std::vector<std::vector<api::Node>> out;
+    if (agents.empty()) return out;
+    asio::io_context loop{1};
+    const auto add = [&](std::vector<api::Node> members) {
+        out.push_back(std::move(members));
+        if (out.size() == agents.size()) loop.stop();
+    };
+    const ClusterKeyRing keys{caller.cluster_key};
+    TransportConfig config{
+        .self = caller.signer.id(), .cluster = caller.cluster, .boot = random_u64()};
+    config.bind.push_back({caller.bind, 0});
+    Transport transport{loop, std::move(config), keys, caller.signer, TransportEvents{}};
+    const http::Request request{.method = api::kListNodes.method, .path = api::kListNodes.path};
+    for (const Endpoint& at : agents) {
+        transport.open_relay(NodeId{}, at, [&](Result<std::shared_ptr<Pipe>> pipe) {
+            if (pipe) {
+                return http::forward(
+                    loop, std::move(*pipe), request, {},
+                    [&](const Result<http::Response>& answer) { add(listed_members(answer)); });
+            }
+            std::vector<api::Node> members;
+            if (pipe.error().code == Errc::Conflict)
+                members.push_back(member_with_older_protocol(at));
+            add(std::move(members));
+        });
+    }
+    loop.run_for(kSurveyLimit);
+    return out;
+}
 
 // Releases 0.4.0 and 0.5.0 keep this for each job that is older than the isolation of projects.
 struct LegacyAccessRecord {
@@ -115,7 +181,8 @@ Result<void> check_upgrade(const SurveyCaller& caller, const ClusterView& stored
 }
 
 // DataDirectory::open() reports whatever cannot be read here.
-Result<void> check_upgrade_of_format_1(const std::string& data_dir, const std::string& bind) {
+Result<void> check_upgrade_of_format_1(asio::io_context& loop, const Clock& clock,
+                                       const std::string& data_dir, const std::string& bind) {
     const auto path = data_dir + "/" + kClusterFile;
     const auto file = read_private_file(path, kClusterFileMax).and_then([&](const auto& text) {
         return read_cluster_file(text, DataDirectory::kFormat, path);
@@ -125,10 +192,12 @@ Result<void> check_upgrade_of_format_1(const std::string& data_dir, const std::s
     const auto seed = read_unencrypted_key(data_dir + "/identity.key", SodiumSigner::kSeedBytes);
     if (!key || !seed || exists(data_dir + "/migrating")) return {};
     const auto signer = SodiumSigner::from_seed(*seed);
-    const auto rows = read_unencrypted_journal(data_dir + "/state/db");
+    auto rows = read_unencrypted_journal(data_dir + "/state/db");
     if (!signer || !rows) return {};
-    const agent::Agent stored{{signer->id(), 0}, agent::Config{}, Random{0}, *signer, *rows};
-    return check_upgrade({file->cluster, *key, *signer, bind}, stored);
+    // This machine gets no input, so it has no effects.
+    Machine::Birth birth{.self = signer->id(), .rows = std::move(*rows)};
+    const Machine stored{loop, clock, std::move(birth), *signer, {}, std::nullopt};
+    return check_upgrade({file->cluster, *key, *signer, bind}, stored.cluster());
 }
 
 Result<void> check_cluster_to_join(const SurveyCaller& caller,
