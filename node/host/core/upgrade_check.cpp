@@ -67,6 +67,9 @@ std::vector<std::vector<api::Node>> survey_members(const SurveyCaller& caller,
         out.push_back(std::move(members));
         if (out.size() == agents.size()) loop.stop();
     };
+    const auto add_answer = [&](const Result<http::Response>& answer) {
+        add(listed_members(answer));
+    };
     const ClusterKeyRing keys{caller.cluster_key};
     TransportConfig config{
         .self = caller.signer.id(), .cluster = caller.cluster, .boot = random_u64()};
@@ -75,11 +78,7 @@ std::vector<std::vector<api::Node>> survey_members(const SurveyCaller& caller,
     const http::Request request{.method = api::kListNodes.method, .path = api::kListNodes.path};
     for (const Endpoint& at : agents) {
         transport.open_relay(NodeId{}, at, [&](Result<std::shared_ptr<Pipe>> pipe) {
-            if (pipe) {
-                return http::forward(
-                    loop, std::move(*pipe), request, {},
-                    [&](const Result<http::Response>& answer) { add(listed_members(answer)); });
-            }
+            if (pipe) return http::forward(loop, std::move(*pipe), request, {}, add_answer);
             std::vector<api::Node> members;
             if (pipe.error().code == Errc::Conflict)
                 members.push_back(member_with_older_protocol(at));

@@ -62,8 +62,8 @@ TEST_F(StoredJobs, AnAllowedPathWhoseKeyWouldTakeEffectIsAnError) {
              {"volumes: ['./data:/d']", "services.web.volumes"},
              {"network_mode: host", "services.web.network_mode"},
              {"devices: [/dev/null]", "services.*.devices"}}) {
-        const auto file =
-            write("shop/compose.yaml", volumes + "services: {web: {image: web, " + keys + "}}");
+        const auto services = "services: {web: {image: web, " + keys + "}}";
+        const auto file = write("shop/compose.yaml", volumes + services);
         const auto ran = run({"up", "-y", "--allow-ignored", path, file});
         EXPECT_EQ(ran.exit, Exit::Usage) << path;
         EXPECT_THAT(ran.err, HasSubstr("no key at this path is unsupported or ignored"));
