@@ -3,6 +3,7 @@
 #include "node/base/backlog.h"
 #include "node/base/check.h"
 #include "node/base/version.h"
+#include "store/rocks_families.h"
 #include "store/rocks_queue.h"
 #include "store/rocks_spares.h"
 #include "store/rocks_wiper.h"
@@ -11,7 +12,6 @@
 #include <rocksdb/table.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
@@ -28,9 +28,6 @@ namespace shoal::store {
 namespace {
 
 namespace fs = std::filesystem;
-
-// In the order of Table; RocksDB wants a family called "default", which the wiper has.
-constexpr std::array<const char*, 6> kFamilies{"meta", "members", "log", "heads", "map", "ledger"};
 
 constexpr std::chrono::seconds kBacklogRetry{1};
 

@@ -36,7 +36,9 @@ class ProjectsApart(Wired):
             self.addCleanup(member.kill_tree)
 
     def deploy(self, project, networks=None, **services):
-        self.first.shoal("up", "-y", "-d", "-", stdin=compose(project, networks, **services))
+        agent = self.first.agent
+        ran = agent.cli("up", "-y", "-d", "-", stdin=compose(project, networks, **services), program=agent.program)
+        self.assertEqual(ran.code, 0, ran)
         return [self.replica(f"{project}/{name}") for name in services]
 
     def begin(self, way):

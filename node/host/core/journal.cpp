@@ -123,12 +123,6 @@ Result<std::optional<Snapshot>> read_clear_rows(const std::string& path) {
 
 }  // namespace
 
-std::optional<Snapshot> read_unencrypted_journal(const std::string& path) {
-    if (!exists(path)) return std::nullopt;
-    auto journal = read_journal(path, {});
-    return journal ? std::optional{std::move(journal->rows)} : std::nullopt;
-}
-
 Result<void> encrypt_journal(const std::string& path, const SharedDiskKey& key) {
     const std::string parent = fs::path{path}.parent_path().string();
     if (!exists(parent)) return {};

@@ -10,7 +10,6 @@
 
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 
 namespace shoal::host {
@@ -26,9 +25,6 @@ struct Journal {
 // cannot be read now.
 [[nodiscard]] Result<Journal> open_journal(const std::string& path, const SharedDiskKey& key,
                                            WallTime now);
-
-// Returns the rows of an unencrypted database, or nothing if it is missing or cannot be read.
-[[nodiscard]] std::optional<Snapshot> read_unencrypted_journal(const std::string& path);
 
 // Replaces an unencrypted database with an encrypted one, in new files. Damaged databases cannot be
 // encrypted and are deleted. The caller has a backup of all of them, and restores it on a failure.

@@ -7,7 +7,6 @@
 #include "node/base/level.h"
 #include "node/base/wire.h"
 #include "node/host/core/isolation_policy.h"
-#include "node/host/core/journal.h"
 #include "node/host/core/machine.h"
 #include "node/host/core/seeds.h"
 #include "node/platform/http/client.h"
@@ -16,6 +15,7 @@
 #include "node/platform/net/transport.h"
 #include "node/platform/sys/address.h"
 #include "node/platform/sys/files.h"
+#include "store/rocks_reader.h"
 
 #include <asio/io_context.hpp>
 #include <fmt/format.h>
@@ -191,7 +191,7 @@ Result<void> check_upgrade_of_format_1(asio::io_context& loop, const Clock& cloc
     const auto seed = read_unencrypted_key(data_dir + "/identity.key", SodiumSigner::kSeedBytes);
     if (!key || !seed || exists(data_dir + "/migrating")) return {};
     const auto signer = SodiumSigner::from_seed(*seed);
-    auto rows = read_unencrypted_journal(data_dir + "/state/db");
+    auto rows = store::read_stored_rows(data_dir + "/state/db");
     if (!signer || !rows) return {};
     // This machine gets no input, so it has no effects.
     Machine::Birth birth{.self = signer->id(), .rows = std::move(*rows)};

@@ -45,7 +45,10 @@ class OldClusters(VolumeTest):
         self.assert_names(ran.stderr, f"node {other.name} runs")
         node.terminate()
         old, node.program = node.program, AGENT
+        before = contents(node.data)
         said = self.refuses(node)
+        if b"format: 1\n" in before["cluster.yaml"]:
+            self.assertEqual(contents(node.data), before)
         self.assert_names(said, "nothing was changed")
         node.program = old
         return said
@@ -119,12 +122,7 @@ class OldClusters(VolumeTest):
 
     def test_a_directory_of_format_1_is_not_migrated_beside_a_running_member(self):
         a, b = self.old_cluster("0.2.0", "a", "b")
-
-        def files():
-            return {path: data for path, data in contents(a.data).items() if not path.startswith("state/")}
-        before = files()
         self.assertIn(f"node {b.address} runs 0.2.0 or older", self.assert_refused(a, b))
-        self.assertEqual(files(), before)
         b.terminate()
         for node in (a, b):
             node.program = AGENT
