@@ -70,8 +70,11 @@ class Registering(TwoNodes):
                "deploy": {"replicas": replicas, "placement": {"constraints": [f"node.name=={node}"]},
                           "update_config": {"delay": "0s", "monitor": "0s"}}}
         networks = {network: {"external": True} for network in settings.get("networks", [])}
-        self.first.shoal("up", "-y", *([] if wait else ["-d"]), *flags, "-",
-                         stdin=json.dumps({"name": project, "services": {name: api}, "networks": networks}).encode())
+        agent = self.first.agent
+        file = json.dumps({"name": project, "services": {name: api}, "networks": networks}).encode()
+        ran = agent.cli("up", "-y", *([] if wait else ["-d"]), *flags, "-", stdin=file, timeout=180,
+                        program=agent.program)
+        self.assertEqual(ran.code, 0, ran)
         self.addCleanup(self.first.agent.cli, "down", "-y", "-p", project)
 
     def eventually(self, condition, what):

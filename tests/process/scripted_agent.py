@@ -15,8 +15,8 @@ def answer(body, status=200):
     return f"HTTP/1.1 {status} -\r\nConnection: close\r\nContent-Length: {len(text)}\r\n\r\n".encode() + text
 
 
-def refusal(status, code, message):
-    return answer({"error": {"code": code, "message": message}}, status)
+def refusal(status, code, message, **more):
+    return answer({"error": {"code": code, "message": message, **more}}, status)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

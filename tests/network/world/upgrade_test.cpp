@@ -1,4 +1,5 @@
 // Containers that shoal 0.1.0 has put on the bridge go on, on routes.
+#include "node/network/netlink/files.h"
 #include "node/network/netlink/namespaces.h"
 #include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
@@ -51,6 +52,8 @@ TEST_F(Upgrade, MovesContainersOffTheBridgeWithTheirConnections) {
     network.reset();
     put_on_the_bridge(app, "v7f3a91c2-0002");
     put_on_the_bridge(db, "v7f3a91c2-0003");
+    ASSERT_TRUE(replace_file(wish.run_dir + "/services.json",
+                             R"({"addresses": [["shop", "db", "10.208.0.2"]], "members": []})"));
     nft(R"(flush ruleset
         table ip shoal_7f3a91c2 {
           chain prerouting { type nat hook prerouting priority -100; ip daddr 10.208.0.2 dnat to 10.192.1.3; }

@@ -8,12 +8,13 @@ from scripted_agent import HANG_UP, SILENCE, ScriptedAgent, answer, refusal
 UPGRADED = b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: shoal-exec\r\n\r\n"
 WRITTEN = answer({"name": "web", "generation": 1, "acked": 1, "wanted": 1})
 FORBIDDEN = refusal(403, "forbidden", "the script has ended")  # It ends a command that would follow for ever.
+NO_TRANSFER = refusal(404, "not-found", "there is no transfer 1", cause="no-such-transfer")
 EXEC = "POST /v1/slots/web.0/exec"
 BREAKS = {
     "before the answer": HANG_UP,
     "within the head": UPGRADED[:20],
     "within a refusal": refusal(409, "not-running", "its container does not run")[:-5],
-    "behind a relay": refusal(503, "unavailable", "node a: the connection was reset"),
+    "behind a relay": refusal(503, "unavailable", "node a: the connection was reset", cause="relay-broken"),
     "after the answer": UPGRADED,
 }
 
@@ -110,8 +111,7 @@ class LostAgent(ProcessTest):
 
     def test_a_pull_that_the_next_agent_does_not_know_is_explained(self):
         ran = self.cli({"POST /v1/pulls": [answer({"id": "1"}, 202)],
-                        "GET /v1/pulls/1": [answer({"state": "asking"}),
-                                            refusal(404, "not-found", "there is no pull 1")]}, "pull", "example/web")
+                        "GET /v1/pulls/1": [answer({"state": "asking"}), NO_TRANSFER]}, "pull", "example/web")
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("the pull is lost: the agent has restarted", ran.err)
 
@@ -120,8 +120,7 @@ class LostAgent(ProcessTest):
                  "POST /v1/uploads/1/load": [answer({}, 202)]}
         for step in ("PUT /v1/uploads/1", "POST /v1/uploads/1/load", "GET /v1/uploads/1"):
             with self.subTest(step):
-                ran = self.cli({**steps, step: [refusal(404, "not-found", "there is no upload 1")]},
-                               "image", "load", "-", stdin=b"an archive")
+                ran = self.cli({**steps, step: [NO_TRANSFER]}, "image", "load", "-", stdin=b"an archive")
                 self.assertEqual(ran.code, 1, ran)
                 self.assertIn("the upload is lost: the agent has restarted", ran.err)
         ran = self.cli({**steps, "PUT /v1/uploads/1": [HANG_UP]}, "image", "load", "-", stdin=b"an archive")
@@ -130,8 +129,8 @@ class LostAgent(ProcessTest):
 
     def test_a_real_agent_says_of_an_unknown_pull_or_value_what_the_commands_look_for(self):
         node = self.node("a").start("--init")
-        for path, words in (("/v1/pulls/1", "there is no pull "), ("/v1/kv/x", "there is no value ")):
-            self.assertRegex(node.api("GET", path)[1]["error"]["message"], "^" + words)
+        for path, cause in (("/v1/pulls/1", "no-such-transfer"), ("/v1/kv/x", "no-such-value")):
+            self.assertEqual(node.api("GET", path)[1]["error"]["cause"], cause)
 
     def test_events_are_followed_over_a_broken_connection_without_gaps_or_repetitions(self):
         for agent, after, shown in (("the same", log("a", "b", "c"), "abc"), ("a new", log("x", "y", "z"), "abxyz")):
@@ -160,7 +159,7 @@ class LostAgent(ProcessTest):
 
     def test_a_watch_goes_on_if_a_value_is_deleted_between_two_questions(self):
         ran = self.watch({"changed": ["kv/x"], "next": "2"}, [["x"], []],
-                         [refusal(404, "not-found", "there is no value 'x'")])
+                         [refusal(404, "not-found", "there is no value 'x'", cause="no-such-value")])
         self.assertEqual(ran.out, "x was deleted\n", ran)
 
     def test_join_names_its_seeds_although_its_last_question_gets_no_answer(self):
