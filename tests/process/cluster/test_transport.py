@@ -5,7 +5,7 @@ import socket
 from harness import DEADLINE, ProcessTest, free_port, main, until
 
 GREETING, NOISE_MESSAGE = 68, 48
-KIND, PROTO_MAX, REJECT_CODE = 4, 6, 7  # offsets in a greeting
+KIND, PROTO_MIN, REJECT_CODE = 4, 5, 7  # offsets in a greeting
 INTRO_HEAD = (163).to_bytes(4, "big")
 
 
@@ -87,7 +87,7 @@ class Transport(ProcessTest):
 
     def test_a_greeting_that_was_changed_to_protocol_1_is_rejected_and_logged(self):
         seed, _, proxy = self.join_through_proxy()
-        _, answer = proxy.conversation(bool, lambda call: call[:PROTO_MAX] + b"\x01" + call[PROTO_MAX + 1:])
+        _, answer = proxy.conversation(bool, lambda call: call[:PROTO_MIN] + b"\x01\x01" + call[PROTO_MIN + 2:])
         self.assertEqual((len(answer), answer[KIND], answer[REJECT_CODE]), (GREETING, 2, 2), "rejected: wrong key")
         until(lambda: "this cluster's key cannot decrypt" in seed.read_log(), "the seed logs it", seed)
 
