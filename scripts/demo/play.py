@@ -107,7 +107,7 @@ class Play:
         before = [member.containers() for member in self.members]
         bad = COMPOSE.replace(f"echo {PROJECT}-api >", f"exit 1; echo {PROJECT}-api >")
         ran = self.third.agent.cli("up", "-y", "-m", "a bad api", "-", stdin=bad.encode(), timeout=180)
-        if ran.code != 4 or "rolled back to release 1" not in ran.err:
+        if ran.code != 4 or f"project {PROJECT} was rolled back" not in ran.err:
             raise Failed(f"the bad release was not rolled back: {ran}")
         self.cluster.wait("only the containers of release 1 run",
                           lambda: [member.containers() for member in self.members] == before)
