@@ -27,7 +27,7 @@ void take_addresses(ByteView bytes) {
         (*votes)[name][one.address] = 1;
     }
     agent::VirtualAddresses own;
-    (void)assign_virtual_addresses(own, kRange, {{"p", {"a", "b"}}}, {true, {{"p", votes}}});
+    (void)assign_virtual_addresses(own, kRange, {{"p", {"a", "b"}}}, {.projects = {{"p", votes}}});
     const auto a = own["p"]["a"].address;
     const auto b = own["p"]["b"].address;
     SHOAL_CHECK(a != b && kRange.contains(a) && kRange.contains(b));
