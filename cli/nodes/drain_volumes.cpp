@@ -35,7 +35,8 @@ bool has_to_leave(const Volume& volume, const api::Node& node) {
     return volume.node_id == node.id && volume.used && !is_of_global_job;
 }
 
-// The move may have begun already: with another of its project, or because it has a standby.
+// The move may have begun already: with another of its project, or because it has a standby. The
+// holder returns such a move, unless it has ended.
 Outcome<api::VolumeMove> begin_or_join_move(Context& context, const std::string& wanted,
                                             const api::Node& node, const Volume& volume) {
     if (volume.node_id != node.id) return volume.move;

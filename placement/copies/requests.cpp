@@ -25,6 +25,13 @@ std::string takeover_risk(const View& view, const NodeId& node, const VolumeId& 
            "add --force";
 }
 
+void join_move(CopyStep& step, const CopyRequest& request, const GroupRecord& group) {
+    step.change.effects.emplace_back(CopyResponse{.request = request.request,
+                                                  .history = group.history,
+                                                  .round = group.move.first_round,
+                                                  .node = group.move.to});
+}
+
 void handle_transferred(CopyStep& step, const CopyRequest& request, const GroupRecord& group) {
     const VolumeId& volume = request.volumes.front();
     if (request.action != CopyAction::Use) {
@@ -142,6 +149,7 @@ void GroupHolder::handle(CopyStep& step, const CopyRequest& request) {
     const GroupRecord* known = step.ledger.group_with(volume);
     auto group = known == nullptr ? new_group(step, volume) : Result<GroupRecord>{*known};
     if (!group) return step.respond(request, CopyStatus::Conflict, group.error().detail);
+    if (request.joins && group->move.active) return join_move(step, request, *group);
     if (group->phase == GroupPhase::Transferred) return handle_transferred(step, request, *group);
     if (request.action == CopyAction::Move) return handle_move(step, request, *group);
     if (request.action == CopyAction::Sync) return handle_sync(step, request, *group);

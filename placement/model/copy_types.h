@@ -52,10 +52,11 @@ struct CopyRequest {
     NodeId node{};
     CopyId copy = 0;
     bool force = false;  // Use: also if the holder is another node that may still run the replicas
+    bool joins = false;  // Move: a move that has already begun is accepted as this one
 };
 
 auto fields(Is<CopyRequest> auto& v) {
-    return std::tie(v.request, v.action, v.volumes, v.node, v.copy, v.force);
+    return std::tie(v.request, v.action, v.volumes, v.node, v.copy, v.force, v.joins);
 }
 
 // The result of a CopyTask.

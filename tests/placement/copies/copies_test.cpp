@@ -84,6 +84,22 @@ TEST_F(CopyRequests, AMoveNeedsAnOpenTargetWithRoomAndNoOlderNode) {
     EXPECT_EQ(world.running("db"), (std::vector<std::size_t>{0, 1}));
 }
 
+TEST_F(CopyRequests, ADrainJoinsAMoveThatHasBegun) {
+    world.told(0).clear();
+    for (const bool joins : {false, false, true}) {
+        world.sees(
+            0, CopyRequest{
+                   .request = 1, .action = CopyAction::Move, .volumes = {data}, .joins = joins});
+    }
+    world.runs(seconds{5});
+    auto responses = all<CopyResponse>(world.told(0));
+    std::erase_if(responses, [](const CopyResponse& one) { return one.request == 0; });
+    ASSERT_EQ(responses.size(), 3U);
+    EXPECT_EQ(responses[0].status, CopyStatus::Accepted);
+    EXPECT_EQ(responses[1].status, CopyStatus::Conflict);
+    EXPECT_EQ(responses[2], responses[0]);
+}
+
 TEST_F(CopyRequests, UseNeedsForceWhileTheHolderMayWrite) {
     const CopyRequest use{.action = CopyAction::Use, .copy = standby().id};
     EXPECT_EQ(ask(1, use), CopyStatus::Conflict);

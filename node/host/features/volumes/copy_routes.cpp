@@ -78,7 +78,7 @@ void move_volume(const CallOf<api::kMoveVolume>& call) {
         return call.respond(error(Errc::Malformed, "with_project: it cannot be combined with to"));
     const auto node = to.empty() ? NodeId{} : find_node(call.member().cluster(), to);
     if (!node) return call.respond(error(node.error()));
-    CopyRequest request{.action = CopyAction::Move, .node = *node};
+    CopyRequest request{.action = CopyAction::Move, .node = *node, .joins = body->with_project};
     if (const auto id = parse_volume_name(call.name); id && body->with_project) {
         request.volumes = placement::volumes_of_same_project(call.member().cluster().view(), *id);
     }
