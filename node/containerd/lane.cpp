@@ -192,6 +192,8 @@ Awaitable<void> Lane::run(const placement::StartContainer& request) {
             begin_watch();
             const auto runs = co_await running_report();
             site_->say(runs);
+            // containerd watches for kills only once the program runs, so it misses an early one.
+            if (shortage_.limit != 0 || steady_clock::now() < oom_kill_by_) look_for_kill();
             co_return;
         }
         last = started.error().detail;
@@ -231,6 +233,7 @@ Awaitable<placement::ContainerReport> Lane::running_report() {
         if (record || !may_pass(record.error())) break;
         co_await pause(site_->executor, kLaneRetry);
     }
+    if (shortage_.killed) out.detail = oci::describe(shortage_);
     co_return out;
 }
 
@@ -271,7 +274,11 @@ Awaitable<Result<void>> Lane::try_start(const placement::StartContainer& request
 void Lane::saw_oom() {
     const auto now = steady_clock::now();
     const bool is_watching = std::exchange(oom_kill_by_, now + kOomKillPatience) > now;
-    if (is_watching || shortage_.killed || !running_) return;
+    if (!is_watching) look_for_kill();
+}
+
+void Lane::look_for_kill() {
+    if (shortage_.killed || !running_) return;
     asio::co_spawn(
         site_->executor, [self = shared_from_this()]() { return self->tell_of_shortage(); },
         LogsException{"reporting an out-of-memory event"});
@@ -288,10 +295,9 @@ Awaitable<void> Lane::tell_of_shortage() {
         co_await pause(site_->executor, kLaneRetry);
         if (site_->closed) co_return;
     }
-    auto runs = co_await running_report();
+    const auto runs = co_await running_report();
     // Another run of the container may have begun meanwhile.
     if (!running_ || !shortage_.killed || site_->closed) co_return;
-    runs.detail = oci::describe(shortage_);
     spdlog::warn("{}: {}", to_string(id_.slot), runs.detail);
     site_->say(runs);
 }

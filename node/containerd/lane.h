@@ -88,6 +88,7 @@ private:
     [[nodiscard]] bool stop_is_asked() const;
     void begin_watch();
     Awaitable<placement::ContainerReport> running_report();
+    void look_for_kill();
     Awaitable<void> tell_of_shortage();
     // An error with a cause does not quote the command.
     void failed_to_start(const std::string& why, Cause cause = {});
