@@ -58,12 +58,21 @@ run_gate() {
         fi
     done 3<<<"$stages"
     finish_background_stages
+    repeat_failed_tests
     say
     (cd "$rows" && cat setup "${ci_stages[@]}")
     summary_row total "$SECONDS s" "on $(processor)"
     [ -e "$rows/failed" ] || return 0
     failed=$(head -n 1 "$rows/failed")
     die "stage '$failed' failed; to rerun: ./dev ci $failed"
+}
+
+# Thousands of lines follow the output of a failed test, and a service may show only the end of a log.
+repeat_failed_tests() {
+    local results=$root/build/release/results.xml
+    if grep -qsx ctest "$rows/failed" && [ "$results" -nt "$rows/setup" ]; then
+        python3 -B scripts/dev/results.py failures "$results" || true
+    fi
 }
 
 # Sets `background` to their process.

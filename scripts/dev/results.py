@@ -11,6 +11,8 @@ KINDS = ("unit tests", "house tests", "simulator seeds", "process tests")
 RECORDED_SECONDS_MIN = 30
 FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] ([\w/]+\.[\w/]+)|(?:FAIL|ERROR): (\w+ \(.*?\))|(seed \d+): VIOLATED)",
                          re.MULTILINE)
+FIRST_FAILURE = re.compile(r"^(?:FAIL|ERROR): |^\S+: Failure$", re.MULTILINE)
+EXCERPT_LINES = 24
 
 
 @dataclass(frozen=True)
@@ -40,6 +42,13 @@ class Entry:
             failed = max(1, len(set(FAILED_CASE.findall(self.output))))
         return Counter(passed=max(0, ran - skipped - failed), failed=failed, skipped=skipped)
 
+    def excerpt(self) -> list[str]:
+        """The lines from the first failed case on, or else the last ones."""
+        first = FIRST_FAILURE.search(self.output)
+        if first is None:
+            return self.output.splitlines()[-EXCERPT_LINES:]
+        return self.output[first.start():].splitlines()[:EXCERPT_LINES]
+
 
 def read(path: Path) -> list[Entry]:
     return [Entry(case.attrib["name"], float(case.attrib["time"]), case.get("status") == "run",
@@ -63,16 +72,23 @@ def print_seconds(entries: list[Entry]) -> None:
             print(f"{entry.seconds:.0f} {entry.name}")
 
 
+def print_failures(entries: list[Entry]) -> None:
+    for entry in entries:
+        if not entry.succeeded:
+            print(f"\n== {entry.name} has failed", *entry.excerpt(), sep="\n")
+
+
 def main() -> None:
+    summaries = {"counts": print_counts, "seconds": print_seconds, "failures": print_failures}
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("summary", choices=["counts", "seconds"], help="the cases by kind, or the slow tests")
+    parser.add_argument("summary", choices=summaries, help="the cases by kind, the slow tests, or the failed ones")
     parser.add_argument("file", type=Path)
     arguments = parser.parse_args()
     try:
         entries = read(arguments.file)
     except (OSError, ElementTree.ParseError) as error:
         sys.exit(f"ctest has left no readable results: {error}")
-    (print_counts if arguments.summary == "counts" else print_seconds)(entries)
+    summaries[arguments.summary](entries)
 
 
 if __name__ == "__main__":

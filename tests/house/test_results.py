@@ -51,6 +51,17 @@ class Results(Checkout):
             "unit tests: 38 passed, 2 failed", "house tests: 0 passed, 1 failed", "simulator seeds: 2 passed, 0 failed",
             "process tests: 1 passed, 1 failed, 1 skipped", "total: 41 passed, 4 failed, 1 skipped"])
 
+    def test_the_gate_ends_with_the_failed_cases(self):
+        self.skip_tool_checks()
+        self.replace("become_root() { :; }; need() { :; }; ci_stages=(ctest); stage_ctest() { run_and_record release 1; }")
+        for path, text in (("cases.py", CASES), ("units", UNITS), ("build/release/CTestTestfile.cmake", TESTS),
+                           (".ci/test-seconds", "")):
+            self.write(path, text)
+        end = self.dev("ci", PLANTED="yes", code=1).partition("The following tests FAILED")[2]
+        self.assertRegex(end, r"== process.work has failed\nFAIL: test_planted (.*\n)+AssertionError: 'yes' is not false")
+        self.assertRegex(end, r"== store.unit has failed\n.* 40 tests")
+        self.assertNotIn("sim.seeds", end)
+
     def test_the_recorded_times_order_the_first_run(self):
         self.closing_lines("", 0)
         self.assertIn("process.work 2 ", self.command("cat", "build/dev/Testing/Temporary/CTestCostData.txt"))
