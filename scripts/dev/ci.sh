@@ -2,7 +2,8 @@
 # The gate: it runs the stages (stages.sh) that the plan (plan.sh) asks for. Each stage is its own process, so that a
 # failing command inside ends it and one stage can be repeated alone: ./dev ci STAGE.
 
-ci_stages=(style release sanitized sim mutants package ctest fuzz demo deep)
+# clang-tidy is last, because it alone can leave work for the next run if the time is short.
+ci_stages=(style release sanitized sim mutants package ctest fuzz demo deep clang-tidy)
 # These only compute. They run in the background, in the processor time that `ctest` leaves while its tests wait.
 background_stages=(sanitized sim mutants package)
 root_stages=(ctest demo deep)
@@ -116,7 +117,7 @@ record_stage() {
     elif run_stage "$stage"; then
         result="$((SECONDS - began)) s"
         # A pass says little if it does not mention what it has left out.
-        [ "$stage" != style ] || remark=$(cat "$tidy_summary")
+        [ "$stage" != clang-tidy ] || remark=$(cat "$tidy_summary")
     else
         result=FAILED
         remark="after $((SECONDS - began)) s${limit_reached:+; $limit_reached}${remark:+; $remark}"
@@ -126,7 +127,10 @@ record_stage() {
     summary_row "$stage" "$result" "$remark" >"$rows/$stage"
 }
 
-summary_row() { printf '%-9s %7s%s\n' "$1" "$2" "${3:+  $3}"; }
+summary_row() { printf '%-10s %7s%s\n' "$1" "$2" "${3:+  $3}"; }
+
+# tidy_seconds_within SECONDS: a minute of them is left for finding the files.
+tidy_seconds_within() { echo $(($1 <= 60 ? 0 : $1 - 60 < tidy_seconds_max ? $1 - 60 : tidy_seconds_max)); }
 
 # run_stage STAGE: if a time limit ends the stage, `limit_reached` says which.
 run_stage() {
@@ -139,6 +143,7 @@ run_stage() {
     [ ! -t 0 ] || foreground=(--foreground)
     is_among "$1" "${root_stages[@]}" || prefix=(as_owner)
     ! is_among "$1" "${background_stages[@]}" || prefix+=("${at_idle_priority[@]}")
+    [ "$1" != clang-tidy ] || prefix+=(env "DEV_TIDY_SECONDS=$(tidy_seconds_within "$seconds")")
     limit_reached=''
     printf '\n== %s\n' "$1"
     if [ "$seconds" -gt 0 ]; then

@@ -5,6 +5,8 @@
 # One line about the last run of clang-tidy, for the summary of the gate.
 tidy_summary=$root/build/tidy-summary
 
+quick_linters=(shellcheck ruff mypy tsc biome)
+
 cpp_files='^(membership|store|placement|trust|node|cli|chaos|tests|cmake)/.*\.(h|cpp)$'
 
 # `DEV_BASE=none` is for running every stage: new lines are still those since the last landing.
@@ -15,7 +17,7 @@ lint() {
     case ${1:-} in
         '')
             need ci
-            lint_changes inf
+            lint_changes inf "${quick_linters[@]}" clang_tidy
             ;;
         all) lint_all ;;
         *) usage "lint takes nothing or 'all'" ;;
@@ -28,7 +30,7 @@ lint_all() {
     compile tidy
 }
 
-# lint_changes SECONDS: clang-tidy gets that long. Every tool has its say before any of them ends this.
+# lint_changes SECONDS TOOL..: clang-tidy gets that long. Every tool has its say before any of them ends this.
 lint_changes() {
     local tidy_seconds=$1 since files tool wrong=()
     since=$(lint_base) || exit
@@ -39,7 +41,7 @@ lint_changes() {
         say 'lint: there is no base to compare with, so all scripts are checked, and no line of C++ counts as new'
         files=$(find . \( -path ./build -o -path ./.git \) -prune -o -type f -printf '%P\n')
     fi
-    for tool in shellcheck ruff mypy tsc biome clang_tidy; do
+    for tool in "${@:2}"; do
         "run_$tool" <<<"$files" || wrong+=("${tool/_/-}")
     done
     [ ${#wrong[@]} = 0 ] || die "failed: ${wrong[*]}; to rerun: ${DEV_BASE:+DEV_BASE=$DEV_BASE }./dev lint"

@@ -37,7 +37,7 @@ plan() {
         remark=$(reason_for "$stage")
         [ "$stage" != release ] || remark=${remark:-${deep:+the deep part needs it}}
         [ "$stage" != deep ] || remark=$deep
-        if is_among "$stage" style ctest || [[ $choice = all* && $stage != deep ]]; then
+        if is_among "$stage" style ctest clang-tidy || [[ $choice = all* && $stage != deep ]]; then
             say "$stage run"
         elif [ -n "$remark" ]; then
             say "$stage run $remark"
@@ -64,7 +64,7 @@ show_plan() {
     stages=$(plan) || exit
     describe_base
     while read -r stage action remark; do
-        printf '%-9s %-4s%s\n' "$stage" "$action" "${remark:+  $remark}"
+        printf '%-10s %-4s%s\n' "$stage" "$action" "${remark:+  $remark}"
     done <<<"$stages"
     say
     describe_choice

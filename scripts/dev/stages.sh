@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root comes from ./dev
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, quick_linters from lint.sh
 # The stages of the gate (ci.sh), and the functions that they share with the deep tests.
 
 tidy_seconds_max=${DEV_TIDY_SECONDS:-480}
@@ -8,8 +8,10 @@ pure_libraries=(base job membership store placement trust agent catalog gateway 
 
 stage_style() {
     check_format
-    lint_changes "$tidy_seconds_max"
+    lint_changes 0 "${quick_linters[@]}"
 }
+
+stage_clang-tidy() { lint_changes "$tidy_seconds_max" clang_tidy; }
 
 stage_release() { compile release; }
 

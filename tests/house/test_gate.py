@@ -10,7 +10,7 @@ from checkout import Checkout
 
 PASSING_STAGES = """become_root() { :; }; need() { :; }
 for name in "${ci_stages[@]}"; do eval "stage_$name() { :; }"; done
-stage_style() { echo none >$tidy_summary; }"""
+stage_clang-tidy() { echo "for $tidy_seconds_max seconds" >$tidy_summary; }"""
 
 
 class Stages(Checkout):
@@ -66,6 +66,11 @@ class Stages(Checkout):
                          r"release +FAILED +after \d+ s; ended by the limit of 600 s for all stages")
         self.assertRegex(self.gate(":", clock=600, DEV_TOTAL_SECONDS="600"),
                          r"release +FAILED +after \d+ s; ended by the limit of 600 s for all stages")
+
+    def test_clang_tidy_gets_only_the_time_that_the_other_stages_have_left(self):
+        self.replace("ci_stages=(clang-tidy); need() { SECONDS=1000; }")
+        for total, seconds in (("9000", "480"), ("1360", r"(300|2\d\d)"), ("1060", "0")):
+            self.assertRegex(self.dev("ci", DEV_TOTAL_SECONDS=total), rf"clang-tidy +\d+ s  for {seconds} seconds")
 
     def test_a_stage_that_fails_by_itself_is_not_attributed_to_a_limit(self):
         self.assertNotIn("limit", self.gate("exit 124", DEV_TOTAL_SECONDS="600"))

@@ -123,10 +123,10 @@ class Lint(Checkout):
     def test_what_the_time_does_not_suffice_for_is_listed_new_files_first(self):
         self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int fine() { return 0; }\n")
         self.write("node/young.cpp", "int Wrong() { return 0; }\n")
-        said = self.dev("ci", "style", DEV_TIDY_SECONDS="0")
+        said = self.dev("ci", "clang-tidy", DEV_TIDY_SECONDS="0")
         self.assertIn("no time was left for node/young.cpp\nclang-tidy: no time was left for node/old.cpp", said)
         self.assertIn("2 LEFT", said)
-        self.assertIn("function 'Wrong'", self.dev("ci", "style", code=1))
+        self.assertIn("function 'Wrong'", self.dev("ci", "clang-tidy", code=1))
 
     def test_a_file_that_landed_unread_is_read_later_even_after_a_move_and_on_another_machine(self):
         self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int Wrong();\n")
@@ -135,9 +135,9 @@ class Lint(Checkout):
         self.land()
         self.write("node/young.cpp", "int fine() { return 0; }\n")
         self.assertIn("left for node/moved.cpp\nclang-tidy: no time was left for node/young.cpp",
-                      self.dev("ci", "style", DEV_TIDY_SECONDS="0"))
+                      self.dev("ci", "clang-tidy", DEV_TIDY_SECONDS="0"))
         shutil.rmtree(os.path.join(self.root, "cache/shoal/tidy"))
-        said = self.dev("ci", "style", code=1)
+        said = self.dev("ci", "clang-tidy", code=1)
         self.assertIn("node/moved.cpp:2:5: error: invalid case style for function 'Wrong'", said)
         self.assertNotIn("'Old'", said)
 
@@ -167,7 +167,7 @@ class Lint(Checkout):
         self.assertEqual(self.command("cat", "node/old.cpp", "node/young.h"),
                          old + "int second() { return 2; }\nint third();")
         self.git("rm", "-f", "node/two.cpp")
-        self.dev("ci", "style", DEV_TIDY_SECONDS="0")
+        self.dev("ci", "style")
 
     def test_clang_tidy_reads_the_library_of_the_compiler(self):
         self.write("node/two.cpp", "#include <flat_set>\nint second() { return *std::flat_set{2}.begin(); }\n")

@@ -62,7 +62,7 @@ PROJECT = {
     "docs/testing.md": "", "docs/api.md": "", "docs/licences.md": "", "docs/invariants.md": "$ shoal kv ls\n",
     ".ci/test-seconds": "", "cmake/clang.cmake": "",
 }
-ALWAYS = {"style", "ctest", "house.rules"}
+ALWAYS = {"style", "clang-tidy", "ctest", "house.rules"}
 PROCESS = {"process.kv", "process.logs", "process.guide"}
 PROGRAM = {"release", "package", "demo", "deep", *PROCESS}
 PURE = {"sanitized", "sim", "mutants", "fuzz"}
