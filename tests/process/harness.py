@@ -216,16 +216,17 @@ class Node:
 
 def until(condition, what, *nodes, deadline=DEADLINE):
     """Waits for a condition; polls because the world outside has no event to wait for."""
-    end = time.monotonic() + deadline
+    began = time.monotonic()
     last = None
-    while time.monotonic() < end:
+    while (asked := time.monotonic()) < began + deadline:
         try:
             if condition():
                 return
             last = None
         except (OSError, http.client.HTTPException) as error:
             last = error
-        time.sleep(0.05)
+        # A check that starts a program would take the processor from the other tests during a long wait.
+        time.sleep(max(0.05, min(8 * (time.monotonic() - asked), (asked - began) / 10, 0.3)))
     logs = "\n".join(f"== log of {n.name}\n{n.read_log()[-4000:]}" for n in nodes)
     raise AssertionError(f"never came true: {what} ({last})\n{logs}")
 
