@@ -53,12 +53,14 @@ class Results(Checkout):
 
     def test_the_gate_ends_with_the_failed_cases(self):
         self.skip_tool_checks()
-        self.replace("become_root() { :; }; need() { :; }; ci_stages=(ctest); stage_ctest() { run_and_record release 1; }")
+        self.replace("become_root() { :; }; need() { :; }; ci_stages=(ctest)\n"
+                     "stage_ctest() { run_and_record release 1; }")
         for path, text in (("cases.py", CASES), ("units", UNITS), ("build/release/CTestTestfile.cmake", TESTS),
                            (".ci/test-seconds", "")):
             self.write(path, text)
         end = self.dev("ci", PLANTED="yes", code=1).partition("The following tests FAILED")[2]
-        self.assertRegex(end, r"== process.work has failed\nFAIL: test_planted (.*\n)+AssertionError: 'yes' is not false")
+        self.assertRegex(end,
+                         r"== process.work has failed\nFAIL: test_planted (.*\n)+AssertionError: 'yes' is not false")
         self.assertRegex(end, r"== store.unit has failed\n.* 40 tests")
         self.assertNotIn("sim.seeds", end)
 
