@@ -1,6 +1,8 @@
 """What a container ended of, or lacks, is what a person reads of it: in `ps`, in `logs` and in `explain`."""
 import os
+import shutil
 import subprocess
+from pathlib import Path
 
 from harness import main, until
 from one_node import OneNode
@@ -43,6 +45,19 @@ class Causes(OneNode):
         self.shows(self.agent, ["explain", "parent.0"], "one of its processes was killed", killed, limit)
         self.shows(self.agent, ["logs", "parent"], "lost one")
         self.shows(self.agent, ["ps", "both"], "exited with status 5", killed, limit)
+
+    def test_a_process_that_is_killed_before_the_start_has_returned_is_named_too(self):
+        runc, real = Path(self.root, "runc"), shutil.which("runc")
+        runc.write_text(f"""#!/bin/bash
+[ "${{@: -2:1}}" = start ] || exec {real} "$@"
+{real} "$@" || exit
+until [ -e "/proc/$(cat init.pid)/root/dev/shm/lost" ]; do sleep 0.05; done
+""")
+        runc.chmod(0o755)
+        self.containerd.kill()
+        self.containerd.start(inside=["env", f"PATH={self.root}:{os.environ['PATH']}"])
+        self.run_job("early", memory="16MiB", command=["sh", "-c", f"({EATER}); touch /dev/shm/lost; exec sleep 1000"])
+        self.shows(self.agent, ["ps", "early"], "healthy", "one of its processes was killed", "its limit is 16 MiB")
 
     def test_a_disk_is_full_while_a_database_writes(self):
         self.agent.kill()
