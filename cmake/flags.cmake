@@ -12,7 +12,7 @@ if(SHOAL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/cached_compile.sh ${SHOAL_CCACHE})
 endif()
 
-# g++ then first collects its garbage at 1.5 GiB instead of 256 MiB, which saves it a seventh of its time.
+# g++ then first collects its garbage at 1.5 GiB instead of 256 MiB, which trades memory for time.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 
 # On arm64 only the GNU linker works around erratum 843419 of the Cortex-A53, which many small boards have.
