@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct Arguments {
     bool drain = false;
     std::map<std::string, std::vector<std::string>> values{};  // by word
     std::map<std::string, bool> switches{};
+    std::set<std::string> given_switches{};
 };
 
 Failure wrong(Exit exit, const Error& error) {
@@ -55,9 +57,9 @@ Outcome<host::AgentOptions> options_from(const Arguments& arguments, const World
             }
         }
     }
-    for (const auto& [word, set] : arguments.switches) {
-        if (!set) continue;
-        if (const auto done = host::apply_word(options, word, "true"); !done) {
+    for (const auto& word : arguments.given_switches) {
+        const char* value = arguments.switches.at(word) ? "true" : "false";
+        if (const auto done = host::apply_word(options, word, value); !done) {
             return failed(wrong(Exit::Usage, {done.error().code, "--" + done.error().detail}));
         }
     }
@@ -129,7 +131,10 @@ void add_agent_command(Program& program) {
     for (const auto& word : host::option_words()) {
         const auto flag = "--" + word.name;
         if (word.placeholder.empty()) {
-            command.add_flag(flag, arguments->switches[word.name], word.help);
+            command.add_flag(flag, arguments->switches[word.name], word.help)
+                .when_given([raw = arguments.get(), name = word.name] {
+                    raw->given_switches.insert(name);
+                });
             continue;
         }
         // Given twice, a word that is not repeatable has the value of the last.

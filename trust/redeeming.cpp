@@ -17,7 +17,8 @@ Error error_of(Refusal refusal) {
             return {Errc::Refused, "the seed is not on a member list; use another seed"};
         case Refusal::UnknownToken:
             return {Errc::Denied,
-                    "the join token was removed, or a revocation has ended it; create a new one"};
+                    "the join token was removed, or has ended because a node was revoked or "
+                    "forgotten; create a new one"};
         case Refusal::Expired:
             return {Errc::Denied, "the join token has expired; create a new one"};
         case Refusal::UsedUp:
@@ -43,6 +44,9 @@ Refusal Trust::judge(const std::optional<IssuedTicket>& issued, const NodeId& no
     if (!issued) return Refusal::UnknownToken;
     if (issued->ticket.is_expired(wall_)) return Refusal::Expired;
     if (list_.revoked().contains(node)) return Refusal::Revoked;
+    // A node that was taken off the list knows all tokens of its time.
+    const bool was_removed = list_.history_of(node) != nullptr && !list_.is_member(node);
+    if (was_removed && !issued->is_current) return Refusal::UnknownToken;
     const bool is_used_up = issued->ticket.uses != 0 && issued->used >= issued->ticket.uses;
     if (is_used_up && !list_.admitted_with(issued->token).contains(node)) return Refusal::UsedUp;
     const bool is_busy = pending_.size() + forwarded_.size() >= kRedemptionsMax;

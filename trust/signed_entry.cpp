@@ -26,13 +26,13 @@ Result<EntryBody> unverified_entry(ByteView value) {
 
 Result<ValidEntry> unless_ended(const MemberList& list, EntryBody entry, const Signer& signer) {
     const NodeId author = signer.id_of(entry.by);
-    if (list.exclusion_of(author) != Exclusion::None) {
+    if (list.exists() && (list.history_of(author) == nullptr || list.revoked().contains(author))) {
         return fail(Errc::Denied, "the node that signed the entry is not a member");
     }
     if (!list.covers_revocations(entry.after) && !SHOAL_MUTANT(TokenOutlivesEpoch)) {
         return fail(Errc::Denied, "the entry was signed without knowledge of every revocation");
     }
-    return ValidEntry{author, std::move(entry.payload)};
+    return ValidEntry{author, std::move(entry.payload), entry.after == list.heads()};
 }
 
 }  // namespace

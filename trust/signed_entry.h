@@ -1,6 +1,7 @@
 // Entries of the shared map that grant rights, such as `ticket/ID`. Any node can write any entry,
-// so these are signed. One is valid while its signer is a member and had seen every revocation when
-// it signed. A revocation therefore ends all of them, including those that a thief has written.
+// so these are signed. One is valid if its signer has been a member, is not revoked, and had seen
+// every revocation when it signed. A revocation therefore ends all of them, including those that a
+// thief has written. The tokens of a node that is merely forgotten stay valid.
 #pragma once
 
 #include "node/base/bytes.h"
@@ -37,6 +38,7 @@ auto fields(Is<EntryBody> auto& v) {
 struct ValidEntry {
     NodeId author{};
     Blob payload{};
+    bool is_current = false;  // No epoch has followed it.
 };
 
 // Returns the value to write under `key`. It fails if the signer is not a member (Errc::Denied) or

@@ -55,8 +55,8 @@ std::optional<IssuedTicket> TicketBook::find(TokenId token, const Signer& signer
     if (!entry) return std::nullopt;
     auto ticket = decode_ticket(entry->payload.view());
     if (!ticket || ticket->secret.size() != kTokenSecretBytes) return std::nullopt;
-    return IssuedTicket{token, std::move(*ticket), entry->author,
-                        list_.admitted_with(token).size()};
+    return IssuedTicket{token, std::move(*ticket), entry->author, list_.admitted_with(token).size(),
+                        entry->is_current};
 }
 
 std::vector<IssuedTicket> TicketBook::all(const Signer& signer) const {

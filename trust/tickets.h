@@ -58,6 +58,7 @@ struct IssuedTicket {
     Ticket ticket{};
     NodeId maker{};
     std::size_t used = 0;
+    bool is_current = false;  // No epoch has followed it.
 };
 
 // The `ticket/` entries of the shared map. They are verified when they are read, because their

@@ -118,6 +118,7 @@ void Trust::on(Instant now, const Request& request, Effects& out) {
                        }
                        conclude(r.request, sign_epoch(r.cluster, {r.members, r.revoked}, out));
                    },
+                   [&](const Remove& r) { conclude(r.request, remove(r.node, out)); },
                    [&](const Recover& r) { conclude(r.request, recover(r.line, out)); },
                    [&](const Adopt& r) { conclude(r.request, adopt(r.records, out)); },
                    [&](const Redeem& r) { redeem(now, r, out); },
@@ -173,6 +174,13 @@ Result<void> Trust::sign_epoch(const ClusterId& cluster, Epoch epoch, Effects& o
     list_changed(out);
     exchange_.announce(list_.records().size() - 1, true, out);
     return {};
+}
+
+Result<void> Trust::remove(const NodeId& node, Effects& out) {
+    if (!list_.is_member(node)) return {};
+    Epoch rest{.members = {list_.members().begin(), list_.members().end()}};
+    std::erase(rest.members, node);
+    return sign_epoch(list_.line(), std::move(rest), out);
 }
 
 Result<void> Trust::recover(const ClusterId& line, Effects& out) {

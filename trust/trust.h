@@ -74,6 +74,7 @@ private:
     void on(Instant now, const Receive& receive, Effects& out);
     void on(Instant now, const PersistFailed& failed, Effects& out);
     [[nodiscard]] Result<void> sign_epoch(const ClusterId& cluster, Epoch epoch, Effects& out);
+    [[nodiscard]] Result<void> remove(const NodeId& node, Effects& out);
     [[nodiscard]] Result<void> recover(const ClusterId& line, Effects& out);
     [[nodiscard]] Result<void> adopt(const std::vector<Signed>& records, Effects& out);
     void take(const std::vector<Signed>& records, Effects& out);

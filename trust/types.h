@@ -87,7 +87,17 @@ auto fields(Is<Compared> auto& v) {
     return std::tie(v.peer, v.fingerprint);
 }
 
-using Request = std::variant<Secure, Revoke, Recover, Redeem, Adopt, Compared>;
+// Signs an epoch that leaves a node out. Unlike a revocation, it ends no token.
+struct Remove {
+    std::uint64_t request = 0;
+    NodeId node{};
+};
+
+auto fields(Is<Remove> auto& v) {
+    return std::tie(v.request, v.node);
+}
+
+using Request = std::variant<Secure, Revoke, Recover, Redeem, Adopt, Compared, Remove>;
 
 // ---- Inputs from the agent
 

@@ -2,7 +2,6 @@
 
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
-#include "node/api/access_token.h"
 #include "node/api/endpoints/status.h"
 
 #include <fmt/format.h>
@@ -63,18 +62,11 @@ std::optional<Silence> pin_mismatch(const Client::Settings& settings, const Http
 
 }  // namespace
 
-std::string Client::Settings::bearer_for(const Address& address) const {
-    // An access token limits the caller's rights at any address.
-    if (bearer.starts_with(api::kAccessTokenPrefix)) return bearer;
-    return !context.empty() || std::holds_alternative<HttpAddress>(address) ? bearer
-                                                                            : std::string{};
-}
-
 Client::Client(Settings settings)
     : settings_(std::move(settings)),
       is_verified_(settings_.addresses.size(), settings_.cluster.empty()) {
     for (const auto& address : settings_.addresses) {
-        connections_.emplace_back(address, settings_.bearer_for(address), settings_.ca_file);
+        connections_.emplace_back(address, settings_.bearer, settings_.ca_file);
     }
 }
 

@@ -29,10 +29,6 @@ public:
         std::string ca_file{};  // for https://; empty: the system's authorities
         std::string context{};  // the name of the context that these settings come from, if any
         std::string cluster{};  // If this ID is set, an address of another cluster gets no request.
-
-        // The token for that address. Only an access token or the token of a context also goes
-        // over unix:// and ssh://.
-        [[nodiscard]] std::string bearer_for(const Address& address) const;
     };
 
     explicit Client(Settings settings);

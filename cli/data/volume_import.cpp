@@ -68,7 +68,7 @@ Outcome<void> keep_to_one_socket(Context& context, const std::string& wanted) {
     auto settings = context.client.settings();
     settings.addresses.resize(1);
     const auto& address = settings.addresses.front();
-    if (std::holds_alternative<HttpAddress>(address) || !settings.bearer_for(address).empty() ||
+    if (std::holds_alternative<HttpAddress>(address) || !settings.bearer.empty() ||
         !settings.node.empty()) {
         return failed(
             {Exit::Conflict, wanted,

@@ -6,8 +6,12 @@
 #include "node/compose/pods.h"
 #include "node/compose/render.h"
 #include "node/job/docker_name.h"
+#include "node/job/docker_socket.h"
 #include "node/job/image_volumes.h"
 #include "node/job/pod.h"
+#include "node/job/route_rules.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>
@@ -68,6 +72,26 @@ bool gains_user_owned_files(const Json& job, const std::vector<Job>& existing) {
     if (!has_user_owned_files(job)) return false;
     const auto stored = std::ranges::find(existing, Job(job).name, &Job::name);
     return stored == existing.end() || !has_user_owned_files(stored->json);
+}
+
+// Whether the job as it is submitted still has the socket or the route, and leaves it to the
+// default.
+bool is_closed_by(const Job& job, const api::OpenAccess& access) {
+    if (access.kind == "metadata") return true;
+    if (access.kind == "docker-logs") {
+        return std::ranges::contains(job.mounts, "docker-socket", &api::JobMount::type) &&
+               value_in(job.labels, job::kDockerLogsLabel) != "all" &&
+               !value_in(job.labels, job::kDockerSocketLabel).contains("no-logs");
+    }
+    return std::ranges::any_of(items_at(job.json, "routes"), [&](const Json& route) {
+        const job::Route place{.host = text_at(route, "host"),
+                               .path = route.contains("path") ? text_at(route, "path") : "/",
+                               .exact = member(route, "exact") == true,
+                               .prefix = member(route, "prefix") == true};
+        if (job::route_label(place) != access.route) return false;
+        if (access.kind == "http") return text_at(route, "tls") != "off";
+        return member(route, access.kind == "auth" ? "auth_off" : "allow_off") != true;
+    });
 }
 
 }  // namespace
@@ -171,6 +195,31 @@ Json with_stored_image_volumes(Json job, const std::vector<Job>& existing) {
     };
     if (std::ranges::any_of(existing, lacks_label)) job["labels"].erase(job::kImageVolumesLabel);
     return job;
+}
+
+void adopt_safe_defaults(std::vector<Step>& steps) {
+    for (Step& step : steps) {
+        const bool stays = step.kind == Step::Kind::Keep || step.kind == Step::Kind::Change;
+        if (!stays || step.there.open_access.empty()) continue;
+        step.kind = Step::Kind::Change;
+        step.differences.push_back({.field = "defaults",
+                                    .visibility = api::FieldChange::Visibility::Always,
+                                    .before = "0.5.0",
+                                    .after = "current"});
+    }
+}
+
+std::vector<std::string> closed_access(const std::vector<Step>& steps) {
+    std::vector<std::string> out;
+    for (const Step& step : steps) {
+        if (step.kind != Step::Kind::Change) continue;
+        for (const api::OpenAccess& access : step.there.open_access) {
+            if (!is_closed_by(step.job, access)) continue;
+            out.push_back(fmt::format("{}: this closes {}; to keep it, {}", step.name, access.text,
+                                      access.keep));
+        }
+    }
+    return out;
 }
 
 }  // namespace shoal::cli

@@ -36,4 +36,10 @@ namespace shoal::cli {
 // A job of a manifest that was stored without job::kImageVolumesLabel stays without it.
 [[nodiscard]] Json with_stored_image_volumes(Json job, const std::vector<Job>& existing);
 
+// Submits the jobs again that keep access from an earlier release. That replaces no container.
+void adopt_safe_defaults(std::vector<Step>& steps);
+
+// One sentence for each access that the plan closes, with the way to keep it.
+[[nodiscard]] std::vector<std::string> closed_access(const std::vector<Step>& steps);
+
 }  // namespace shoal::cli

@@ -3,6 +3,7 @@
 #include "cli/data/callers.h"
 #include "cli/deploy/data_plan.h"
 #include "cli/deploy/neighbours.h"
+#include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/hooks.h"
@@ -97,6 +98,7 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     // A hook job would repeat the warnings about the volumes of its service.
     auto steps = all_steps;
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
+    warn_of_each(context, closed_access(steps));
     warn_of_missing_secrets(context, steps);
     warn_of_abandoned_data(context, steps);
     warn_of_outgrown_files(context, steps);

@@ -58,10 +58,21 @@ bool only_adds_service_ports(const Step& step) {
                        [](const auto& one) { return one.at("op") == "add"; });
 }
 
+bool only_turns_off_inheritance(const api::FieldChange& change) {
+    if (!change.field.starts_with("routes.") || !change.after.is_object()) return false;
+    auto without = change.after;
+    without.erase("auth_off");
+    without.erase("allow_off");
+    return without == change.before;
+}
+
 // Earlier releases did not store these settings, so an unchanged file adds them once.
 bool only_states_known_settings(const Step& step) {
     const auto states_one = [](const api::FieldChange& change) {
-        if (change.field == "separate_volumes" || change.field == "backup.disabled") return true;
+        if (change.field == "separate_volumes" || change.field == "backup.disabled" ||
+            change.field == "defaults")
+            return true;
+        if (only_turns_off_inheritance(change)) return true;
         return change.field.ends_with("process.oom_score_adj") && !change.replaces_containers &&
                change.after == 0;
     };
@@ -90,6 +101,27 @@ Outcome<void> apply_deadline_flag(compose::Project& project, const std::string& 
     return {};
 }
 
+Failure refusal_of_keys(const ComposeFile& file) {
+    return {Exit::Failed, bringing_up(file), lines_of_refused(file), advice_for_refused(file)};
+}
+
+bool is_network_option(const compose::Finding& finding) {
+    return compose::lies_within(finding.path, {"networks", "*", "driver_opts"});
+}
+
+// A project that runs without an option of its networks opens nothing more while it stays as it is.
+Outcome<void> check_network_options(Context& context, const ComposeFile& file,
+                                    const std::vector<Step>& steps) {
+    if (file.refused.empty()) return {};
+    const auto is_unchanged = [](const Step& step) {
+        return step.kind == Step::Kind::Keep || step.kind == Step::Kind::Start ||
+               only_states_known_settings(step);
+    };
+    if (!std::ranges::all_of(steps, is_unchanged)) return failed(refusal_of_keys(file));
+    warn(context, lines_of_refused(file) + "; the next change of this project is refused for that");
+    return {};
+}
+
 // The project as this command wants it, unless something in it is refused.
 Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments) {
     if (const auto good = check_release_message(arguments.message); !good)
@@ -98,10 +130,8 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
         return failed({Exit::Usage, {}, "--rollback cannot be combined with --no-rollback"});
     auto file = load_selected_services(context, arguments.words);
     if (!file) return file;
-    if (!file->refused.empty()) {
-        return failed(
-            {Exit::Failed, bringing_up(*file), lines_of_refused(*file), advice_for_refused(*file)});
-    }
+    if (!std::ranges::all_of(file->refused, is_network_option))
+        return failed(refusal_of_keys(*file));
     auto done = scale_services(*file, arguments.scale);
     if (done) done = check_canary_flags(arguments.canary);
     if (done && arguments.has_deadline)
@@ -125,6 +155,8 @@ Outcome<UpPlan> guarded_plan(Context& context, const ComposeFile& file,
                              const UpArguments& arguments) {
     auto planned = plan_up(context, file, arguments.words, arguments.canary);
     if (!planned) return planned;
+    if (const auto good = check_network_options(context, file, planned->steps); !good)
+        return failed(good.error());
     if (arguments.ignore_docker) return planned;
     const DockerGuard guard{bringing_up(file), {file.project.name, file.folder}, arguments.dry_run};
     const auto safe = guard_against_docker(context, guard, planned->steps, planned->folders);
@@ -245,6 +277,7 @@ Outcome<Exit> up_from_docker(Context& context, ComposeFile& file, UpArguments& a
              {},
              "--from-docker cannot be combined with --pull, --build, --rollback or --ttl"});
     }
+    if (!file.refused.empty()) return failed(refusal_of_keys(file));
     const auto wanted = bringing_up(file);
     auto planned = keep_to_one_socket(context, wanted).and_then([&] {
         return plan_up(context, file, arguments.words, arguments.canary);

@@ -110,6 +110,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     if (!readable) return failed(readable.error());
     warn_of_helm_secrets(context, project, *steps);
     start_exited_servers(*steps, all_existing);
+    adopt_safe_defaults(*steps);
     keep_running_hooks(context, *steps);
     plan_hook_runs(*steps, context.world.wall());
     if (!words.services.empty()) keep_unselected_jobs(*steps);

@@ -70,6 +70,7 @@ constexpr std::array kHabits = {
     Habit{"image build", kImagesAreMade, kLoad},
     Habit{"image list", {}, "shoal image ls"},
     Habit{"image pull", {}, "shoal pull IMAGE"},
+    Habit{"isolation enforce", "projects are always isolated", "shoal isolation ls"},
     Habit{"job list", {}, kJobs},
     Habit{"job logs", {}, "shoal logs web"},
     Habit{"job restart", {}, "shoal restart web"},

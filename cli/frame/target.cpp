@@ -14,16 +14,23 @@ namespace {
 // Returns the token from the environment, or from the file that it names.
 Outcome<std::string> token_of_environment(const World& world) {
     // Without a token, a request on the UNIX socket would have the rights of root.
-    if (const auto token = world.variable("SHOAL_API_TOKEN"); !token.empty()) {
+    if (const auto token = trimmed(world.variable("SHOAL_API_TOKEN")); !token.empty()) {
         std::error_code ignored;
-        if (!std::filesystem::is_regular_file(token, ignored)) return trimmed(token);
+        if (!std::filesystem::is_regular_file(token, ignored)) return token;
         return failed({Exit::Usage,
                        {},
                        "SHOAL_API_TOKEN: expected a token, not the name of a file",
                        "set SHOAL_API_TOKEN_FILE instead"});
     }
     const auto file = world.variable("SHOAL_API_TOKEN_FILE");
-    if (file.empty()) return std::string{};
+    if (file.empty()) {
+        for (const std::string name : {"SHOAL_API_TOKEN", "SHOAL_API_TOKEN_FILE"}) {
+            if (!world.environment.contains(name)) continue;
+            return failed(
+                {Exit::Failed, {}, name + " is set, but empty", "give it a value, or unset it"});
+        }
+        return std::string{};
+    }
     const auto text = read_file(file);
     // The message omits the path, in case the token itself was given.
     if (!text) {
@@ -105,7 +112,7 @@ void defer_stalled_addresses(Client::Settings& settings) {
     auto next = all.begin();
     // A login with ssh may be waiting for a person.
     for (auto left = all.size(); left > 1 && !std::holds_alternative<SshAddress>(*next); --left) {
-        Connection connection{*next, settings.bearer_for(*next), settings.ca_file};
+        Connection connection{*next, settings.bearer, settings.ca_file};
         const auto began = std::chrono::steady_clock::now();
         if (connection.exchange({.target = api::kShowStatus.path, .timeout = patience})) return;
         if (std::chrono::steady_clock::now() - began < patience / 2) {

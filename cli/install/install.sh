@@ -183,7 +183,7 @@ main() {
     wait_for_agent
     echo "shoal $version is installed, and its agent runs"
     if local_shoal status -o json 2>/dev/null | grep -q '^  "state": "idle"'; then
-        echo 'To create a cluster, run: sudo shoal init --secure'
+        echo 'To create a cluster, run: sudo shoal init'
     fi
 }
 

@@ -174,7 +174,7 @@ Outcome<ExecLine> open_line(const Client::Settings& settings, const Request& req
             continue;
         }
         Asking asking{*socket, settings.timeout};
-        auto answer = asking.send(text_of(request, address, settings.bearer_for(address), place))
+        auto answer = asking.send(text_of(request, address, settings.bearer, place))
                           ? asking.answer()
                           : std::optional<RawAnswer>{};
         if (!answer) return failed(missing_answer(request, address, asking.has_timed_out()));

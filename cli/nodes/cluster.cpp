@@ -183,7 +183,7 @@ void add_cluster_commands(Program& program) {
         .command(root, "init", "create a new cluster on this node",
                  [secure](Context& context) { return init(context, *secure); }, {.this_node = true})
         .add_flag("--secure", *secure,
-                  "keep a member list, so that nodes and join tokens can be revoked");
+                  "fail if this node is already in a cluster without a member list");
     auto arguments = std::make_shared<LeaveArguments>();
     auto leaving = program.command(
         root, "leave", "remove this node from its cluster permanently",

@@ -4,7 +4,6 @@
 #include "cli/frame/target.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
-#include "node/api/access_token.h"
 
 #include <fmt/format.h>
 
@@ -120,15 +119,6 @@ Outcome<SavedContext> new_context(Context& context, const ContextArguments& argu
         warn(context,
              "the token is sent unencrypted to http:// addresses; use ssh:// or https:// unless "
              "you trust the network");
-    }
-    const auto is_http = [](const Address& one) {
-        return std::holds_alternative<HttpAddress>(one);
-    };
-    if (!token->empty() && !token->starts_with(api::kAccessTokenPrefix) &&
-        !std::all_of(addresses->begin(), addresses->end(), is_http)) {
-        warn(context,
-             "the token is not an access token; unless it is the node's api-token, unix:// and "
-             "ssh:// addresses ignore it and give the rights of root");
     }
     const Client::Settings settings{.addresses = std::move(*addresses),
                                     .bearer = *token,

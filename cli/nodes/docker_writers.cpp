@@ -14,8 +14,7 @@ Outcome<Received<api::DockerReport>> ask_about_docker(Context& context,
                                                       const api::DockerCheck& query) {
     const auto& settings = context.client.settings();
     const bool has_socket = std::ranges::any_of(settings.addresses, [&](const Address& address) {
-        return !std::holds_alternative<HttpAddress>(address) &&
-               settings.bearer_for(address).empty();
+        return !std::holds_alternative<HttpAddress>(address) && settings.bearer.empty();
     });
     const std::string wanted = "check Docker's containers";
     // The agent would record the request in its audit log as denied.

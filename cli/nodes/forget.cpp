@@ -64,7 +64,8 @@ Outcome<Exit> forget(Context& context, const ForgetArguments& arguments) {
         context, request.wanted,
         "its replicas are rescheduled immediately, and its volumes are treated as lost: a standby "
         "takes over where there is one, and a volume without any copy starts empty, except that "
-        "replicas wait for a host directory or an external volume until you provide it again");
+        "replicas wait for a host directory or an external volume until you provide it again; to "
+        "return, the node needs a new join token");
     if (!sure) return failed(sure.error());
     return send_write(context, std::move(request), name,
                       fmt::format("node '{}' forgotten", printable(name)));

@@ -21,6 +21,7 @@ namespace {
 struct ExemptionArguments {
     std::string name{};
     bool is_job = false;
+    bool is_metadata = false;  // It implies is_job.
 };
 
 Outcome<View> exemption_list(Context& context) {
@@ -30,7 +31,8 @@ Outcome<View> exemption_list(Context& context) {
     Table table{{"NAME", "KIND"}};
     std::vector<std::string> names;
     for (const auto& [list, kind] :
-         {std::pair{answer->projects, "project"}, std::pair{answer->jobs, "job"}}) {
+         {std::pair{answer->projects, "project"}, std::pair{answer->jobs, "job"},
+          std::pair{answer->metadata, "metadata"}}) {
         for (const auto& name : list) {
             names.push_back(name);
             table.row({{name}, {kind}});
@@ -50,23 +52,29 @@ bool matches_no_job(Context& context, const ExemptionArguments& arguments) {
 
 Request exemption_request(const std::string& wanted, const ExemptionArguments& arguments,
                           bool allows) {
-    const auto& [name, is_job] = arguments;
+    const auto& [name, is_job, is_metadata] = arguments;
+    if (is_metadata && allows) return request_for(api::kAllowMetadata, {wanted, name});
+    if (is_metadata) return request_for(api::kBlockMetadata, {wanted, name});
     if (allows) return request_for(is_job ? api::kExemptJob : api::kExemptProject, {wanted, name});
     return request_for(is_job ? api::kIsolateJob : api::kIsolateProject, {wanted, name});
 }
 
-Outcome<Exit> change_exemption(Context& context, const ExemptionArguments& arguments, bool allows) {
+Outcome<Exit> change_exemption(Context& context, ExemptionArguments arguments, bool allows) {
+    const char* flag = arguments.is_job ? "--job " : "";
+    if (arguments.is_metadata) flag = "--metadata ";
+    arguments.is_job = arguments.is_job || arguments.is_metadata;
+    const char* target = arguments.is_metadata ? "the cloud's metadata service" : "all replicas";
     const char* kind = arguments.is_job ? "job" : "project";
     const auto subject = fmt::format("{} '{}'", kind, printable(arguments.name));
     auto request = exemption_request("change the isolation of " + subject, arguments, allows);
     const auto result =
-        allows ? subject + " may reach all replicas" : "the setting for " + subject + " is removed";
+        allows ? subject + " may reach " + target : "the setting for " + subject + " is removed";
     auto done = send_write(context, std::move(request), arguments.name, result);
     if (!done) return failed(done.error());
     if (allows && matches_no_job(context, arguments)) {
         warn(context, fmt::format("there is no {}, so this applies to whoever deploys it; to undo "
                                   "it: shoal isolation rm {}{}",
-                                  subject, arguments.is_job ? "--job " : "", arguments.name));
+                                  subject, flag, arguments.name));
     }
     return done;
 }
@@ -88,6 +96,8 @@ void add_isolation_commands(Program& program) {
             {.acks = true});
         command.add_option("NAME", arguments->name, "project name, such as monitoring").required();
         command.add_flag("--job", arguments->is_job, "NAME is a single job");
+        command.add_flag("--metadata", arguments->is_metadata,
+                         "NAME is a job, and the setting is for the cloud's metadata service");
     }
 }
 

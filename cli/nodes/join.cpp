@@ -4,6 +4,7 @@
 // "never" into something a person sees at once, with the reason for every seed. A "shoal2-" token
 // is redeemed before the agent answers.
 #include "cli/frame/commands.h"
+#include "cli/nodes/network_words.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -25,6 +26,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kJoinWait{30'000};
 constexpr milliseconds kJoinPoll{200};
 constexpr milliseconds kSeedPatience{2'000};
+constexpr milliseconds kTunnelWait{12'000};  // WireGuard repeats a handshake after 5 seconds.
 constexpr std::size_t kSeedsAskedMax = 3;
 
 struct JoinArguments {
@@ -149,6 +151,23 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
     }
 }
 
+void await_tunnel(Context& context, const Status& status) {
+    if (status.runtime != "containerd") return;
+    const auto deadline = context.world.now() + kTunnelWait;
+    const auto is_cut_off = [](const api::LinkTo& link) { return link.way == "none"; };
+    for (;;) {
+        const auto links = context.client.call(api::kListLinks, {"check the tunnel"});
+        if (!links || std::ranges::none_of(links->links, is_cut_off)) return;
+        if (context.world.now() < deadline && context.world.pause(kJoinPoll)) continue;
+        const auto nodes = fetch_nodes(context.client).value_or(std::vector<ClusterNode>{});
+        const auto link = std::ranges::find_if(links->links, is_cut_off);
+        const auto node = std::ranges::find(nodes, link->id, &ClusterNode::id);
+        const auto name = node == nodes.end() ? link->id : node->name;
+        return warn(context, printable(missing_tunnel_text(status.node, name, *link)) +
+                                 "; 'shoal node reachability' checks all nodes");
+    }
+}
+
 // The machine that this one replaces still counts as a member. The others know that already.
 void warn_of_disabled_takeover(Context& context, const std::vector<std::string>& seeds) {
     const auto members = members_to_ask(context, seeds);
@@ -261,6 +280,7 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
                                   counted(value_in(status->nodes, "alive"), "node"));
     print(View{status->json, {status->cluster}, line, ""}, context.flags.shape, context.world.out);
     warn_of_nat(context, seeds, *status);
+    await_tunnel(context, *status);
     warn_of_disabled_takeover(context, seeds);
     return Exit::Ok;
 }

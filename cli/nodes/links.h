@@ -16,7 +16,7 @@ namespace shoal::cli {
 class Links {
 public:
     struct Trouble {
-        std::string kind{};  // "no-answer", "cut", "one-way", "udp", "tcp", "address"
+        std::string kind{};  // "no-answer", "cut", "one-way", "udp", "tcp", "address", "tunnel"
         std::string from{};  // who does not reach; empty: everybody's matter
         std::string to{};
         std::string text{};

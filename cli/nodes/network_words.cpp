@@ -9,8 +9,7 @@
 namespace shoal::cli {
 
 std::string network_line(const api::Network& network) {
-    if (network.tunnel == "off")
-        return network.subnet + ", no tunnel: other nodes are reached by host ports";
+    if (network.tunnel == "off") return network.subnet + ", no tunnel";
     auto out = fmt::format("{}, tunnel at {}/udp", network.subnet, network.tunnel_port);
     if (network.tunnel == "idle") out += " once there is a peer";
     if (network.tunnel == "wireguard-go") out += " by wireguard-go, which is slow";
@@ -36,7 +35,25 @@ std::vector<Check> published_checks(const Status& status) {
     for (const auto& warning : status.warning_details) {
         if (warning.kind != "tunnel") continue;
         out.push_back({"tunnel-links", Check::State::Warning, warning.text,
-                       "allow the tunnel's UDP port and pings between the nodes, on both hosts"});
+                       "correct that, and check with 'shoal node reachability'"});
+    }
+    return out;
+}
+
+std::string missing_tunnel_text(const std::string& from, const std::string& to,
+                                const api::Link& link) {
+    return fmt::format("containers of {} cannot reach those of {}: {}", from, to, link.way_detail);
+}
+
+std::vector<Links::Trouble> tunnel_troubles(const Links& links) {
+    std::vector<Links::Trouble> out;
+    for (const auto& from : links.nodes()) {
+        for (const auto& to : links.nodes()) {
+            const auto& link = link_between(from, to);
+            if (link.way != "none") continue;
+            out.push_back(
+                {"tunnel", from.name, to.name, missing_tunnel_text(from.name, to.name, link)});
+        }
     }
     return out;
 }
@@ -44,24 +61,21 @@ std::vector<Check> published_checks(const Status& status) {
 std::string lines_of_ways(const Links& links) {
     std::string out;
     bool tunnel = false;
+    bool is_whole = true;
     for (const auto& from : links.nodes()) {
         for (const auto& to : links.nodes()) {
             const auto& link = link_between(from, to);
             tunnel = tunnel || link.way == "tunnel";
-            if (link.way == "none") {
-                out += printable(fmt::format(
-                    "containers of {} cannot reach those of {}, because of --tunnel-only: {}",
-                    from.name, to.name, link.way_detail));
-                out += '\n';
-            }
+            is_whole = is_whole && link.way != "none";
             if (link.way != "host-ports") continue;
-            out += printable(fmt::format("containers of {} reach those of {} by host ports: {}",
-                                         from.name, to.name, link.way_detail)) +
+            out += printable(fmt::format(
+                       "containers of {} reach those of {} by host ports, unencrypted: {}",
+                       from.name, to.name, link.way_detail)) +
                    "\n";
         }
     }
     if (!tunnel) return out;
-    return out + (out.empty() ? "" : "all other ") +
+    return out + (is_whole && out.empty() ? "" : "all other ") +
            "containers reach one another through the tunnel\n";
 }
 

@@ -20,4 +20,10 @@ namespace shoal::cli {
 // A line for each way that does not go through the tunnel, and one for all that do.
 [[nodiscard]] std::string lines_of_ways(const Links& links);
 
+[[nodiscard]] std::string missing_tunnel_text(const std::string& from, const std::string& to,
+                                              const api::Link& link);
+
+// One for each direction in which containers have no way to another node.
+[[nodiscard]] std::vector<Links::Trouble> tunnel_troubles(const Links& links);
+
 }  // namespace shoal::cli

@@ -48,7 +48,8 @@ std::string matrix(const Context& context, const Links& links) {
 }
 
 View view_of(const Context& context, const Links& links) {
-    const auto troubles = links.troubles();
+    auto troubles = links.troubles();
+    troubles.append_range(tunnel_troubles(links));
     View view{{{"links", links.pairs()}, {"troubles", Json::array()}, {"nodes", Json::array()}},
               {},
               {},

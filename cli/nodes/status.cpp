@@ -54,7 +54,6 @@ std::string capacity(const Status& status) {
 
 Cell trust_cell(const Status& status) {
     const auto& mode = status.trust;
-    if (mode == "shared-key") return {mode + " (to revoke nodes or tokens: shoal cluster secure)"};
     if (status.disputes.empty()) return {mode};
     return {mode + ", DISPUTE with " + join(status.disputes, ", "), Tone::Bad};
 }

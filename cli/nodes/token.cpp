@@ -116,11 +116,11 @@ void add_token_commands(Program& program) {
     auto arguments = std::make_shared<JoinTokenArguments>();
     auto token = program.command(
         program.root(), "token",
-        "print the command and token for joining another machine to the cluster",
+        "print the command and a token with which other machines can join for a day",
         [arguments](Context& context) { return print_join_token(context, *arguments); });
     token
         .add_option("--for", arguments->lifetime,
-                    "create a token that expires after this time, such as 1h")
+                    "create a token that expires after this time, such as 1h (default 1d)")
         .type_name("DURATION")
         .when_given([arguments] { arguments->has_lifetime = true; });
     token.add_option("--uses", arguments->uses, "create a token that admits at most N nodes")

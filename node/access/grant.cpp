@@ -101,7 +101,7 @@ bool Grant::covers_job(std::string_view job_name) const {
 }
 
 bool Grant::covers_key(std::string_view key) const {
-    if (kv_prefixes.empty()) return is_admin();
+    if (kv_prefixes.empty()) return is_admin() && !has_no_keys;
     return std::any_of(kv_prefixes.begin(), kv_prefixes.end(),
                        [key](const std::string& prefix) { return key.starts_with(prefix); });
 }
@@ -145,6 +145,7 @@ Result<void> validate(const Grant& grant) {
 }
 
 Grant with_key_limit(Grant grant, const std::vector<std::string>& prefixes) {
+    grant.has_no_keys = prefixes.empty() && grant.name.empty();
     if (prefixes.empty()) return grant;
     std::vector<std::string> common;
     for (const auto& limit : prefixes) {

@@ -31,6 +31,9 @@ inline constexpr std::size_t kTokenNameMax = 64;
 inline constexpr std::size_t kScopesMax = 16;  // projects, and key prefixes
 inline constexpr std::size_t kScopeBytesMax = 2048;
 
+inline constexpr const char* kNoKeysOffered =
+    "this API serves no values; append ',kv=PREFIX' or ',token' to the agent's setting 'face'";
+
 // The default is the grant of a caller without an access token, whom its listener has admitted.
 struct Grant {
     std::string name{};  // of the access token
@@ -38,6 +41,7 @@ struct Grant {
     std::vector<std::string> projects{};     // empty: all for admin and read, otherwise none
     std::vector<std::string> kv_prefixes{};  // empty: all keys for admin, otherwise none
     std::int32_t max_priority = 0;           // of the jobs of a deploy token
+    bool has_no_keys = false;                // at a compatible API that offers none
     friend bool operator==(const Grant&, const Grant&) = default;
 
     static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
@@ -50,7 +54,7 @@ struct Grant {
 };
 
 auto fields(Is<Grant> auto& v) {
-    return std::tie(v.name, v.role, v.projects, v.kv_prefixes, v.max_priority);
+    return std::tie(v.name, v.role, v.projects, v.kv_prefixes, v.max_priority, v.has_no_keys);
 }
 
 // Whether this entry of Grant::projects, such as "pr-*", covers all names with its prefix.

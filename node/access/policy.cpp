@@ -168,6 +168,7 @@ Result<void> check_permission(const Grant& grant, Permission permission, const R
                               const std::string& name) {
     if (permission == Permission::UseKey) {
         if (grant.covers_key(name)) return {};
+        if (grant.has_no_keys) return fail(Errc::Denied, kNoKeysOffered);
         const char* limits =
             request.listener.empty() ? "" : " at this listener; check its kv= and the token's --kv";
         return deny(grant, "use the key '" + name + "'" + limits);

@@ -1,8 +1,8 @@
 // Which node has which subnet for its containers, and which container has which address.
 //
 // Each node claims its subnet in its own log. Of claims that overlap the older one counts, and
-// every node derives that from the same facts. Nothing is stopped for it: the loser is reached by
-// ports of its host until it has no containers, and then it takes another subnet.
+// every node derives that from the same facts. Nothing is stopped for it: the loser has no
+// tunnel until it has no containers, and then it takes another subnet.
 #pragma once
 
 #include "node/agent/virtual_addresses.h"
@@ -32,6 +32,9 @@ struct SubnetClaim {
     std::string key{};       // of the node's tunnel: public, in base64
     std::uint16_t port = 0;  // of the tunnel; 0: the node has none
     std::uint32_t mtu = 0;   // of its way to the other nodes
+    bool lacks_tunnel = false;  // The node cannot create its link.
+
+    static constexpr std::size_t kReleasedFields = 6;  // see fields_in_use()
 
     [[nodiscard]] bool contains(std::uint32_t address) const;
     [[nodiscard]] bool overlaps(const SubnetClaim& other) const;
@@ -39,7 +42,7 @@ struct SubnetClaim {
 };
 
 auto fields(Is<SubnetClaim> auto& v) {
-    return std::tie(v.base, v.prefix, v.rank, v.key, v.port, v.mtu);
+    return std::tie(v.base, v.prefix, v.rank, v.key, v.port, v.mtu, v.lacks_tunnel);
 }
 
 using SubnetClaims = std::map<NodeId, SubnetClaim>;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <numeric>
 #include <utility>
@@ -92,6 +93,10 @@ std::vector<Instance> instances_of(const Sources& sources,
     }
     std::vector<Instance> out;
     for (const Lease* lease : leases) {
+        const auto far = sources.unreached.find(lease->node);
+        if (far != sources.unreached.end() && lease->what.binding &&
+            lease->what.address != far->second)
+            continue;
         const Shared<Registration> listed = as_listed(lease->what);
         const Registration& what = *listed;
         Instance instance{
@@ -197,6 +202,10 @@ Service service_of(const Sources& sources, const job::Spec& spec) {
                           .since = claim.since,
                           .detail = claim.detail.empty() ? claim.check_output : claim.detail,
                           .canary = claim.canary};
+        if (sources.unreached.contains(*one.node) && !spec.container.process.host_network) {
+            const auto closed = std::erase_if(instance.doors, std::not_fn(&Door::published));
+            if (closed != 0 && instance.doors.empty()) continue;
+        }
         describe_node(sources, *one.node, instance);
         if (spec.global) instance.slot = instance.node_name;
         // Clients tell instances apart by an ID that is made of the slot.

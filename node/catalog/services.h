@@ -62,9 +62,12 @@ struct Sources {
     const placement::View& view;
     std::map<NodeId, std::string> addresses{};  // of all members that have not left
     std::vector<Lease> leases{};
+    // The nodes of which only published ports answer, each with its address.
+    std::map<NodeId, std::string> unreached{};
 };
 
-// Instances on nodes whose address nobody knows are left out.
+// Instances on nodes whose address nobody knows are left out, and so are the ports and instances
+// that cannot be reached.
 [[nodiscard]] Service service_of(const Sources& sources, const job::Spec& spec);
 
 // Whether the list has a job: one that runs to its end is no service once it has ended.

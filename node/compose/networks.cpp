@@ -1,5 +1,7 @@
 #include "node/compose/networks.h"
 
+#include "node/compose/network_options.h"
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -109,6 +111,7 @@ std::optional<Problem> widened_alias(const std::string& alias, const AliasHolder
 
 void join_networks(Project& project, Problems& problems) {
     check_booleans(project.root, problems);
+    judge_network_options(project, problems);
     const bool apart = keeps_services_apart(project);
     for (auto& service : project.services) {
         auto& naming = service.job.naming;
@@ -119,6 +122,7 @@ void join_networks(Project& project, Problems& problems) {
             if (!name.empty()) naming.networks.push_back(std::move(name));
         }
         if (!joins_networks(service)) continue;
+        bind_ports(project, networks, service);
         naming.isolated = apart && !networks.contains("default");
         naming.internal = are_internal(project.root, networks);
     }

@@ -14,6 +14,7 @@
 #include "node/compose/proxy_labels.h"
 #include "node/compose/remarks.h"
 #include "node/compose/restart.h"
+#include "node/compose/routes.h"
 
 #include <algorithm>
 #include <map>
@@ -60,8 +61,9 @@ public:
         forget_existing_host_paths(out_.root, source_.status, source_.ignored, out_.findings);
         judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
-        translate_proxy_labels(source_, variables_, out_, problems_);
+        const auto translated = translate_proxy_labels(source_, variables_, out_, problems_);
         read_services({source_, variables_, own_variables_}, out_, problems_);
+        keep_guards_apart(out_.services, translated);
         check_batches(out_, problems_);
         out_.deadline_ms = read_project_deadline(out_, problems_);
         read_priorities(out_, problems_);

@@ -81,6 +81,8 @@ public:
         }
     }
 
+    [[nodiscard]] const std::set<std::string>& translated() const { return translated_; }
+
 private:
     void rewrite(Member& service, bool for_file) {
         const bool has_routes = is_said(at(at(service.value, "x-shoal"), "routes"));
@@ -162,6 +164,7 @@ private:
         if (!result.refusals.empty()) result.routes.clear();
         if (result.routes.empty() && !asks_for_labels(keys)) return;
         ensure_key(ensure_key(keys, "x-shoal"), "routes") = tree_of(Json(result.routes), mark);
+        translated_.insert(service.key);
     }
 
     void report(const Member& service, Mark mark, const Translation& result) {
@@ -218,6 +221,7 @@ private:
     Problems& problems_;
     std::map<std::string, Labels> labels_;  // those of proxies, by service
     std::set<std::string> proxies_;
+    std::set<std::string> translated_;
     TraefikContext traefik_;
     Labels configs_;
     bool has_nginx_proxy_ = false;
@@ -226,9 +230,11 @@ private:
 
 }  // namespace
 
-void translate_proxy_labels(const Source& source, const Variables& variables, Project& project,
-                            Problems& problems) {
-    LabelTranslator{source, variables, project, problems}.translate();
+std::set<std::string> translate_proxy_labels(const Source& source, const Variables& variables,
+                                             Project& project, Problems& problems) {
+    LabelTranslator translator{source, variables, project, problems};
+    translator.translate();
+    return translator.translated();
 }
 
 }  // namespace shoal::compose

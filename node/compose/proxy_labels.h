@@ -4,10 +4,14 @@
 
 #include "node/compose/project.h"
 
+#include <set>
+#include <string>
+
 namespace shoal::compose {
 
 // Rewrites the project's tree, before its services are read.
-void translate_proxy_labels(const Source& source, const Variables& variables, Project& project,
-                            Problems& problems);
+// Returns the names of the services whose routes it has written.
+std::set<std::string> translate_proxy_labels(const Source& source, const Variables& variables,
+                                             Project& project, Problems& problems);
 
 }  // namespace shoal::compose

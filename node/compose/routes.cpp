@@ -4,6 +4,7 @@
 #include "node/base/ascii.h"
 #include "node/compose/files.h"
 #include "node/compose/project.h"
+#include "node/job/route_guards.h"
 #include "node/job/route_rules.h"
 
 #include <functional>
@@ -64,8 +65,8 @@ private:
             {"weight", number(out_.weight, 0)},
             {"sticky", flag(out_.sticky)},
             {"shard", text(out_.shard)},
-            {"auth", [this](const Member& key) { read_auth(key); }},
-            {"allow", texts(out_.allow)},
+            {"auth", unless_off(out_.auth_off, [this](const Member& key) { read_auth(key); })},
+            {"allow", unless_off(out_.allow_off, texts(out_.allow))},
             {"rate", text(out_.rate)},
             {"concurrent", number(out_.concurrent, 1)},
             {"max_body", [this](const Member& key) { read_max_body(key); }},
@@ -108,6 +109,13 @@ private:
 
     KeyReader section(KeyReaders readers) {
         return [this, readers = std::move(readers)](const Member& key) { read_keys(key, readers); };
+    }
+
+    static KeyReader unless_off(bool& is_off, KeyReader read) {
+        return [&is_off, read = std::move(read)](const Member& key) {
+            is_off = key.value.text == "off" || key.value.is_truth(false);
+            if (!is_off) read(key);
+        };
     }
 
     KeyReader text(std::string& out) {
@@ -264,6 +272,22 @@ void read_routes(const Value& routes, const Surroundings& around, Service& out,
         if (problems.is_full()) return;
         if (auto route = RouteReader{around, out, problems}.read(item)) {
             out.job.routes.push_back(std::move(*route));
+        }
+    }
+}
+
+void keep_guards_apart(std::vector<Service>& services, const std::set<std::string>& translated) {
+    std::map<std::string, std::vector<job::Route>> guarded;  // by host
+    for (const Service& service : services) {
+        if (!translated.contains(service.name)) continue;
+        for (const job::Route& route : service.job.routes) {
+            if (job::has_auth(route) || !route.allow.empty()) guarded[route.host].push_back(route);
+        }
+    }
+    for (Service& service : services) {
+        if (!translated.contains(service.name)) continue;
+        for (job::Route& route : service.job.routes) {
+            job::turn_off_inheritance(guarded[route.host], route);
         }
     }
 }

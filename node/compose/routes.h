@@ -3,12 +3,18 @@
 
 #include "node/compose/service.h"
 
+#include <set>
 #include <string>
+#include <vector>
 
 namespace shoal::compose {
 
 // Sets the routes of the job, and the secrets that must be stored for them.
 void read_routes(const Value& routes, const Surroundings& around, Service& out, Problems& problems);
+
+// In Traefik and in an Ingress, a path has only its own guards. So the routes of the `translated`
+// services, which come from there, inherit none from one another.
+void keep_guards_apart(std::vector<Service>& services, const std::set<std::string>& translated);
 
 // The prefix of the names under which `up` stores those secrets.
 [[nodiscard]] inline std::string route_secret_prefix(const std::string& project) {

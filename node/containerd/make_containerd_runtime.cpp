@@ -97,8 +97,7 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
          .service_subnet = birth.service_subnet,
          .agent_port = birth.agent_port,
          .forward_for_all = birth.forward_for_all,
-         .tunnel = {birth.tunnel_port, birth.tunnel_keys.secret, birth.tunnel_keys.told,
-                    birth.tunnel_only},
+         .tunnel = {birth.tunnel_port, birth.tunnel_keys.secret, birth.tunnel_keys.told},
          .block_metadata = birth.block_metadata},
         birth.names, [](const std::string& line) { spdlog::warn("network: {}", line); });
     if (!network) {

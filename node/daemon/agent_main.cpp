@@ -169,8 +169,13 @@ private:
         if (options_.init && !options_.join.empty()) {
             return fail(Errc::Malformed, "--init and --join exclude each other");
         }
-        if (options_.init) return init_cluster();
-        if (options_.secure) return fail(Errc::Malformed, "--secure requires --init");
+        if (options_.secure && !options_.init) {
+            return fail(Errc::Malformed, "--secure requires --init");
+        }
+        if (options_.init) {
+            if (const auto entered = node_->init(); !entered) return fail(entered.error());
+        }
+        if (options_.init || node_->is_founding()) init_cluster();
         if (options_.join.empty() || node_->member() != nullptr) return {};
         auto read = read_token(options_.token_file);
         if (!read) return fail(read.error());
@@ -185,23 +190,13 @@ private:
         return {};
     }
 
-    // An existing cluster is not secured here, because an operator has to confirm its members.
-    Result<void> init_cluster() {
-        const auto entered = node_->init();
-        if (!entered) return fail(entered.error());
-        const Member& member = *node_->member();
-        MemberTrust& link = member.peers().trust();
-        const bool has_list = link.has_lost_list() || member.cluster().trust().list().exists();
-        if (!options_.secure || has_list) return {};
-        if (!entered->changed) {
-            return fail(Errc::Conflict,
-                        "--secure: this node is already in a cluster, which has no member list; "
-                        "start the agent without --secure, and run 'shoal cluster secure'");
-        }
-        link.request(trust::Secure{.cluster = entered->cluster}, [this](const Result<void>& done) {
-            if (!done) end(1, "--secure: " + done.error().detail);
+    void init_cluster() {
+        found_with_member_list(*node_, options_.secure, [this](const auto& made) {
+            if (made) return;
+            const auto& hint = made.error().hint;
+            end(1, made.error().detail +
+                       (hint.empty() ? "" : "; start the agent without --secure, and run " + hint));
         });
-        return {};
     }
 
     // The node stays idle until a seed admits it. A refusal ends the process.

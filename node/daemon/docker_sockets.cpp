@@ -47,7 +47,8 @@ Result<void> DockerSockets::open(Features& features, Ask ask) {
         auto server = std::make_unique<http::HttpServer>(
             loop_, http::HttpLimits{.message = {.lenient = true}},
             [this](const http::Request& request, const Respond& respond) {
-                answer({.options = {.shows_environment = true}}, request, respond);
+                answer({.options = {.shows_environment = true, .shows_all_logs = true}}, request,
+                       respond);
             });
         if (const auto listening = server->listen_unix(face.socket_path); !listening) {
             // The advice is worded for the agent's own socket.
@@ -92,7 +93,8 @@ Result<std::string> DockerSockets::open_for(const placement::ContainerId& replic
     if (mount == mounts.end()) return fail(Errc::NotFound, "the replica has no Docker socket");
     const auto options = job::docker_socket_options(promise->spec);
     if (!options) return fail(options.error());
-    docker::Scope scope{*options, job::visible_projects(*mount)};
+    docker::Scope scope{*options, job::visible_projects(*mount),
+                        std::string{job::project_of(replica.slot.job)}};
     // A job that is removed and created again may reuse the IDs of its replicas.
     if (const auto open = replicas_.find(replica); open != replicas_.end()) {
         if (open->second.scope == scope && exists(open->second.path)) return open->second.path;
@@ -141,7 +143,10 @@ void DockerSockets::answer_replica(const placement::ContainerId& replica,
         spdlog::warn("{}", text.text);
         node_.events().add(node_.clock().wall(), "slot", name, text);
     }
-    answer(socket.scope, request, respond);
+    docker::Scope scope = socket.scope;
+    const job::Spec* spec = node_.member()->cluster().view().spec(replica.slot.job);
+    if (spec != nullptr && !spec->safe_defaults) scope.options.shows_all_logs = true;
+    answer(scope, request, respond);
 }
 
 void DockerSockets::answer(const docker::Scope& scope, const http::Request& request,

@@ -11,6 +11,7 @@
 #include "node/host/features/audit/feature.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/dry_run.h"
+#include "node/host/router/token_watch.h"
 #include "node/platform/sys/address.h"
 #include "node/platform/sys/contain.h"
 #include "node/platform/sys/limited_log.h"
@@ -68,7 +69,7 @@ bool apply_face_option(const Face& face, std::string_view option, FaceOptions& o
     } else if (option == "token" && face.answer != nullptr) {
         out.requires_token = true;
     } else if (face.serves_values && option.starts_with(kPrefixOption) && option != kPrefixOption) {
-        out.kv_prefixes.emplace_back(option.substr(kPrefixOption.size()));
+        out.kv_prefixes.emplace_back(option == "kv=*" ? "" : option.substr(kPrefixOption.size()));
     } else {
         return false;
     }
@@ -134,26 +135,13 @@ http::Response unauthorized_at_face() {
     return response;
 }
 
-// A blocking query can wait for minutes, during which its token may be removed or expire.
-http::Respond rechecking_token(const Node& node, const Caller& caller, const http::Request& request,
-                               const std::string& token, http::Respond respond) {
-    const bool may_block = (request.method == "GET" && request.query.contains("index")) ||
-                           request.headers.contains("long-pulling-timeout");
-    if (!may_block || !caller.has_token || caller.renews_only) return respond;
-    return [&node, token, next = std::move(respond)](http::Response response) {
-        if (response.status < 500 && !verify_access_token(node, token)) {
-            response = unauthorized_at_face();
-        }
-        next(std::move(response));
-    };
-}
-
 // Authenticates, authorises, audits and logs the requests of a listener, over HTTP or gRPC.
 nacos::Admit admission(Node& node, Features& features, const FaceOptions& options) {
     const auto log =
         std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
     const auto audit = features.get<AuditFeature>().log();
-    return [&node, &features, face = find_face(options.name), log, audit, options](
+    const auto tokens = std::make_shared<TokenWatch>(node, unauthorized_at_face());
+    return [&node, &features, face = find_face(options.name), log, audit, tokens, options](
                http::Request request, const http::Respond& respond, const nacos::Run& run) {
         const auto which = request.method + " " + request.path;
         const Turn turn{"a request", which};
@@ -171,7 +159,11 @@ nacos::Admit admission(Node& node, Features& features, const FaceOptions& option
             return logging(unauthorized_at_face());
         }
         logging = audited(audit, *caller, request, std::move(logging));
-        logging = rechecking_token(node, *caller, request, token, std::move(logging));
+        if (caller->has_token && !caller->renews_only) {
+            const bool reads =
+                request.method == "GET" || request.headers.contains("long-pulling-timeout");
+            logging = tokens->watching(token, reads, std::move(logging));
+        }
         const auto allowed =
             allow(*caller, request.method,
                   {.path = consul::single_slashes(request.path), .is_face_path = true});
@@ -200,7 +192,7 @@ Result<void> add_face(AgentOptions& options, const std::string& text) {
                     "NAME=ADDRESS[:PORT], NAME being " + face_names() +
                         ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
                         "write (consul, eureka, marathon, nacos), ',token' to require an "
-                        "access token (not dns) or ',kv=PREFIX' to limit the keys (consul, "
+                        "access token (not dns) or ',kv=PREFIX' to serve these keys (consul, "
                         "nacos, spring-config), and quote the value in a YAML list");
     };
     const auto equals = text.find('=');

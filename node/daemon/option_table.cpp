@@ -202,7 +202,8 @@ std::string duration_setting(std::uint32_t ms) {
     return ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms";
 }
 
-Apply boolean(const char* word, bool AgentOptions::*member) {
+template <class Switch>
+Apply boolean(const char* word, Switch AgentOptions::* member) {
     return [word, member](AgentOptions& options, const std::string& value) -> Result<void> {
         const auto on = api::parse_bool(value);
         if (!on) return bad(word, value, "true or false");
@@ -239,7 +240,8 @@ const std::vector<Entry>& entries() {
           "UDP port of the tunnel between containers; 0 disables the tunnel"},
          apply_tunnel_port},
         {{"tunnel-only", "",
-          "never send or accept container traffic between nodes outside the encrypted tunnel"},
+          "send container traffic between nodes only through the encrypted tunnel (default); "
+          "with =false on two nodes, they fall back to plain text"},
          boolean("tunnel-only", &AgentOptions::tunnel_only)},
         {{"name", "NAME", "name of this node (default: the host name)"}, apply_name},
         {{"zone", "ZONE", "failure domain of this node"}, apply_zone},
@@ -266,7 +268,9 @@ const std::vector<Entry>& entries() {
           "if the agent enables IP forwarding on this host, also forward packets that are not for "
           "or from containers"},
          boolean("allow-forwarding", &AgentOptions::allow_forwarding)},
-        {{"block-metadata", "", "keep containers from reaching cloud metadata services"},
+        {{"block-metadata", "",
+          "keep containers from reaching cloud metadata services (default); =false lets all "
+          "of them"},
          boolean("block-metadata", &AgentOptions::block_metadata)},
         {{"drop-net-raw", "", "give containers the capability NET_RAW only if their job adds it"},
          boolean("drop-net-raw", &AgentOptions::drop_net_raw)},
@@ -292,7 +296,7 @@ const std::vector<Entry>& entries() {
         {{"face", "NAME=ADDRESS[:PORT][,OPTION...]",
           "serve a compatible API: " + face_names() +
               "; ',write' lets clients register and write, ',token' requires an access token, and "
-              "',kv=PREFIX' limits the keys; repeatable",
+              "',kv=PREFIX' serves these keys; repeatable",
           true},
          apply_face},
         {{"gateway", "on|off|ADDRESS",
@@ -300,7 +304,8 @@ const std::vector<Entry>& entries() {
          apply_gateway},
         {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
         {{"restrict-dns-forwarding", "",
-          "with --face dns, forward queries only for clients with private addresses"},
+          "with --face dns, forward queries only for clients with private addresses (default); "
+          "=false forwards for all"},
          boolean("restrict-dns-forwarding", &AgentOptions::restrict_dns_forwarding)},
         {{"drain-on-shutdown", "DURATION",
           "maximum time to move replicas away before a shutdown or a leave; 0 moves none (default "
@@ -312,7 +317,7 @@ const std::vector<Entry>& entries() {
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
         {{"init", "", "create a new cluster unless this node is already in one", false, false},
          boolean("init", &AgentOptions::init)},
-        {{"secure", "", "with --init: give the new cluster a member list", false, false},
+        {{"secure", "", "with --init: fail if the node's cluster has no member list", false, false},
          boolean("secure", &AgentOptions::secure)},
         {{"join", "HOST[:PORT]",
           "join the cluster of this host unless this node is already in one; repeatable", true,
@@ -369,13 +374,14 @@ Result<void> apply_environment(AgentOptions& options,
 }
 
 Result<void> check_network_options(const AgentOptions& options) {
-    if (options.tunnel_only && options.tunnel_port == 0) {
+    const bool tunnel_only = options.tunnel_only == true;
+    if (tunnel_only && options.tunnel_port == 0) {
         return fail(Errc::Malformed,
                     "--tunnel-only needs the tunnel, which --tunnel-port 0 disables");
     }
-    if (options.network == NetworkKind::Host && (options.tunnel_only || options.block_metadata)) {
+    if (options.network == NetworkKind::Host && (tunnel_only || options.block_metadata == true)) {
         return fail(Errc::Malformed,
-                    std::string{options.tunnel_only ? "--tunnel-only" : "--block-metadata"} +
+                    std::string{tunnel_only ? "--tunnel-only" : "--block-metadata"} +
                         " needs --network bridge; it cannot restrict containers that use the "
                         "host's network");
     }
@@ -424,11 +430,11 @@ std::string print_config(const AgentOptions& options) {
     line("bridge-subnet", options.bridge_subnet);
     line("service-subnet", options.service_subnet);
     if (options.allow_forwarding) line("allow-forwarding", "true");
-    if (options.tunnel_only) line("tunnel-only", "true");
-    if (options.block_metadata) line("block-metadata", "true");
+    if (options.tunnel_only) line("tunnel-only", *options.tunnel_only ? "true" : "false");
+    if (options.block_metadata) line("block-metadata", *options.block_metadata ? "true" : "false");
     if (options.drop_net_raw) line("drop-net-raw", "true");
     if (options.deny_relayed_leave) line("deny-relayed-leave", "true");
-    if (options.restrict_dns_forwarding) line("restrict-dns-forwarding", "true");
+    if (!options.restrict_dns_forwarding) line("restrict-dns-forwarding", "false");
     if (options.token_to_group) line("token-to-group", "true");
     if (options.allow_privileged) line("allow-privileged", "true");
     if (options.strict_permits) line("strict-permits", "true");

@@ -90,8 +90,8 @@ private:
         if (route_.tls == job::RouteTls::Off) return;
         constexpr const char* kPlain = "{ var(txn.scheme) -m str http }";
         if (!in_.has_certificate) {
-            const bool is_confidential =
-                job::has_auth(route_) || in_.entry.job.empty() || route_.tls != job::RouteTls::Auto;
+            const bool is_confidential = in_.entry.safe_defaults || job::has_auth(route_) ||
+                                         in_.entry.job.empty() || route_.tls != job::RouteTls::Auto;
             if (is_confidential)
                 rules_.refuse(503, "this host has no certificate yet", "if ", kPlain);
             return;

@@ -3,6 +3,7 @@
 #include "node/gateway/admission.h"
 #include "node/gateway/route_claims.h"
 #include "node/gateway/text.h"
+#include "node/job/route_guards.h"
 #include "node/job/route_rules.h"
 #include "node/job/served_names.h"
 
@@ -63,6 +64,7 @@ public:
         // A job can stand in for several successors that share the route.
         if (std::ranges::count(entry->targets, spec.name, &Target::job) != 0) return;
         entry->targets.push_back(std::move(*target));
+        entry->safe_defaults = entry->safe_defaults || has_safe_defaults(claim);
         // A shared route switches with the last of its jobs.
         if (auto versions = versions_of(claim); !versions.empty() && entry->versions.empty()) {
             entry->route = *route;
@@ -83,10 +85,49 @@ public:
                              .respond = {.status = 503}},
                             name);
         }
+        pass_guards_down();
         return std::move(table_);
     }
 
 private:
+    // Routes that a release has not switched yet keep the defaults of their own version.
+    [[nodiscard]] bool has_safe_defaults(const RouteClaim& claim) const {
+        const auto& fallback = cluster_.view.release(claim.spec->name).fallback;
+        return claim.spec->safe_defaults &&
+               (claim.earlier == nullptr || !fallback || fallback->safe_defaults);
+    }
+
+    // The key of an enclosing route is a prefix of the key of each route within it, and so comes
+    // first. A rejected route passes its guards on too.
+    void pass_guards_down() {
+        std::map<std::string, Entry> rejected;
+        for (const auto& [name, route, reason] : table_.rejected) {
+            if (!job::validate(route)) continue;
+            rejected.try_emplace(match_key(route.host, route), Entry{.job = name, .route = route});
+        }
+        std::vector<std::pair<std::string_view, const Entry*>> enclosing;
+        for (auto& [key, served] : table_.entries) {
+            const auto stated = served.targets.empty() ? rejected.find(key) : rejected.end();
+            Entry& entry = stated == rejected.end() ? served : stated->second;
+            entry.auth = entry.allow = {entry.job, job::route_label(entry.route)};
+            while (!enclosing.empty() && !key.starts_with(enclosing.back().first)) {
+                enclosing.pop_back();
+            }
+            if (!enclosing.empty()) inherit(*enclosing.back().second, entry);
+            enclosing.emplace_back(key, &entry);
+        }
+    }
+
+    static void inherit(const Entry& enclosing, Entry& entry) {
+        job::Route guarded = entry.route;
+        job::inherit_guards(enclosing.route, guarded);
+        if (guarded.auth != entry.route.auth)
+            entry.auth = {enclosing.auth.job, enclosing.auth.route, true};
+        if (guarded.allow != entry.route.allow)
+            entry.allow = {enclosing.allow.job, enclosing.allow.route, true};
+        if (entry.safe_defaults || entry.targets.empty()) entry.route = std::move(guarded);
+    }
+
     [[nodiscard]] Result<Target> target_of(const RouteClaim& claim) const {
         const job::Spec& spec = *claim.spec;
         Target out{.job = spec.name, .weight = claim.weight(), .place = claim.route};

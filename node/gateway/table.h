@@ -24,6 +24,14 @@ struct Target {
     bool only_fallback = false;         // The version in force does not serve them.
 };
 
+// The route that states a guard of an entry.
+struct GuardSource {
+    std::string job{};
+    std::string route{};  // its label
+    // It is an enclosing route. Without `safe_defaults`, the entry does not get that guard.
+    bool is_inherited = false;
+};
+
 struct Entry {
     std::string id{};    // the name of its backend; it follows from the host and the path
     std::string job{};   // the first target; empty for the route of shoal's own API
@@ -32,6 +40,9 @@ struct Entry {
     // During a release, these rewrite requests and responses instead of `route`: the first for
     // replicas of the last good version, and the last for the others.
     std::vector<job::Route> versions{};
+    bool safe_defaults = false;  // see job::Spec
+    GuardSource auth{};
+    GuardSource allow{};
 };
 
 // A route that is not served.

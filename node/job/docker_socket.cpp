@@ -47,6 +47,14 @@ Result<DockerSocketOptions> docker_socket_options(const Spec& spec) {
                     "mounts: all Docker sockets of a job must have the same source");
     }
     DockerSocketOptions options{.own_node_only = spec.global};
+    if (const auto logs = spec.container.labels.find(kDockerLogsLabel);
+        logs != spec.container.labels.end()) {
+        if (logs->second != "all" && logs->second != "project") {
+            return fail(Errc::Malformed,
+                        std::string{"labels: "} + kDockerLogsLabel + ": expected all or project");
+        }
+        options.shows_all_logs = logs->second == "all";
+    }
     const auto label = spec.container.labels.find(kDockerSocketLabel);
     if (label == spec.container.labels.end()) return options;
     const auto malformed = [](const std::string& why) {

@@ -1,4 +1,4 @@
-// The mount of a read-only Docker API, and the label that chooses what it shows.
+// The mount of a read-only Docker API, and the labels that choose what it shows.
 #pragma once
 
 #include "node/base/result.h"
@@ -11,11 +11,14 @@
 namespace shoal::job {
 
 inline constexpr const char* kDockerSocketLabel = "shoal.docker-socket";
+// It is a label of its own, because 0.5.0 refuses new words in the other.
+inline constexpr const char* kDockerLogsLabel = "shoal.docker-logs";
 
 struct DockerSocketOptions {
     bool own_node_only = false;
     bool shows_logs = true;
     bool shows_environment = false;  // also commands, and the output of health checks
+    bool shows_all_logs = false;     // also those of other projects
     friend bool operator==(const DockerSocketOptions&, const DockerSocketOptions&) = default;
 };
 
@@ -32,7 +35,7 @@ struct DockerSocketOptions {
 // Returns what is wrong with the mount of a Docker socket, or nothing.
 [[nodiscard]] std::string docker_socket_fault(const Mount& mount);
 
-// Reads the label of a job. Malformed: it has an unknown word, or contradicts itself.
+// Reads the labels of a job. Malformed: one has an unknown word, or contradicts itself.
 [[nodiscard]] Result<DockerSocketOptions> docker_socket_options(const Spec& spec);
 
 }  // namespace shoal::job

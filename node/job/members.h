@@ -95,10 +95,14 @@ void see_container(auto& item, auto&& see) {
     see(Member{"container", "name of an entry of the job's containers; default: the main container"}, form::Plain{}, item.container);
 }
 
-// This member is written only where it is set, so other files look as in older releases.
+// Such a member is written only where it is set, because older agents refuse it.
+void see_if_set(const Member& member, auto& flag, auto&& see) {
+    if (std::is_const_v<std::remove_reference_t<decltype(flag)>> && !flag) return;
+    see(member, form::Plain{}, flag);
+}
+
 void see_user_owned(auto& item, auto&& see) {
-    if (std::is_const_v<std::remove_reference_t<decltype(item)>> && !item.user_owned) return;
-    see(Member{"user_owned", "give the file to the container's user if that user could not read it otherwise"}, form::Plain{}, item.user_owned);
+    see_if_set(Member{"user_owned", "give the file to the container's user if that user could not read it otherwise"}, item.user_owned, see);
 }
 
 // One member stands for two fields. The level of "none" is in newer.cpp.
@@ -405,6 +409,8 @@ void each_member(Is<Route> auto& route, auto&& see) {
     see(Member{"compress", "compress text responses with gzip"}, kPlain, route.compress);
     see(Member{"rewrite_redirects", "with strip_path, redirect PATH to PATH/, and add the path to the replicas' redirects"}, kPlain, route.rewrite_redirects);
     see(Member{"replica_tls", "connect to the replicas with TLS, without verifying their certificates"}, kPlain, route.replica_tls);
+    see_if_set(Member{"auth_off", "do not inherit auth from the route that encloses this path"}, route.auth_off, see);
+    see_if_set(Member{"allow_off", "do not inherit allow from the route that encloses this path"}, route.allow_off, see);
 }
 
 void each_member(Is<Spec> auto& spec, auto&& see) {
@@ -424,7 +430,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"memory_reservation", "memory that the node reserves for each replica (not a limit); default: the limit", "--reserve-memory,--memory-reservation", "SIZE"}, form::Size{}, container.reservation.memory_bytes);
     see(Member{"ports", "publish a container port on the host, or a range such as 5000-5099:5000-5099; without HOST, each node chooses a port (see 'shoal ps')", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
     see(Member{"publish", "where a HOST port is published. host: on the node of each replica; ingress: also on the other nodes, at 127.0.0.1, floating addresses and those in the subnet of the advertised address; all: at every address of every node; default: ingress if all nodes support it, host for a global job", "--publish-on", "WHERE"}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
-    see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; without the tunnel, other nodes reach only declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
+    see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; service discovery lists declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
     see(Member{"routes", "serve the job through the gateway at this host, with HTTPS; PORT is the container's port", "--route", "HOST[:PORT][/PATH]"}, kPlain, spec.routes);
     see(Member{"aliases", "additional name by which services of the same project reach the job", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
     see(Member{"services", "names with their own ports, which several jobs of a project can share, see below"}, kPlain, spec.naming.services);

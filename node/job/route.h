@@ -95,6 +95,10 @@ struct Route {
     bool compress = false;
     bool rewrite_redirects = false;
     bool replica_tls = false;  // Older nodes could not decode another RouteProtocol.
+    // The route does not inherit that guard from the enclosing one. In 0.5.0 none does, so these
+    // need no seal.
+    bool auth_off = false;
+    bool allow_off = false;
     Rest rest{};
     friend bool operator==(const Route&, const Route&) = default;
 
@@ -108,7 +112,7 @@ auto fields(Is<Route> auto& v) {
                     v.cert, v.key, v.replica_hosts, v.weight, v.sticky, v.shard, v.auth, v.allow,
                     v.rate, v.concurrent, v.max_body, v.breaker, v.cache_ms, v.timeout_ms,
                     v.request_headers, v.response_headers, v.respond, v.redirect, v.compress,
-                    v.rewrite_redirects, v.replica_tls, v.rest);
+                    v.rewrite_redirects, v.replica_tls, v.auth_off, v.allow_off, v.rest);
 }
 
 // What the cluster records about the routes of a job. It is no part of a release.

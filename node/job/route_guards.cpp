@@ -16,12 +16,13 @@ struct Guard {
     void (*copy)(const Route& from, Route& to);
 };
 
+void copy_auth(const Route& from, Route& to) {
+    to.auth = from.auth;
+    if (!to.auth.forward_job.empty()) to.cache_ms = 0;
+}
+
 constexpr auto kGuards = std::to_array<Guard>({
-    {"auth", has_auth,
-     [](const Route& from, Route& to) {
-         to.auth = from.auth;
-         if (!to.auth.forward_job.empty()) to.cache_ms = 0;
-     }},
+    {"auth", has_auth, copy_auth},
     {"allow", [](const Route& route) { return !route.allow.empty(); },
      [](const Route& from, Route& to) { to.allow = from.allow; }},
     {"rate", [](const Route& route) { return !route.rate.empty(); },
@@ -48,6 +49,28 @@ int host_match_rank(const std::string& pattern, const std::string& host) {
 std::string covered_path_key(const Route& route) {
     if (route.exact) return route.path + "/?";
     return route.prefix || route.path.ends_with('/') ? route.path : route.path + "/";
+}
+
+// Returns the next route at the same host that would get the requests of `route`, or null.
+const Route* enclosing_route(const std::vector<Route>& routes, const Route& route) {
+    const auto wanted = covered_path_key(route);
+    const Route* out = nullptr;
+    for (const Route& one : routes) {
+        const auto key = covered_path_key(one);
+        if (one.host != route.host || key == wanted || !wanted.starts_with(key)) continue;
+        if (out == nullptr || key.size() > covered_path_key(*out).size()) out = &one;
+    }
+    return out;
+}
+
+// Returns the routes with the guards that they inherit from one another.
+std::vector<Route> with_inherited_guards(std::vector<Route> routes) {
+    std::ranges::sort(routes, {}, covered_path_key);
+    for (Route& route : routes) {
+        if (const Route* enclosing = enclosing_route(routes, route))
+            inherit_guards(*enclosing, route);
+    }
+    return routes;
 }
 
 void add_removed_guards(const Route* from, const Route* to, const Route& place,
@@ -85,8 +108,23 @@ const Route* covering_route(const std::vector<Route>& routes, const Route& route
     return out;
 }
 
-std::vector<std::string> removed_guards(const std::vector<Route>& from,
-                                        const std::vector<Route>& to) {
+void inherit_guards(const Route& enclosing, Route& route) {
+    if (!has_auth(route) && !route.auth_off) copy_auth(enclosing, route);
+    if (route.allow.empty() && !route.allow_off) route.allow = enclosing.allow;
+}
+
+void turn_off_inheritance(const std::vector<Route>& all, Route& route) {
+    for (const Route* above = enclosing_route(all, route); above != nullptr;
+         above = enclosing_route(all, *above)) {
+        route.auth_off = route.auth_off || (has_auth(*above) && !has_auth(route));
+        route.allow_off = route.allow_off || (!above->allow.empty() && route.allow.empty());
+    }
+}
+
+std::vector<std::string> removed_guards(const std::vector<Route>& before,
+                                        const std::vector<Route>& after) {
+    const auto from = with_inherited_guards(before);
+    const auto to = with_inherited_guards(after);
     std::set<std::string> out;
     for (const auto* routes : {&from, &to}) {
         for (const Route& place : *routes) {
@@ -100,6 +138,8 @@ Route with_guards_of(Route route, const Route& other) {
     for (const Guard& guard : kGuards) {
         if (!guard.is_set(route) && guard.is_set(other)) guard.copy(other, route);
     }
+    route.auth_off = route.auth_off && other.auth_off;
+    route.allow_off = route.allow_off && other.allow_off;
     const auto is_allowed = [&](const std::string& range) {
         return std::ranges::count(route.allow, range) != 0;
     };

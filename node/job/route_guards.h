@@ -13,10 +13,17 @@ namespace shoal::job {
 // Returns the one of `routes` that gets the requests for the host and path of `route`, or null.
 [[nodiscard]] const Route* covering_route(const std::vector<Route>& routes, const Route& route);
 
-// Names each guard that requests must pass with `from` but not with `to`: "auth of shop.test/api".
-// Requests that `to` does not serve at all lose no guard.
-[[nodiscard]] std::vector<std::string> removed_guards(const std::vector<Route>& from,
-                                                      const std::vector<Route>& to);
+// Gives `route` the `auth` and `allow` of the enclosing route, unless it sets them or turns them
+// off.
+void inherit_guards(const Route& enclosing, Route& route);
+
+// Turns off the guards that `route` would inherit from others among `all`.
+void turn_off_inheritance(const std::vector<Route>& all, Route& route);
+
+// Names each guard that requests must pass with `before` but not with `after`:
+// "auth of shop.test/api". Requests that `after` does not serve at all lose no guard.
+[[nodiscard]] std::vector<std::string> removed_guards(const std::vector<Route>& before,
+                                                      const std::vector<Route>& after);
 
 // Returns `route` with the guards that only `other` has.
 [[nodiscard]] Route with_guards_of(Route route, const Route& other);

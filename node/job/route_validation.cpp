@@ -125,6 +125,7 @@ std::string auth_fault(const Route& route) {
     if (std::ranges::count(methods, std::string{}) < 3) {
         return "auth: expected only one of basic, bearer, jwt and forward";
     }
+    if (route.auth_off && auth != RouteAuth{}) return "auth: it cannot be both set and off";
     if (auth.allow_preflight && std::ranges::count(methods, std::string{}) == 4) {
         return "auth: allow_preflight needs one of basic, bearer, jwt and forward";
     }
@@ -135,6 +136,7 @@ std::string auth_fault(const Route& route) {
 }
 
 std::string limit_fault(const Route& route) {
+    if (route.allow_off && !route.allow.empty()) return "allow: it cannot be both set and off";
     if (route.allow.size() > kRouteListMax) return "allow: more than 256 entries";
     for (const auto& range : route.allow) {
         if (parse_cidr(range)) continue;

@@ -298,6 +298,7 @@ Spec with_template(Spec spec, const Before& before) {
     spec.template_gen = before.template_gen;
     spec.template_hash = before.template_hash;
     spec.release = before.release;
+    spec.safe_defaults = before.safe_defaults;
     if (before.routing) {
         spec.routes = before.routing->routes;
         spec.route_state.since = before.routing->since;

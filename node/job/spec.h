@@ -242,6 +242,7 @@ struct Before {
     ReleaseInfo release{};
     std::optional<EarlierRoutes> routing{};  // nothing: the release has kept the routes
     bool by_default = false;  // A failure returns to it, although the job does not ask for that.
+    bool safe_defaults = false;  // see Spec
     Rest rest{};
     friend bool operator==(const Before&, const Before&) = default;
 
@@ -250,7 +251,7 @@ struct Before {
 
 auto fields(Is<Before> auto& v) {
     return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.routing,
-                    v.by_default, v.rest);
+                    v.by_default, v.safe_defaults, v.rest);
 }
 
 struct Spec {
@@ -303,6 +304,9 @@ struct Spec {
     // outside the template, whose hash must stay what it was when 0 meant the same as no score.
     bool zero_oom_score = false;
     bool separate_volumes = false;  // The replicas are meant to have a volume each.
+    // Set by the accepting node. Without it, the job keeps the access that 0.5.0 gave by default.
+    // That release ignores it, so it needs no seal.
+    bool safe_defaults = false;
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -310,13 +314,14 @@ struct Spec {
 };
 
 auto fields(Is<Spec> auto& v) {
-    return std::tie(
-        v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart, v.on_partition,
-        v.reconcile, v.template_gen, v.spread, v.naming, v.on_volume_loss, v.after, v.global,
-        v.template_hash, v.remove_after_ms, v.ttl_ms, v.expires, v.schedule, v.manual, v.batch,
-        v.update, v.rollback, v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run,
-        v.standby, v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
-        v.priority, v.preempts, v.from_offer, v.zero_oom_score, v.separate_volumes, v.rest);
+    return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
+                    v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
+                    v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
+                    v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
+                    v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
+                    v.backup, v.routes, v.route_state, v.ordered_start, v.marks, v.linger_ms,
+                    v.priority, v.preempts, v.from_offer, v.zero_oom_score, v.separate_volumes,
+                    v.safe_defaults, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -3,6 +3,7 @@
 #include "node/api/encoding.h"
 #include "node/base/ascii.h"
 #include "node/compose/render.h"
+#include "node/compose/routes.h"
 #include "node/compose/yaml/yaml.h"
 #include "node/job/stored_files.h"
 #include "node/manifests/helm.h"
@@ -12,6 +13,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -167,6 +170,9 @@ std::expected<compose::Project, std::vector<compose::Problem>> load(const Source
     compose::Project out{.name = named.name, .named_by = named.named_by};
     if (report.problems.empty()) add_services(workloads, report, out);
     if (!report.problems.empty()) return problems_of(report);
+    compose::keep_guards_apart(out.services, out.services |
+                                                 std::views::transform(&compose::Service::name) |
+                                                 std::ranges::to<std::set>());
     add_helm_tests(objects, inventory, out);
     add_report(report, out);
     return out;

@@ -18,13 +18,23 @@ public:
     // `size`: of the whole packet. What cannot be sent is just not answered.
     void ask(Ipv4 whom, unsigned size) const;
 
+    // Sends a small datagram, which the other host refuses even if it ignores pings.
+    void knock(Ipv4 whom) const;
+
+    struct Answers {
+        std::set<Ipv4> echoes{};
+        std::set<Ipv4> refusals{};
+    };
+
     // Since the last call; does not wait.
-    [[nodiscard]] std::set<Ipv4> answered() const;
+    [[nodiscard]] Answers answered() const;
 
 private:
-    explicit Echoes(os::Descriptor socket) : socket_(std::move(socket)) {}
+    Echoes(os::Descriptor socket, os::Descriptor datagrams)
+        : socket_(std::move(socket)), datagrams_(std::move(datagrams)) {}
 
     os::Descriptor socket_;
+    os::Descriptor datagrams_;
 };
 
 }  // namespace shoal::network

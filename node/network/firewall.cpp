@@ -156,7 +156,7 @@ Result<void> Firewall::check_table(const ChainsListing& chains, const std::vecto
     if (!text) return fail(text.error());
     const auto listing = read_table(*text);
     if (!listing) return fail(listing.error());
-    const auto wrong = differences(*listing, all, members_, premises_);
+    const auto wrong = differences(*listing, all, members_);
     if (wrong.empty()) return {};
     for (const std::string& what : wrong) {
         restored.push_back("nft table ip " + names_.table + ": " + what);

@@ -49,10 +49,8 @@ Network::Network(const Settings& settings, Netlink kernel, Netlink notifications
       run_(settings.run_dir),
       bridge_(std::move(bridge)),
       kernel_(std::move(kernel)),
-      translator_(names_, bridge_, run_),
-      firewall_(names_,
-                {bridge_.subnet, settings.agent_port, bridge_.services, settings.tunnel.exclusive,
-                 settings.block_metadata},
+      translator_(names_, bridge_, run_, settings.block_metadata),
+      firewall_(names_, {bridge_.subnet, settings.agent_port, bridge_.services},
                 translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
       ports_(settings.dynamic_ports, settings.node.low),
@@ -327,9 +325,10 @@ Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> mem
 
 // `leaving`: a container that is as good as gone.
 Result<void> Network::translate(const std::string& leaving) {
-    Ways ways{.tunnelled = tunnel_.reached(),
-              .tunnel_only = tunnel_.is_exclusive(),
-              .mappings = mappings()};
+    Ways ways{.tunnelled = tunnel_.reached(), .mappings = mappings()};
+    for (const Peer& peer : tunnel_.routed()) {
+        ways.routed.push_back(peer.subnet);
+    }
     for (const auto& [container, record] : records_) {
         if (container != leaving) ways.here[container] = record.address;
     }

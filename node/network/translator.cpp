@@ -104,10 +104,11 @@ void tell_callers(const Result<std::vector<Flow>>& ended, const Ways& ways,
 
 }  // namespace
 
-Translator::Translator(Names names, BridgePlan plan, RunDirectory run)
+Translator::Translator(Names names, BridgePlan plan, RunDirectory run, bool blocks_metadata)
     : names_(std::move(names)),
       plan_(std::move(plan)),
       run_(std::move(run)),
+      blocks_metadata_(blocks_metadata),
       memory_(read_memory(read_file(run_.services_path()).value_or(""))) {}
 
 Result<std::vector<std::string>> Translator::take(std::vector<Project> projects,
@@ -179,11 +180,16 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
                 .isolation = {.unlisted = around_->unlisted,
                               .allowed = addresses_of(around_->allowed, ways),
                               .members = {memory_.members.begin(), memory_.members.end()},
-                              .advertised = advertised_},
+                              .advertised = advertised_,
+                              .tunnel_only = around_->tunnel_only},
                 .tunnelled = ways.tunnelled,
                 .self = around_->self,
                 .self_prefix = advertised_prefix_,
                 .floating = around_->floating};
+    if (blocks_metadata_) out.metadata_readers = addresses_of(around_->metadata_readers, ways);
+    for (const auto& [port, container] : around_->behind_fallback) {
+        if (is_within(ways.tunnelled, container.address)) out.tunnelled_ports[port] = container;
+    }
     for (const Peer& peer : peers) {
         out.gateways.insert(peer.subnet.gateway());
         if (peer.dead) out.dead.push_back(peer.subnet);
@@ -191,7 +197,7 @@ Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers)
     for (const Project& project : projects_) {
         add_project(project, ways, out);
     }
-    if (ways.here.empty()) return out;  // The rules need not follow the replicas of other nodes.
+    if (ways.here.empty()) return out;  // There is nobody to keep apart.
     out.isolation.fallback = around_->fallback;
     out.isolation.siblings.push_back(without_project(ways, out.isolation));
     add_remote_addresses(around_->allowed_elsewhere, plan_.subnet, out.isolation.allowed);

@@ -29,13 +29,17 @@ struct Surroundings {
     HostPortSet unlisted{};
     std::vector<std::string> allowed{};
     std::vector<Ipv4> allowed_elsewhere{};
+    std::set<Ipv4> tunnel_only{};
+    std::map<Answerer, Target>
+        behind_fallback{};  // the container and port behind each of `fallback`
+    std::vector<std::string> metadata_readers{};  // containers
     std::set<Ipv4> floating{};
     agent::PublishedAddresses published{};
 };
 
 class Translator {
 public:
-    Translator(Names names, BridgePlan plan, RunDirectory run);
+    Translator(Names names, BridgePlan plan, RunDirectory run, bool blocks_metadata);
 
     // Gives the services their addresses, and returns those that had to go without.
     [[nodiscard]] Result<std::vector<std::string>> take(std::vector<Project> projects,
@@ -64,6 +68,7 @@ private:
     Names names_;
     BridgePlan plan_;
     RunDirectory run_;
+    bool blocks_metadata_;
     ServiceMemory memory_;
     std::vector<Project> projects_;
     std::optional<Surroundings> around_;

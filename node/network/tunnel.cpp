@@ -166,10 +166,13 @@ Result<int> Tunnel::ensure_link(Netlink& kernel) {
 bool Tunnel::sound() {
     if (!echoes_) return false;
     const unsigned size = mtu();
-    for (const Ipv4 gateway : soundings_.round(echoes_->answered())) {
+    const auto answers = echoes_->answered();
+    for (const Ipv4 gateway : soundings_.round(answers.echoes, answers.refusals)) {
         echoes_->ask(gateway, size);
+        if (!is_within(reached_, gateway)) echoes_->knock(gateway);
     }
-    return note_reached();
+    const auto before = std::exchange(ignoring_pings_, soundings_.ignoring_pings());
+    return note_reached() || before != ignoring_pings_;
 }
 
 bool Tunnel::note_reached() {
@@ -198,10 +201,15 @@ TunnelState Tunnel::state() const {
     for (const Peer& peer : routed_) {
         auto& why = out.detours[peer.subnet];
         if (std::ranges::binary_search(reached_, peer.subnet)) continue;
-        why = !trouble_.empty()
-                  ? trouble_
-                  : "the tunnel does not answer; open port " + std::to_string(peer.port) +
-                        "/udp on its host, and let that host answer pings";
+        if (!trouble_.empty()) {
+            why = trouble_;
+        } else if (is_within(ignoring_pings_, peer.subnet.base)) {
+            why = "its host answers no pings of " + std::to_string(mtu()) +
+                  " bytes through the tunnel; allow pings there, and check the path's MTU";
+        } else {
+            why = "the tunnel does not answer; open port " + std::to_string(peer.port) +
+                  "/udp on both hosts, and let them receive ICMP";
+        }
     }
     return out;
 }

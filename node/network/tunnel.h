@@ -38,7 +38,7 @@ public:
     // Makes all as it is wanted, and says what others had removed. Nothing before want().
     [[nodiscard]] Result<std::string> ensure(Netlink& kernel);
 
-    // For a few times a second. True if reached() has changed.
+    // For a few times a second. True if state() has changed.
     bool sound();
 
     [[nodiscard]] const std::vector<Subnet>& reached() const { return reached_; }
@@ -49,8 +49,6 @@ public:
     [[nodiscard]] TunnelState state() const;
 
     [[nodiscard]] bool is_enabled() const { return plan_.end.port != 0; }
-
-    [[nodiscard]] bool is_exclusive() const { return plan_.end.exclusive; }
 
     // `assumed_uplink` counts until ensure() has found the link to the other nodes.
     [[nodiscard]] unsigned mtu(unsigned assumed_uplink = 0) const;
@@ -74,6 +72,7 @@ private:
     std::optional<Echoes> echoes_;
     Soundings soundings_;
     std::vector<Subnet> reached_;
+    std::vector<Subnet> ignoring_pings_;
 };
 
 }  // namespace shoal::network

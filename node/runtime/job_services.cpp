@@ -44,13 +44,17 @@ bool is_published_port(const placement::ServedPort& served, const placement::Cla
     });
 }
 
-void add_fallback_ports(const NodeId& node, const placement::Claim& claim, const job::Spec* spec,
-                        std::vector<FallbackPort>& out) {
+void add_fallback_ports(const ServiceSources& from, const NodeId& node,
+                        const placement::Claim& claim, std::vector<FallbackPort>& out) {
+    const job::Spec* spec = from.view.spec(claim.slot.job);
     if (!is_live(claim.state) && claim.state != placement::ClaimState::Draining) return;
     if (spec != nullptr && spec->container.process.host_network && is_of(claim, *spec)) return;
     for (const auto& served : single_served_ports(claim)) {
         if (is_published_port(served, claim, spec)) continue;
-        out.push_back({node, {served.host_port, served.port.protocol}});
+        const auto address =
+            from.subnets.contains(node) ? from.address_of(node, {claim.slot, claim.epoch}) : 0;
+        out.push_back(
+            {node, {served.host_port, served.port.protocol}, address, served.port.number});
     }
 }
 
@@ -174,7 +178,7 @@ std::vector<FallbackPort> JobServices::fallback_ports() const {
     std::vector<FallbackPort> out;
     for (const auto& [slot, claims] : from_.view.claims_of_job(job_)) {
         for (const auto& [owner, claim] : claims) {
-            if (owner.first != from_.view.self) add_fallback_ports(owner.first, claim, spec_, out);
+            if (owner.first != from_.view.self) add_fallback_ports(from_, owner.first, claim, out);
         }
     }
     return out;
@@ -184,8 +188,10 @@ IsolationTable JobServices::isolation() const {
     IsolationTable out;
     if (from_.view.jobs.contains(job_)) out.ports = fallback_ports();
     const bool is_exempt = from_.is_exempt && from_.is_exempt(job_);
+    const bool reads_metadata = from_.reads_metadata && from_.reads_metadata(job_);
     for (const auto* promise : promises_) {
         add_unlisted_ports(*promise, out.unlisted);
+        if (reads_metadata) out.metadata_readers.push_back({promise->slot, promise->epoch});
         if (is_exempt) out.allowed.push_back({promise->slot, promise->epoch});
     }
     if (is_exempt && spec_ != nullptr) {

@@ -38,8 +38,7 @@ struct RuntimeBirth {
     std::shared_ptr<dns::Server> names{};  // containers on the bridge are answered by it, too
     std::uint16_t tunnel_port = 0;         // 0: no tunnel
     TunnelKeys tunnel_keys{};
-    bool tunnel_only = false;  // these three are the options of the same names
-    bool block_metadata = false;
+    bool block_metadata = false;  // these two are the options of the same names
     bool drop_net_raw = false;
 };
 

@@ -22,11 +22,9 @@ struct NetworkNews {
     agent::SubnetClaim claim{};  // without its rank
     agent::ContainerAddresses addresses{};
     std::string tunnel{};  // "kernel", "wireguard-go", "idle" or "off"
-    // Of each node that was named as a peer: why it is reached by ports of its host. Empty: by the
-    // tunnel.
+    // Of each node that was named as a peer: why the tunnel does not reach it. Empty: it does.
     std::map<NodeId, std::string> detours{};
     std::vector<PortNews> ports{};
-    bool tunnel_only = false;                       // a node with a detour is not reached at all
     agent::VirtualAddresses virtual_addresses{};
     friend bool operator==(const NetworkNews&, const NetworkNews&) = default;
 };

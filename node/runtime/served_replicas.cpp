@@ -5,6 +5,7 @@
 #include "node/job/words.h"
 #include "node/runtime/host_name.h"
 #include "placement/rules/canary.h"
+#include "placement/rules/defaults/restrictions.h"
 
 #include <algorithm>
 #include <map>
@@ -107,6 +108,9 @@ ServedReplica ServedReplicas::replica_of(const catalog::Candidate& from) const {
     } else {
         out.address = from_.addresses.at(*from.node);
         out.own_address = address_of(*from.node, *from.claim);
+        const job::Spec* wanted = from_.view.spec(from.claim->slot.job);
+        out.needs_tunnel = placement::needs_tunnel(from_.view, *from.node) &&
+                           (wanted == nullptr || !wanted->container.process.host_network);
     }
     const job::Spec* spec = from.claim->canary ? from_.view.spec(from.claim->slot.job) : nullptr;
     if (spec != nullptr) out.canary_weight = placement::canary_weight(*spec);

@@ -2,6 +2,7 @@
 
 #include "node/runtime/shared_ports.h"
 #include "placement/rules/address_status.h"
+#include "placement/rules/defaults/restrictions.h"
 
 #include <algorithm>
 #include <utility>
@@ -79,13 +80,22 @@ void ServiceIndex::update_nodes(Pass& pass) {
     for (const auto& [node, peer] : from.view.peers) {
         nodes.standings.emplace(node, peer.standing);
     }
+    for (const auto& [node, address] : from.addresses) {
+        if (placement::allows_plain_text(from.view, node)) nodes.plain_text.insert(node);
+        if (placement::needs_tunnel(from.view, node)) nodes.needing_tunnel.insert(node);
+    }
+    const auto own = from.view.facts.find(from.view.self);
+    if (own != from.view.facts.end()) nodes.block_metadata = own->second.block_metadata;
     if (nodes == nodes_) return;
+    const bool has_new_subnets = nodes.subnets != nodes_.subnets;
     nodes_ = std::move(nodes);
     std::set<std::string> members;
     std::vector<NetworkPeer> peers;
     std::map<NodeId, std::string> bridged;
+    std::vector<std::string> tunnel_only;
     for (const auto& [node, address] : from.addresses) {
         members.insert(address);
+        if (!nodes_.plain_text.contains(node)) tunnel_only.push_back(address);
         if (from.subnets.contains(node)) bridged.emplace(node, address);
         if (!pass.replicas.owners().contains(node)) continue;
         peers.push_back({node, address, from.subnets.at(node),
@@ -102,11 +112,13 @@ void ServiceIndex::update_nodes(Pass& pass) {
     pass.changed |= assign_if_other(table_.peers, std::move(peers));
     pass.changed |= assign_if_other(table_.to_avoid, std::move(to_avoid));
     pass.changed |= assign_if_other(table_.isolation.nodes, std::move(bridged));
+    pass.changed |= assign_if_other(table_.isolation.tunnel_only, std::move(tunnel_only));
     // Any replica in the table may be reached in another way now.
     const auto is_open = [this](const std::string& name) { return projects_.contains(name); };
     for (const auto& [job, roles] : roles_) {
         pass.ports.insert(roles.ports.begin(), roles.ports.end());
-        if (std::any_of(roles.serves.begin(), roles.serves.end(), is_open) ||
+        if (has_new_subnets || !from.ledger.of_job(job).empty() ||
+            std::any_of(roles.serves.begin(), roles.serves.end(), is_open) ||
             (from.is_exempt && from.is_exempt(job))) {
             pass.jobs.insert(job);
         }
@@ -207,6 +219,8 @@ bool ServiceIndex::replace_isolation(const std::string& job, IsolationTable part
     changed |= isolation_.allowed.replace(whole.allowed, job, std::move(part.allowed));
     changed |= isolation_.allowed_addresses.replace(whole.allowed_addresses, job,
                                                     std::move(part.allowed_addresses));
+    changed |= isolation_.metadata_readers.replace(whole.metadata_readers, job,
+                                                   std::move(part.metadata_readers));
     return changed;
 }
 

@@ -44,6 +44,9 @@ private:
         std::map<NodeId, std::string> addresses{};
         agent::SubnetClaims subnets{};
         std::map<NodeId, Standing> standings{};
+        std::set<NodeId> plain_text{};
+        std::set<NodeId> needing_tunnel{};
+        placement::Restriction block_metadata{};
         friend bool operator==(const Nodes&, const Nodes&) = default;
     };
 
@@ -54,7 +57,7 @@ private:
 
     // The same for the IsolationTable.
     struct IsolationRuns {
-        Runs<std::string> ports{}, unlisted{}, allowed{}, allowed_addresses{};
+        Runs<std::string> ports{}, unlisted{}, allowed{}, allowed_addresses{}, metadata_readers{};
     };
 
     // The jobs by each member of their JobRoles.

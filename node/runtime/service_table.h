@@ -23,6 +23,7 @@ struct ServedReplica {
     std::vector<placement::ServedPort> ports{};  // and what leads to it there
     std::uint32_t own_address = 0;    // elsewhere, in a subnet that its node owns; 0: it has none
     std::uint32_t canary_weight = 0;  // of a canary: the percentage of all canaries of its job
+    bool needs_tunnel = false;        // elsewhere: `ports` must not be used
     friend bool operator==(const ServedReplica&, const ServedReplica&) = default;
 };
 
@@ -64,6 +65,8 @@ struct ServicePart {
 struct FallbackPort {
     NodeId node{};
     job::PlainPort port{};
+    std::uint32_t container = 0;  // its address, as that node tells it; 0: unknown
+    std::uint16_t container_port = 0;
     friend bool operator==(const FallbackPort&, const FallbackPort&) = default;
 };
 
@@ -75,6 +78,8 @@ struct IsolationTable {
     std::vector<std::uint32_t> allowed_addresses{};  // on all nodes
     // The addresses of the other nodes whose containers have networks of their own.
     std::map<NodeId, std::string> nodes{};
+    std::vector<std::string> tunnel_only{};  // the addresses of members without plain text
+    std::vector<placement::ContainerId> metadata_readers{};  // here
     friend bool operator==(const IsolationTable&, const IsolationTable&) = default;
 };
 
@@ -152,6 +157,7 @@ struct ServiceSources {
     // What a node says of the address of its container; 0: nothing.
     std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
     std::function<bool(const std::string& job)> is_exempt{};  // from isolation; empty: no job is
+    std::function<bool(const std::string& job)> reads_metadata{};  // empty: no job does
 };
 
 }  // namespace shoal::host

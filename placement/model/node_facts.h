@@ -17,6 +17,13 @@
 
 namespace shoal::placement {
 
+// A setting of the agent that restricts containers. Its default spares what an upgrade would break.
+enum class Restriction : std::uint8_t { Default = 0, On = 1, Off = 2 };
+
+[[nodiscard]] constexpr bool valid(Restriction setting) {
+    return setting <= Restriction::Off;
+}
+
 // What a node says of itself (fact "node/self" of its origin log).
 struct NodeFacts {
     static constexpr std::size_t kReleasedFields = 13;  // see fields_in_use()
@@ -43,6 +50,8 @@ struct NodeFacts {
     std::string disk_warning{};                // which disks are filling; empty: none
     bool lacks_memory_controller = false;      // Its kernel cannot limit a container's memory.
     bool short_of_memory = false;              // Little is available, whatever is reserved.
+    Restriction tunnel_only = Restriction::Default;  // see rules/defaults/restrictions.h
+    Restriction block_metadata = Restriction::Default;
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
@@ -50,7 +59,8 @@ auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
                     v.availability, v.strict_permits, v.share_servers, v.architecture,
-                    v.disk_warning, v.lacks_memory_controller, v.short_of_memory);
+                    v.disk_warning, v.lacks_memory_controller, v.short_of_memory, v.tunnel_only,
+                    v.block_metadata);
 }
 
 // New work prefers other nodes to such a node.

@@ -33,7 +33,8 @@ ResolvedMember undone_member(job::Spec stored, std::optional<job::Spec> previous
                     .template_gen = previous->template_gen,
                     .template_hash = previous->template_hash,
                     .release = previous->release,
-                    .routing = job::EarlierRoutes{previous->routes, previous->route_state.since}};
+                    .routing = job::EarlierRoutes{previous->routes, previous->route_state.since},
+                    .safe_defaults = previous->safe_defaults};
     // A superseded job has not failed, so it looks as if a user had written it back.
     if (result == ReleaseResult::Superseded) {
         job::detach_hooks(*previous);

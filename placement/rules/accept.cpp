@@ -49,7 +49,8 @@ std::optional<job::Before> last_good(const View& view, const job::Spec& stored, 
     return job::Before{.container = stored.container,
                        .template_gen = stored.template_gen,
                        .template_hash = stored.template_hash,
-                       .release = stored.release};
+                       .release = stored.release,
+                       .safe_defaults = stored.safe_defaults};
 }
 
 // Batches, which include jobs with a trigger, never get a `before`.

@@ -56,6 +56,21 @@ TEST_F(Services, AreAllThatRunAndThoseThatShall) {
     EXPECT_THAT(all(), SizeIs(1));
 }
 
+TEST_F(Services, ListOnlyThePublishedPortsOfAnUnreachedNode) {
+    const placement::ServedPort fallback{{80}, 20001};
+    const placement::ServedPort published{{443}, 8443};
+    submit({.name = "shop/web", .replicas = 2});
+    claims(kAnn, {.slot = {"shop/web", 0}, .state = ClaimState::Healthy, .serves = {fallback}});
+    Claim both{
+        .slot = {"shop/web", 1}, .state = ClaimState::Healthy, .serves = {fallback, published}};
+    both.host_ports = {8443};
+    claims(kAnn, both);
+    EXPECT_THAT(all().at(0).instances, SizeIs(2));
+    const auto listed = services({view_, addresses_, {}, {{kAnn, "192.0.2.1"}}}).at(0).instances;
+    ASSERT_THAT(listed, SizeIs(1));
+    EXPECT_THAT(listed[0].doors, ElementsAre(Door{{443}, 8443, true}));
+}
+
 TEST_F(Services, GiveCanariesTheirWeightAndAnIdOfTheirOwn) {
     job::Spec spec{.name = "shop/web", .replicas = 2, .template_gen = 2};
     spec.hold = {.canary = 1, .weight = 10};

@@ -182,7 +182,7 @@ TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
           "    deploy: {placement: {constraints: [node.role == manager]}}",
           "    volumes: [{type: bind, source: /a, target: /a, bind: {create_host_path: false}}]",
           "networks: {n: {driver: macvlan}}",
-          "networks: {n: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"}) {
+          "networks: {n: {driver_opts: {com.docker.network.bridge.name: br0}}}"}) {
         EXPECT_THAT(findings(keys), HasSubstr("warning ")) << keys;
     }
     EXPECT_EQ(findings("    deploy: {endpoint_mode: vip}\n    logging: {driver: json-file}"),

@@ -235,5 +235,25 @@ services:
                 IsEmpty());
 }
 
+TEST(Routes, InheritedGuardsAreTurnedOffOnlyByAWord) {
+    const auto file = file_with_route("{host: a.test, auth: off, allow: false}");
+    EXPECT_THAT(routes_of(loaded(file).services.at(0)),
+                ElementsAre("{'host':'a.test','auth_off':true,'allow_off':true}"));
+    EXPECT_THAT(complaints(file_with_route("{host: a.test, auth: ''}")), HasSubstr("auth"));
+    EXPECT_THAT(complaints(file_with_route("{host: a.test, allow: []}")), HasSubstr("allow"));
+}
+
+TEST(Routes, ARouterOfTraefikHasOnlyItsOwnGuards) {
+    const std::string router = "traefik.http.routers.";
+    const auto project = loaded(
+        file_with_labels({router + "site.rule=Host(`a.test`)", router + "site.middlewares=office",
+                          "traefik.http.middlewares.office.ipallowlist.sourcerange=10.0.0.0/8",
+                          router + "hooks.rule=Host(`a.test`) && PathPrefix(`/hooks`)"}));
+    for (const job::Route& route : project.services.at(0).job.routes) {
+        EXPECT_EQ(route.allow_off, route.path == "/hooks") << route.path;
+        EXPECT_FALSE(route.auth_off);
+    }
+}
+
 }  // namespace
 }  // namespace shoal::compose

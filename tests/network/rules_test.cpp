@@ -67,18 +67,6 @@ TEST(Rules, KeepLoopbackToTheHostBeforeAnythingElseHappens) {
                           "    iifname != \"lo\" ip daddr 127.0.0.0/8 counter drop"));
 }
 
-TEST(Rules, WithTunnelOnlyOpenFallbackPortsToNoSourceAddressFromOutside) {
-    Mapping range = kWeb;
-    range.port.count = 2;
-    const std::string text =
-        table_text(kNames, {.subnet = kSubnet, .tunnel_only = true}, {range}, {});
-    EXPECT_THAT(text, Not(HasSubstr("ip saddr @members")));
-    for (const char* rest : {"fib daddr type local dnat", "jump exposed_ranges"}) {
-        const auto rule = std::string{"ip saddr 10.210.4.0/24 "}.append(rest);
-        EXPECT_THAT(text, HasSubstr("iifname \"v7f3a91c2-*\" " + rule));
-    }
-}
-
 TEST(Rules, PutEachPortIntoTheMapOfItsKind) {
     const std::string text = table_text(kNames, {kSubnet, 7373}, {kWeb, kLocal, kDns}, {});
     EXPECT_THAT(text, HasSubstr("elements = { 127.0.0.1 . tcp . 9876 : 10.210.4.3 . 8080 }"));

@@ -103,7 +103,8 @@ TEST(Ways, AListedPortLeadsToTheTargetOfEachReplica) {
     EXPECT_THAT(detour.ports.at(kDnsPort), ElementsAre(Target{kTheirHost, 20002}));
     pass_over({{kTheirHost, 20001}}, detour);
     EXPECT_THAT(detour.ports.at(kOutside), ElementsAre(near));
-    EXPECT_THAT(translation_of(web, {.tunnel_only = true}).ports, IsEmpty());
+    there.needs_tunnel = true;
+    EXPECT_THAT(translation_of(Service{"web", {there}}, {}).ports, IsEmpty());
 
     const Flow flow{.answerer = {Protocol::Tcp, near}, .answered = true};
     EXPECT_TRUE((Change{{direct}, {translation_of({"web", {there}}, kByTunnel)}}.ends(flow)));
@@ -118,6 +119,43 @@ TEST(Ways, AListedPortIsNotTheSamePortOfAReplicaUnlessThatListsNone) {
     EXPECT_FALSE(translation_of(Service{"web", {there}}, {}).ports.contains(kHttpPort));
     EXPECT_THAT(translation_of(Service{"web", {there, {"near"}}}, kByTunnel).ports.at(kHttpPort),
                 ElementsAre(Target{kTheirs.at(2), 8080}, Target{kOurs.at(2), 80}));
+}
+
+TEST(Ways, WithoutPlainTextASilentTunnelIsTheLastResort) {
+    Replica there = kThere;
+    there.needs_tunnel = true;
+    const Ways silent{.here = kByTunnel.here, .routed = {kTheirs}};
+    const auto alone = translation_of(Service{"api", {there}}, silent);
+    EXPECT_THAT(alone.ports, IsEmpty());
+    EXPECT_THAT(alone.any, ElementsAre(Target{kTheirs.at(2), 0}));
+    EXPECT_THAT(translation_of(Service{"api", {there, {"near"}}}, silent).any,
+                ElementsAre(Target{kOurs.at(2), 0}));
+}
+
+TEST(Ways, WithoutATunnelASharedPortLeadsToThePublishedPortOfTheReplicasNode) {
+    Replica there = kThere;
+    there.needs_tunnel = true;
+    const std::vector<Entrance> entrances{{kOutside, 80, false, {"web", {there}}}};
+    const Target published{kTheirHost, 8080};
+    EXPECT_THAT(translation_of(entrances, {.routed = {kTheirs}}).ports.at(kOutside),
+                ElementsAre(published));
+    const auto tunnelled = translation_of(entrances, kByTunnel);
+    EXPECT_THAT(tunnelled.ports.at(kOutside), ElementsAre(Target{kTheirs.at(2), 80}));
+    EXPECT_TRUE(tunnelled.staying.contains({Protocol::Tcp, published}));
+}
+
+TEST(Soundings, TellBlockedPingsFromAClosedPort) {
+    Soundings soundings;
+    soundings.watch({kOurs, kTheirs}, {});
+    for (int round = 0; round < 100; ++round) {
+        (void)soundings.round({}, {kTheirs.gateway()});
+    }
+    EXPECT_THAT(soundings.reached(), IsEmpty());
+    EXPECT_THAT(soundings.ignoring_pings(), ElementsAre(kTheirs));
+    for (int round = 0; round < 100; ++round) {
+        (void)soundings.round({});
+    }
+    EXPECT_THAT(soundings.ignoring_pings(), IsEmpty());
 }
 
 TEST(Soundings, OneAnswerOpensTheWayAndOnlyLongSilenceClosesIt) {

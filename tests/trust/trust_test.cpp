@@ -4,6 +4,7 @@
 #include "tests/support/disk.h"
 #include "tests/support/effects.h"
 #include "tests/trust/signers.h"
+#include "trust/signed_entry.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -180,6 +181,19 @@ TEST_F(TrustMachine, AnswersAStrangerOncePerSecond) {
     EXPECT_FALSE(tests::has<Send>(ann.step(asks)));
     ann.now += std::chrono::seconds{1};
     EXPECT_TRUE(tests::has<Send>(ann.step(asks)));
+}
+
+TEST_F(TrustMachine, ARemovedNodeNeedsANewTokenAndOthersKeepTheirs) {
+    issue({});
+    const auto entry = sign_entry(bob.machine->list(), "access/ci", {}, bob.signer).value();
+    EXPECT_EQ(ann.error_of(Remove{4, kBob}), std::nullopt);
+    EXPECT_EQ(ann.machine->list().exclusion_of(kBob), Exclusion::LeftOut);
+    EXPECT_TRUE(open_entry(ann.machine->list(), "access/ci", entry, ann.signer));
+    EXPECT_EQ(ann.error_of(redeem(kBob)), Errc::Denied);
+    EXPECT_EQ(ann.error_of(redeem(kDee)), std::nullopt);
+    issue({});
+    EXPECT_EQ(ann.error_of(redeem(kBob)), std::nullopt);
+    EXPECT_THAT(ann.machine->list().members(), testing::ElementsAre(kAnn, kBob, kCid, kDee));
 }
 
 }  // namespace

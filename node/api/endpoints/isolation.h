@@ -8,9 +8,10 @@ namespace shoal::api {
 struct Isolation {
     std::vector<std::string> projects{};
     std::vector<std::string> jobs{};
+    std::vector<std::string> metadata{};  // the jobs that may read the cloud's metadata
 };
 
-SHOAL_SCHEMA("Isolation", Isolation, ROW(projects), ROW(jobs));
+SHOAL_SCHEMA("Isolation", Isolation, ROW(projects), ROW(jobs), ROW(metadata).if_set());
 
 inline constexpr Endpoint<Isolation> kListExemptions{
     "GET", "/v1/isolation", Permission::Administer,
@@ -29,5 +30,13 @@ inline constexpr Endpoint<WrittenName, Empty, WriteQuery> kExemptJob{
 
 inline constexpr Endpoint<WrittenName, None, WriteQuery> kIsolateJob{
     "DELETE", "/v1/isolation/jobs/{name}", Permission::Administer, "removes that setting of a job"};
+
+inline constexpr Endpoint<WrittenName, Empty, WriteQuery> kAllowMetadata{
+    "PUT", "/v1/isolation/metadata/{name}", Permission::Administer,
+    "lets a job reach the cloud's metadata service"};
+
+inline constexpr Endpoint<WrittenName, None, WriteQuery> kBlockMetadata{
+    "DELETE", "/v1/isolation/metadata/{name}", Permission::Administer,
+    "keeps a job from the cloud's metadata service again"};
 
 }  // namespace shoal::api

@@ -102,6 +102,16 @@ struct Losing {
 
 SHOAL_SCHEMA("Losing", Losing, ROW(author), ROW(at), ROW(deleted));
 
+// Access that a job of an earlier release keeps until it is submitted again.
+struct OpenAccess {
+    std::string kind{};   // "metadata", "docker-logs", "auth", "allow" or "http"
+    std::string route{};  // for the last three
+    std::string text{};
+    std::string keep{};  // how to keep it
+};
+
+SHOAL_SCHEMA("OpenAccess", OpenAccess, ROW(kind), ROW(route).if_set(), ROW(text), ROW(keep));
+
 // What the response for one job adds to its specification.
 struct JobStatus : JobSummary {
     std::vector<Losing> losing{};
@@ -112,11 +122,13 @@ struct JobStatus : JobSummary {
     bool timezone_outdated = false;
     std::vector<std::string> platforms{};
     bool platforms_outdated = false;
+    std::vector<OpenAccess> open_access{};
 };
 
 SHOAL_SCHEMA("JobStatus", JobStatus, BASE(JobSummary), ROW(losing), ROW(release).optional(false),
              ROW(before), ROW(slots), ROW(runs).when(!value.trigger.empty()),
-             ROW(timezone_outdated), ROW(platforms), ROW(platforms_outdated));
+             ROW(timezone_outdated), ROW(platforms), ROW(platforms_outdated),
+             ROW(open_access).if_set());
 
 struct Pending {
     std::uint64_t index = 0;

@@ -2,9 +2,9 @@
 
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
+#include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/services/known_services.h"
-#include "node/platform/sys/address.h"
 
 #include <spdlog/spdlog.h>
 
@@ -41,12 +41,6 @@ Result<void> listen_for_names(const Endpoint& at, const Node& node, const NameSe
     const auto bound = names.server.listen(at, upstream, restricted);
     if (!bound) return fail(bound.error());
     spdlog::info("dns answers at {} for {}", to_string(*bound), node.options().domain);
-    if (const auto address = to_address(at.ip); !restricted && address && !is_private(*address)) {
-        spdlog::warn(
-            "the DNS API at {} forwards queries for any client; if the internet can reach it, set "
-            "--restrict-dns-forwarding",
-            to_string(*bound));
-    }
     return {};
 }
 
@@ -98,6 +92,10 @@ void Names::add_node(const ClusterView& cluster, const Nodes::value_type& node, 
 void Names::find_changes(const ClusterView& cluster, Update& update) {
     const auto& view = cluster.view();
     auto nodes = nodes_of(cluster);
+    unreached_ = unreached_nodes(node_.member()->sight());
+    for (const auto& [node, address] : unreached_) {
+        nodes[node].is_reached = false;
+    }
     if (!view.changed_jobs.read(jobs_read_, update.parts) || nodes[view.self] != nodes_[view.self])
         registered_as_of_ = 0;
     update.is_whole =
@@ -137,7 +135,8 @@ void Names::begin_update() {
     }
     if (stale.facts.empty()) return finish_update(std::move(update));
     reader_.read(
-        cluster, std::move(stale.facts), std::bind_front(RegisteredNames::compute, options_),
+        cluster, std::move(stale.facts),
+        std::bind_front(RegisteredNames::compute, options_, unreached_),
         [this, update = std::move(update)](Result<RegisteredNames::Computed> registered) mutable {
             if (registered) {
                 update.registered = std::move(*registered);
@@ -167,7 +166,7 @@ void Names::show(const placement::View& view, Update update) {
     self_registered_.merge(update.registered.by_job);
     dns::Server::Parts parts = std::move(update.registered.zones);
     if (update.parts.contains(kNodesPart)) parts[kNodesPart] = catalog::zone_of_nodes(options_);
-    const catalog::Sources sources{view, addresses_};
+    const catalog::Sources sources{.view = view, .addresses = addresses_, .unreached = unreached_};
     // A part of registered services that has none left is no job either, and so becomes empty.
     for (const auto& key : update.parts) {
         if (!parts.contains(key))

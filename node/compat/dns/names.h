@@ -31,6 +31,7 @@ private:
         Standing standing = Standing::Alive;
         bool announced = false;
         placement::Departure departure{};
+        bool is_reached = true;
         friend bool operator==(const NodeState&, const NodeState&) = default;
     };
 
@@ -62,6 +63,7 @@ private:
     catalog::ZoneOptions options_;
     Nodes nodes_;
     std::map<NodeId, std::string> addresses_;
+    std::map<NodeId, std::string> unreached_;  // see catalog::Sources
     RegisteredNames registered_;
     catalog::SelfRegistered self_registered_;
     std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs

@@ -138,9 +138,11 @@ RegisteredNames::Stale RegisteredNames::take_stale() {
 }
 
 RegisteredNames::Computed RegisteredNames::compute(catalog::ZoneOptions options,
+                                                   const std::map<NodeId, std::string>& unreached,
                                                    const placement::View& view,
                                                    const catalog::ServiceFacts& facts) {
-    const catalog::Sources sources{.view = view, .leases = catalog::leases_in_force(view, facts)};
+    const catalog::Sources sources{
+        .view = view, .leases = catalog::leases_in_force(view, facts), .unreached = unreached};
     auto services = catalog::registered(sources);
     drop_hidden_by_jobs(view, services);
     Computed out{.by_job = catalog::self_registered(sources)};

@@ -37,7 +37,9 @@ public:
     [[nodiscard]] Stale take_stale();
 
     // Any thread may call it.
-    [[nodiscard]] static Computed compute(catalog::ZoneOptions options, const placement::View& view,
+    [[nodiscard]] static Computed compute(catalog::ZoneOptions options,
+                                          const std::map<NodeId, std::string>& unreached,
+                                          const placement::View& view,
                                           const catalog::ServiceFacts& facts);
 
 private:

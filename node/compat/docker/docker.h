@@ -17,6 +17,7 @@ namespace shoal::host::docker {
 struct Scope {
     job::DockerSocketOptions options{};
     std::vector<std::string> projects{};  // empty: all jobs
+    std::string own_project{};  // Without `shows_all_logs`, it has only the logs of this one.
     friend bool operator==(const Scope&, const Scope&) = default;
 };
 

@@ -324,6 +324,12 @@ void open_logs(const Query& query, const Container* container, const std::string
                             "shoal: this socket shows no logs; remove no-logs from the label "
                             "shoal.docker-socket of the service that mounts it");
     }
+    const auto project = job::project_of(container == nullptr ? job : container->spec().name);
+    if (!query.scope.options.shows_all_logs && project != query.scope.own_project) {
+        return query.refuse(403,
+                            "shoal: this socket shows only the logs of its own project; add the "
+                            "label 'shoal.docker-logs: all' to the service that mounts it");
+    }
     auto options = read_log_options(query);
     if (!options) return query.refuse(400, options.error().detail);
     options->job = job;

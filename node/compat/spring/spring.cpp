@@ -115,6 +115,7 @@ http::Response environment_response(const FaceCall& call) {
         return http::json_error(501, "unsupported", "this API serves no files", kUsage);
     }
     if (parts.size() < 2) return not_found("the path names no application and profile", kUsage);
+    if (call.caller.grant.has_no_keys) return error(Errc::Denied, access::kNoKeysOffered);
     const auto applications = names_in(parts[0]);
     const auto profiles = names_in(parts[1]);
     if (!is_name_list(applications) || !is_name_list(profiles)) {

@@ -37,6 +37,10 @@ constexpr std::string_view kDockerReaders =
     "filebeat metricbeat logspout telegraf netdata glances beszel prometheus uptime-kuma diun "
     "gethomepage opentelemetry-collector datadog/agent";
 
+// Those of them that collect logs.
+constexpr std::string_view kLogReaders =
+    "dozzle promtail grafana/alloy timberio/vector filebeat logspout datadog/agent";
+
 // "example.org/portainer/agent:2@sha256:..." -> "portainer/agent"
 std::string_view image_repository(std::string_view image) {
     image = image.substr(0, image.find('@'));
@@ -55,6 +59,11 @@ std::string docker_socket_remark(const job::Template& container) {
     const auto is_in_name = [&](std::string_view part) {
         return repository.find(part) != std::string_view::npos;
     };
+    if (std::ranges::any_of(split(kLogReaders, ' '), is_in_name) &&
+        !container.labels.contains(job::kDockerLogsLabel)) {
+        return "the Docker socket shows only the logs of this project; for all projects, add the "
+               "label 'shoal.docker-logs: all'";
+    }
     const auto* writer = std::ranges::find_if(kDockerWriters, [&](const DockerWriter& one) {
         return std::ranges::any_of(split(one.images, ' '), is_in_name);
     });

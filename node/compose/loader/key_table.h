@@ -72,7 +72,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"networks", Treatment::Honoured},
     {"networks.*", Treatment::Honoured},
     {"networks.*.driver", Treatment::Warned, "every network is an overlay: containers get no address or interface of the host's network", "bridge|default|overlay"},
-    {"networks.*.driver_opts.**", Treatment::Warned, "no option takes effect, including those that restrict access or bind ports to one address"},
+    {"networks.*.driver_opts.**", Treatment::Honoured},  // network_options.cpp judges each option
     {"networks.*.ipam.**", Treatment::Warned, "the node assigns the addresses, so settings and allow lists that name this subnet do not match"},
     {"networks.*.external.**", Treatment::Honoured},
     {"networks.*.attachable", Treatment::Warned, "any job that names a network can join it", "", "true"},

@@ -89,9 +89,9 @@ NetworkNews news_of(const network::Network& network, const network::TunnelEnd& e
                               .prefix = subnet.prefix,
                               .key = end.public_key,
                               .port = end.port,
-                              .mtu = tunnel.uplink_mtu},
+                              .mtu = tunnel.uplink_mtu,
+                              .lacks_tunnel = tunnel.kind == "off" && end.port != 0},
                     .tunnel = tunnel.kind,
-                    .tunnel_only = end.exclusive,
                     .virtual_addresses = network.virtual_addresses()};
     for (const auto& peer : services.peers) {
         const auto detour = tunnel.detours.find(subnet_of(peer.claim));

@@ -17,7 +17,7 @@ network::FarPort far_port(const placement::ServedPort& port) {
 
 std::optional<network::Replica> replica_of(const ServedReplica& from,
                                            const NameContainer& name_of) {
-    network::Replica out{.canary_weight = from.canary_weight};
+    network::Replica out{.canary_weight = from.canary_weight, .needs_tunnel = from.needs_tunnel};
     for (const auto& port : from.ports) {
         if (port.port.number != 0 && port.host_port != 0) out.ports.push_back(far_port(port));
     }

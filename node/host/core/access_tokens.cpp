@@ -39,14 +39,6 @@ bool is_token_of(const Member& member, const access::TokenRecord& record, std::s
            sodium_memcmp(hash.bytes.data(), record.hash.bytes.data(), hash.bytes.size()) == 0;
 }
 
-// The released versions ignore credentials on the UNIX socket, so their clients may send any. A
-// damaged access token still counts, or it would give its holder the rights of root.
-bool presents_token(const http::Request& request) {
-    if (!request.token) return false;
-    return !std::holds_alternative<http::UnixPeer>(request.peer) || request.has_api_token ||
-           request.token->starts_with(api::kAccessTokenPrefix);
-}
-
 std::optional<access::Grant> grant_from_relay(const std::string& text) {
     const auto bytes = api::from_base64(text);
     if (!bytes) return std::nullopt;
@@ -208,7 +200,7 @@ std::optional<access::Grant> verify_ended_service_token(const Node& node, std::s
 }
 
 std::optional<Caller> authenticate(const Node& node, const http::Request& request) {
-    Caller caller{.peer = request.peer, .has_token = presents_token(request)};
+    Caller caller{.peer = request.peer, .has_token = request.token.has_value()};
     std::optional<access::Grant> grant = access::Grant{};
     const bool is_stranger = std::holds_alternative<http::TcpPeer>(request.peer);
     if (is_stranger && http::is_login_request(request)) {

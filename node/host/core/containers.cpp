@@ -84,7 +84,10 @@ void Containers::go() {
     runtime_->on_network([weak = std::weak_ptr{alive_}](NetworkNews news) {
         const auto self = weak.lock();
         if (!self) return;
+        const NetworkNews* before = (*self)->network();
+        const bool has_other_ways = before == nullptr || before->detours != news.detours;
         (*self)->network_.update(*(*self)->cluster_, std::move(news));
+        if (has_other_ways) (*self)->world_.tunnel_changed();
     });
     runtime_->list([weak = std::weak_ptr{alive_}](std::vector<placement::ContainerReport> all) {
         const auto self = weak.lock();

@@ -49,6 +49,7 @@ public:
         OpenDockerSocket open_docker_socket{};
         VolumeMonitor* volume_monitor = nullptr;
         std::function<void(const std::string&)> log_volume_event{};
+        std::function<void()> tunnel_changed{};  // It reaches other nodes than before.
     };
 
     Containers(asio::io_context& loop, World world);

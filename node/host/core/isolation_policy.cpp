@@ -1,6 +1,7 @@
 #include "node/host/core/isolation_policy.h"
 
 #include "node/job/one_off.h"
+#include "placement/rules/defaults/restrictions.h"
 
 namespace shoal::host::isolation {
 namespace {
@@ -38,6 +39,16 @@ std::vector<std::string> names_below(const ClusterView& cluster, const std::stri
 bool is_exempt(const ClusterView& cluster, const std::string& job) {
     return has_setting(cluster, kAllowedJobPrefix + subject_of(cluster, job)) ||
            has_setting(cluster, kAllowedProjectPrefix + std::string{job::project_of(job)});
+}
+
+bool reads_metadata(const ClusterView& cluster, const std::string& job) {
+    const auto subject = subject_of(cluster, job);
+    if (has_setting(cluster, kMetadataJobPrefix + subject)) return true;
+    const auto& view = cluster.view();
+    const job::Spec* spec = view.spec(subject);
+    const auto own = view.facts.find(view.self);
+    return spec != nullptr && own != view.facts.end() &&
+           placement::keeps_metadata_access(*spec, own->second);
 }
 
 }  // namespace shoal::host::isolation

@@ -199,6 +199,7 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
     world.log_volume_event = [this](const std::string& text) {
         reporter_.tell("volume", "", text);
     };
+    world.tunnel_changed = [this] { events_.changed("node/self"); };
     world.wall = [this] { return clock().wall(); };
     world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
         return decrypt_secret(dependencies_.signer, name, record);

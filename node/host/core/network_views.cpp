@@ -2,6 +2,7 @@
 
 #include "node/agent/address_records.h"
 #include "node/runtime/network_news.h"
+#include "placement/rules/defaults/restrictions.h"
 
 #include <asio/ip/address_v4.hpp>
 #include <fmt/format.h>
@@ -19,6 +20,8 @@ std::string lost_subnet_text(const std::string& whose, const agent::SubnetClaim&
            "--bridge-subnet names this one";
 }
 
+constexpr const char* kNotExchanged = "the two nodes have not exchanged their subnets yet";
+
 // Why a node with containers is no peer of the tunnel.
 std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
                         const placement::NodeFacts& facts) {
@@ -30,7 +33,43 @@ std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
     if (claims.contains(node) && !agent::subnet_owners(view, claims).contains(node)) {
         return lost_subnet_text("its", claims.at(node));
     }
-    return "the two nodes have not exchanged their subnets yet";
+    return kNotExchanged;
+}
+
+// Why the tunnel does not reach a node with containers; empty if it does.
+std::string why_no_tunnel(const Sight& sight, const NodeId& node,
+                          const placement::NodeFacts& facts) {
+    const auto known = sight.network->detours.find(node);
+    if (known == sight.network->detours.end()) return why_no_peer(sight.cluster, node, facts);
+    if (known->second.empty() || sight.network->tunnel == "off") return known->second;
+    const auto claims = agent::subnet_claims(sight.cluster.store(), sight.cluster.self());
+    if (!claims.contains(node) || !claims.at(node).lacks_tunnel) return known->second;
+    return "it cannot create its tunnel, usually because WireGuard is missing; 'shoal status' on "
+           "that node says why";
+}
+
+api::Warnings tunnel_warnings(const Sight& sight) {
+    constexpr std::size_t kNamedMax = 3;
+    const auto& view = sight.cluster.view();
+    api::Warnings out;
+    for (const auto& [node, facts] : view.facts) {
+        if (node == view.self || !facts.routes || !view.is_present(node)) continue;
+        const bool is_cut_off = placement::needs_tunnel(view, node);
+        if (!is_cut_off && sight.network->claim.port == 0) continue;
+        const auto why = why_no_tunnel(sight, node, facts);
+        if (why.empty() || why == kNotExchanged) continue;
+        if (out.size() == kNamedMax) {
+            out.push_back({"tunnel",
+                           "the tunnel does not reach further nodes; 'shoal node reachability' "
+                           "names them"});
+            break;
+        }
+        const char* effect = is_cut_off ? "its containers cannot be reached from here"
+                                        : "only declared ports answer there, unencrypted";
+        out.push_back({"tunnel", fmt::format("the tunnel does not reach {}, so {}: {}",
+                                             view.name_of(node), effect, why)});
+    }
+    return out;
 }
 
 // In a network, a name is "shop/db", "shop@alias", "shop#declared" or "0.db.shop".
@@ -91,13 +130,29 @@ void add_way(const Sight& sight, const NodeId& node, api::Link& link) {
         facts == view.facts.end() || !facts->second.runtime) {
         return;
     }
-    const auto known = sight.network->detours.find(node);
-    const auto why = known == sight.network->detours.end()
-                         ? why_no_peer(sight.cluster, node, facts->second)
-                         : known->second;
-    const char* fallback = sight.network->tunnel_only ? "none" : "host-ports";
+    const auto why = why_no_tunnel(sight, node, facts->second);
+    const char* fallback = placement::needs_tunnel(view, node) ? "none" : "host-ports";
     link.way = why.empty() ? "tunnel" : fallback;
     link.way_detail = why;
+}
+
+std::map<NodeId, std::string> unreached_nodes(const Sight& sight) {
+    const auto& view = sight.cluster.view();
+    const auto own = view.facts.find(view.self);
+    // After a restart of the agent, the tunnel works before the network has reported it.
+    if (own == view.facts.end() || (own->second.routes && sight.network == nullptr)) return {};
+    const auto has_tunnel = [&](const NodeId& node) {
+        if (sight.network == nullptr) return false;
+        const auto known = sight.network->detours.find(node);
+        return known != sight.network->detours.end() && known->second.empty();
+    };
+    std::map<NodeId, std::string> out;
+    for (const auto& member : sight.cluster.membership().members()) {
+        const NodeId& node = member.claim.about;
+        if (view.is_present(node) && placement::needs_tunnel(view, node) && !has_tunnel(node))
+            out[node] = member.claim.endpoint.ip;
+    }
+    return out;
 }
 
 std::string view_address(const ClusterView& cluster, const placement::Held& held) {
@@ -113,18 +168,7 @@ api::Warnings network_warnings(const Sight& sight) {
     if (agent::has_lost_subnet(view, agent::subnet_claims(sight.cluster.store(), view.self))) {
         out.push_back({"subnet", lost_subnet_text("this node's", sight.network->claim)});
     }
-    std::size_t detours = 0;
-    for (const auto& [node, why] : sight.network->detours) {
-        if (!why.empty() && view.is_present(node)) ++detours;
-    }
-    if (detours > 0 && sight.network->claim.port != 0) {
-        const char* effect = sight.network->tunnel_only
-                                 ? "with --tunnel-only, their replicas are unreachable"
-                                 : "only declared ports answer there, unencrypted";
-        out.push_back({"tunnel", "the tunnel does not reach " + std::to_string(detours) +
-                                     " of the other nodes: " + effect +
-                                     "; 'shoal node reachability' says why"});
-    }
+    append(out, tunnel_warnings(sight));
     for (const PortNews& one : sight.network->ports) {
         if (one.trouble.empty()) continue;
         out.push_back({.kind = "port",

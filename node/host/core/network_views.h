@@ -5,6 +5,7 @@
 #include "node/api/warning.h"
 #include "node/host/core/sight.h"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,9 @@ namespace shoal::host {
 
 // "way" and "way_detail": how containers here reach those of that node, and why not by the tunnel.
 void add_way(const Sight& sight, const NodeId& node, api::Link& link);
+
+// The present nodes whose containers this node cannot reach, each with its address.
+[[nodiscard]] std::map<NodeId, std::string> unreached_nodes(const Sight& sight);
 
 // Empty: it has none, or its node has not told.
 [[nodiscard]] std::string view_address(const ClusterView& cluster, const placement::Held& held);

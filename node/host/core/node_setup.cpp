@@ -33,6 +33,11 @@ job::Resources host_capacity() {
     return {cores * 900, pages * page / 10 * 9};
 }
 
+placement::Restriction restriction_of(std::optional<bool> setting) {
+    if (!setting) return placement::Restriction::Default;
+    return *setting ? placement::Restriction::On : placement::Restriction::Off;
+}
+
 }  // namespace
 
 placement::NodeFacts Node::facts() const {
@@ -55,7 +60,9 @@ placement::NodeFacts Node::facts() const {
             .share_servers = options_.allow_mount,
             .architecture = os::architecture() == job::kAmd64 ? std::string{} : os::architecture(),
             .lacks_memory_controller =
-                options_.runtime == RuntimeKind::Containerd && oci::lacks_memory_controller()};
+                options_.runtime == RuntimeKind::Containerd && oci::lacks_memory_controller(),
+            .tunnel_only = restriction_of(options_.tunnel_port == 0 ? false : options_.tunnel_only),
+            .block_metadata = restriction_of(options_.block_metadata)};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,
@@ -96,8 +103,7 @@ Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,
                            .disks = disks,
                            .tunnel_port = options_.tunnel_port,
                            .tunnel_keys = signer_->tunnel_keys(),
-                           .tunnel_only = options_.tunnel_only,
-                           .block_metadata = options_.block_metadata,
+                           .block_metadata = options_.block_metadata.value_or(true),
                            .drop_net_raw = options_.drop_net_raw};
         return make_containerd_(loop_, std::move(birth), std::move(report));
     };

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,7 +43,7 @@ struct FaceOptions {
     Endpoint at{};
     bool writes = false;  // whether clients may change the cluster state
     bool requires_token = false;
-    std::vector<std::string> kv_prefixes{};  // the only keys that it serves; empty: all
+    std::vector<std::string> kv_prefixes{};  // empty: those of the token, if it requires one
     std::string socket_path{};               // of an API on a UNIX socket, in place of `at`
 };
 
@@ -74,10 +75,10 @@ struct AgentOptions {
     std::vector<FaceOptions> faces{};
     // The variables that tell containers where the faces are.
     std::map<std::string, std::string> container_environment{};
-    bool tunnel_only = false;              // containers never fall back to host ports
-    bool block_metadata = false;           // containers cannot reach cloud metadata services
+    std::optional<bool> tunnel_only{};     // containers never fall back to host ports
+    std::optional<bool> block_metadata{};  // containers cannot reach cloud metadata services
     bool drop_net_raw = false;             // NET_RAW is not among the default capabilities
-    bool restrict_dns_forwarding = false;  // the DNS API forwards only for private addresses
+    bool restrict_dns_forwarding = true;   // the DNS API forwards only for private addresses
     bool deny_relayed_leave = false;       // other nodes cannot make this one leave
     bool init = false;                     // found a cluster if this node is in none
     std::vector<std::string> join{};       // seeds HOST[:PORT]; join if this node is in no cluster
@@ -87,7 +88,7 @@ struct AgentOptions {
     std::uint32_t drain_on_shutdown_ms = 30'000;  // also before a leave; 0: no drain
     std::string disk_key{};                 // the key file; empty: disk.key in the data directory
     std::string gateway = "on";             // "on", "off", or the only address that it listens on
-    bool secure = false;                    // the cluster that `init` creates has a member list
+    bool secure = false;                    // `init` fails in a cluster with a shared key
     std::uint32_t stall_grace_ms = 10'000;  // see membership/stalls.h
     std::string provider_dir{};             // empty: /etc/shoal/providers
 };

@@ -41,6 +41,9 @@ ServiceSources service_sources(const ClusterView& cluster) {
     out.is_exempt = [cluster](const std::string& job) {
         return isolation::is_exempt(cluster, job);
     };
+    out.reads_metadata = [cluster](const std::string& job) {
+        return isolation::reads_metadata(cluster, job);
+    };
     return out;
 }
 

@@ -12,6 +12,7 @@
 #include "node/host/router/feature.h"
 #include "node/host/router/requests.h"
 #include "node/host/router/response_filter.h"
+#include "node/host/router/token_watch.h"
 #include "node/platform/http/client.h"
 
 #include <algorithm>
@@ -96,6 +97,14 @@ Respond reporting_ignored(const Route& route, const Request& request, const Resp
 
 }  // namespace
 
+Routes::Routes(asio::io_context& loop, Node& node, Features& features,
+               std::shared_ptr<AuditLog> audit)
+    : loop_(loop),
+      node_(node),
+      features_(features),
+      audit_(std::move(audit)),
+      tokens_(std::make_shared<TokenWatch>(node, unauthorized_response())) {}
+
 void Routes::handle(const Request& request, const Respond& to_client) {
     auto authenticated = authenticate(node_, request);
     if (!authenticated) {
@@ -105,7 +114,10 @@ void Routes::handle(const Request& request, const Respond& to_client) {
     Caller& caller = *authenticated;
     // A request is audited on the node that the client has asked.
     const bool is_relayed = std::holds_alternative<http::RelayPeer>(request.peer);
-    const Respond respond = is_relayed ? to_client : audited(audit_, caller, request, to_client);
+    Respond respond = is_relayed ? to_client : audited(audit_, caller, request, to_client);
+    if (!is_relayed && request.token && !request.has_api_token) {
+        respond = tokens_->watching(*request.token, request.method == "GET", std::move(respond));
+    }
     if (const auto refused = refuse_dry_run(request)) return stamping(respond)(*refused);
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));

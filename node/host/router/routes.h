@@ -15,11 +15,11 @@
 namespace shoal::host {
 
 class AuditLog;
+class TokenWatch;
 
 class Routes {
 public:
-    Routes(asio::io_context& loop, Node& node, Features& features, std::shared_ptr<AuditLog> audit)
-        : loop_(loop), node_(node), features_(features), audit_(std::move(audit)) {}
+    Routes(asio::io_context& loop, Node& node, Features& features, std::shared_ptr<AuditLog> audit);
 
     void handle(const http::Request& request, const Respond& to_client);
 
@@ -35,6 +35,7 @@ private:
     Node& node_;
     Features& features_;
     std::shared_ptr<AuditLog> audit_;
+    std::shared_ptr<TokenWatch> tokens_;
     std::map<std::string, FieldRule> rules_;  // made when the first access token needs them
     // Answers hold this weakly: some are given while the node is taken apart.
     std::shared_ptr<Node*> alive_ = std::make_shared<Node*>(&node_);

@@ -26,7 +26,6 @@ struct TunnelEnd {
     std::uint16_t port = 0;  // 0: no tunnel
     std::string secret_key{};
     std::string public_key{};
-    bool exclusive = false;  // --tunnel-only: there is no fallback to host ports
 };
 
 // wireguard-go runs until its link is removed, also without the agent.

@@ -26,6 +26,7 @@ struct Isolation {
     std::set<Ipv4> allowed{};  // containers on any node that reach all others
     std::set<Ipv4> members{};
     Ipv4 advertised{};  // the only address at which members use this host's ports; any: all
+    std::set<Ipv4> tunnel_only{};  // members that neither use nor offer fallback ports
 };
 
 // Returns the port of a host to which a container of `subnet` has sent the flow.

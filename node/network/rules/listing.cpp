@@ -189,9 +189,9 @@ Result<TaggedRules> read_tagged(std::string_view text, const Names& names) {
 
 std::vector<std::string> differences(const TableListing& found,
                                      const std::vector<Mapping>& mappings,
-                                     const std::vector<Ipv4>& members, const Premises& premises) {
+                                     const std::vector<Ipv4>& members) {
     std::vector<std::string> out;
-    for (const auto& [chain, comments] : expected_comments(mappings, premises)) {
+    for (const auto& [chain, comments] : expected_comments(mappings)) {
         const auto there = found.comments.find(chain);
         if (there == found.comments.end()) {
             out.push_back("the rules of chain " + chain + " were missing");

@@ -50,8 +50,7 @@ struct TaggedRules {
 // What is missing or too much, in words; empty: nothing. Both lists are sorted.
 [[nodiscard]] std::vector<std::string> differences(const TableListing& found,
                                                    const std::vector<Mapping>& mappings,
-                                                   const std::vector<Ipv4>& members,
-                                                   const Premises& premises = {});
+                                                   const std::vector<Ipv4>& members);
 
 // Whether two listings have the same objects, whatever their handles and their order.
 [[nodiscard]] bool has_same_objects(std::string_view one, std::string_view other);

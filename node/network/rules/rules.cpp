@@ -22,25 +22,15 @@ constexpr std::array<Chain, 6> kChains{{
     {"postrouting", "type nat hook postrouting priority 100"},
 }};
 
-// The settings with which the table has a rule.
-enum class Condition : std::uint8_t { Always, WithFallback, MetadataBlocked };
-
 // Words in capitals are filled in; PORT is the agents'. Which container reaches which is decided in
 // the table of services.
 struct Rule {
     std::string_view chain;
     std::string_view text;
     std::string_view comment;
-    Condition condition = Condition::Always;
 };
 
-// Most clouds use a link-local address; the other two are those of Alibaba Cloud and Azure. Some
-// also run their name server there. Replies to their health checks are not new connections.
-constexpr std::string_view kRejectMetadata =
-    "iifname LINKS ct state new ip daddr { 100.100.100.200, 168.63.129.16, 169.254.0.0/16 } "
-    "meta l4proto { tcp, udp } th dport != 53 counter reject";
-
-constexpr std::array<Rule, 24> kRules{{
+constexpr std::array<Rule, 22> kRules{{
     {"prerouting_raw", "iifname != \"lo\" ip daddr 127.0.0.0/8 counter drop",
      "loopback of the host is the host's alone"},
     // Unlike rp_filter, no setting of the host weakens it.
@@ -53,7 +43,7 @@ constexpr std::array<Rule, 24> kRules{{
     // Only members get through. To others nobody listens on this port.
     {"prerouting",
      "ip saddr @members fib daddr type local dnat ip to meta l4proto . th dport map @exposed",
-     "ports for the other nodes", Condition::WithFallback},
+     "ports for the other nodes"},
     {"prerouting",
      "iifname LINKS ip saddr SUBNET fib daddr type local "
      "dnat ip to meta l4proto . th dport map @exposed",
@@ -64,8 +54,6 @@ constexpr std::array<Rule, 24> kRules{{
      "ports published at every address"},
     {"output", "fib daddr type local dnat ip to meta l4proto . th dport map @exposed",
      "ports for the other nodes: for this one, too"},
-    {"input", kRejectMetadata, "no cloud metadata for containers", Condition::MetadataBlocked},
-    {"forward", kRejectMetadata, "no cloud metadata for containers", Condition::MetadataBlocked},
     {"input", "iifname LINKS meta l4proto { tcp, udp } th dport PORT counter reject",
      "the agent is for other agents"},
     {"input", "iifname TUNNEL ct state new meta l4proto != icmp counter reject",
@@ -96,8 +84,7 @@ constexpr std::array<Rule, 24> kRules{{
 // The table has these rules, and the two chains that they name, only while a range is published.
 constexpr std::array<Rule, 5> kRangeRules{{
     {"prerouting", "jump published_ranges", "published port ranges"},
-    {"prerouting", "ip saddr @members jump exposed_ranges", "port ranges for the other nodes",
-     Condition::WithFallback},
+    {"prerouting", "ip saddr @members jump exposed_ranges", "port ranges for the other nodes"},
     {"prerouting", "iifname LINKS ip saddr SUBNET jump exposed_ranges",
      "and, as from these, for containers"},
     {"output", "jump published_ranges", "published port ranges"},
@@ -111,13 +98,9 @@ std::vector<Mapping> ranges_of(std::vector<Mapping> mappings) {
     return mappings;
 }
 
-std::vector<Rule> fixed_rules(bool with_ranges, const Premises& premises) {
+std::vector<Rule> fixed_rules(bool with_ranges) {
     std::vector<Rule> out{kRules.begin(), kRules.end()};
     if (with_ranges) out.insert(out.end(), kRangeRules.begin(), kRangeRules.end());
-    std::erase_if(out, [&](const Rule& rule) {
-        return (rule.condition == Condition::WithFallback && premises.tunnel_only) ||
-               (rule.condition == Condition::MetadataBlocked && !premises.block_metadata);
-    });
     return out;
 }
 
@@ -226,10 +209,10 @@ const char* map_of(const Publication& port) {
     return port.host.is_any() ? kMapOfAll : kMapOfOne;
 }
 
-Comments expected_comments(const std::vector<Mapping>& mappings, const Premises& premises) {
+Comments expected_comments(const std::vector<Mapping>& mappings) {
     const auto ranges = ranges_of(mappings);
     Comments out;
-    for (const Rule& rule : fixed_rules(!ranges.empty(), premises))
+    for (const Rule& rule : fixed_rules(!ranges.empty()))
         out[std::string{rule.chain}].emplace_back(rule.comment);
     for (const Mapping& range : ranges)
         out[chain_of_range(range.port)].push_back(to_string(range));
@@ -247,7 +230,7 @@ std::string table_text(const Names& names, const Premises& premises,
     for (const char* map : {kMapOfAll, kMapForMembers})
         out += map_text(map, "inet_proto . inet_service", mappings);
     const auto ranges = ranges_of(mappings);
-    const auto rules = fixed_rules(!ranges.empty(), premises);
+    const auto rules = fixed_rules(!ranges.empty());
     out += range_chains_text(ranges);
     for (const Chain& chain : kChains) {
         out += "  chain " + std::string{chain.name} + " {\n    " + std::string{chain.hook} +

@@ -33,14 +33,11 @@ struct Premises {
     Subnet subnet{};
     std::uint16_t agent_port = 0;  // where agents listen for one another, on all nodes
     Subnet services{};
-    bool tunnel_only = false;     // the ports for members are closed to other nodes
-    bool block_metadata = false;  // containers cannot reach cloud metadata services
 };
 
 // chain -> comments of its rules, in order.
 using Comments = std::map<std::string, std::vector<std::string>>;
-[[nodiscard]] Comments expected_comments(const std::vector<Mapping>& mappings = {},
-                                         const Premises& premises = {});
+[[nodiscard]] Comments expected_comments(const std::vector<Mapping>& mappings = {});
 
 // The whole table, in place of whatever was there under its name.
 [[nodiscard]] std::string table_text(const Names& names, const Premises& premises,

@@ -181,16 +181,38 @@ std::string fallback_text(const Routing& routing, const PortSide& side) {
 
 // Other nodes guard the ports that claims list, at the advertised address. All else is closed here.
 Lines from_members_chain(const Isolation& isolation) {
-    Lines out{"meta l4proto . th dport @unlisted drop"};
+    Lines out{"ip saddr @tunnel_only drop", "meta l4proto . th dport @unlisted drop"};
     if (!isolation.advertised.is_any()) {
         out.push_back("ip daddr != " + to_string(isolation.advertised) + " drop");
     }
     return out;
 }
 
+std::string tunnelled_ports_text(const Routing& routing) {
+    Lines elements;
+    for (const auto& [port, container] : routing.tunnelled_ports) {
+        elements.push_back(port_elements({port}, kPortsElsewhere).front() + " : " +
+                           to_text(container, " . "));
+    }
+    return set_block("map tunnelled",
+                     std::string{kPortsElsewhere.type} + " : ipv4_addr . inet_service", elements);
+}
+
+// Most clouds use a link-local address; the other two are those of Alibaba Cloud and Azure. Some
+// also run their name server there. Replies to their health checks are not new connections.
+std::string metadata_text(const Routing& routing) {
+    if (!routing.metadata_readers) return block("chain metadata", {});
+    return address_set("metadata_readers", *routing.metadata_readers) +
+           block("chain metadata",
+                 {"ip daddr { 100.100.100.200, 168.63.129.16, 169.254.0.0/16 } "
+                  "meta l4proto { tcp, udp } th dport != 53 ip saddr != @metadata_readers "
+                  "goto refuse"});
+}
+
 std::string isolation_text(const Routing& routing) {
     const Isolation& isolation = routing.isolation;
     return address_set("allowed", isolation.allowed) + address_set("members", isolation.members) +
+           address_set("tunnel_only", isolation.tunnel_only) + tunnelled_ports_text(routing) +
            set_block("set unlisted", kPortsHere.type,
                      port_elements(isolation.unlisted, kPortsHere)) +
            fallback_text(routing, kPortsHere) + fallback_text(routing, kPortsElsewhere) +
@@ -279,12 +301,15 @@ Lines who_reaches_whom(const Names& names, const Routing& routing) {
     const std::string links = '"' + names.links + '"';
     const std::string tunnel = '"' + names.tunnel + '"';
     const std::string services = to_string(routing.services);
+    const std::string to_fallback_port =
+        "ct status & dnat == 0 ip daddr . meta l4proto . th dport @closed ";
     Lines out{
+        "jump metadata",
         // There is no replica, or the service is not for this container.
         "ip daddr " + services + " goto refuse", "oifname \"" + names.bridge + "\" goto refuse",
         "ct status dnat ct original ip daddr " + services + " accept",
         // Unlike a NAT chain, this one also sees datagram flows that began before the replica.
-        "ct status & dnat == 0 ip daddr . meta l4proto . th dport @closed jump fallback",
+        to_fallback_port + "jump fallback", to_fallback_port + "ip daddr @tunnel_only goto refuse",
         // An answer that was not translated back would make the caller reset its connection.
         "oifname " + links + " ct state invalid drop"};
     for (std::size_t number = 0; number < routing.projects.size(); ++number) {
@@ -309,6 +334,8 @@ std::string hooks_text(const Names& names, const Routing& routing) {
     const std::string entered = "ct status dnat ct mark & " + mark + " != 0 ";
     const std::string enter = "fib daddr type local goto entrances";
     const std::string closed_here = "meta l4proto . th dport @closed_here fib daddr type local ";
+    const std::string far_port = kPortsElsewhere.key;
+    const std::string into_tunnel = "dnat ip to " + far_port + " map @tunnelled";
     // Before the chains of others, which might drop the packet without an answer.
     Lines forward{"type filter hook forward priority -10; policy accept",
                   entered + "meta mark set meta mark | " + mark};
@@ -322,10 +349,13 @@ std::string hooks_text(const Names& names, const Routing& routing) {
     return block("chain prerouting",
                  {"type nat hook prerouting priority -101; policy accept",
                   ours + "ip daddr vmap @ways", ours + closed_here + "jump fallback_here",
+                  ours + far_port + " @closed jump fallback", ours + into_tunnel,
                   "ip saddr @members " + closed_here + "jump from_members", enter}) +
-           block("chain output", {"type nat hook output priority -101; policy accept", enter}) +
+           block("chain output",
+                 {"type nat hook output priority -101; policy accept", into_tunnel, enter}) +
            block("chain input", {"type filter hook input priority -10; policy accept",
-                                 "ct state new ip saddr @internal goto refuse"}) +
+                                 "ct state new ip saddr @internal goto refuse",
+                                 ours + "ct state new jump metadata"}) +
            block("chain forward", forward) +
            block("chain postrouting",
                  {"type nat hook postrouting priority 99; policy accept",
@@ -357,8 +387,8 @@ std::string services_text(const Names& names, const Routing& routing) {
            isolation_text(routing) +
            block("chain refuse",
                  {"meta l4proto tcp reject with tcp reset", "reject with icmp port-unreachable"}) +
-           block("chain begun", who_reaches_whom(names, routing)) + hooks_text(names, routing) +
-           probe_hooks_text(routing) + "}\n";
+           metadata_text(routing) + block("chain begun", who_reaches_whom(names, routing)) +
+           hooks_text(names, routing) + probe_hooks_text(routing) + "}\n";
 }
 
 }  // namespace shoal::network

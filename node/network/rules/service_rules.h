@@ -9,6 +9,7 @@
 #include "node/network/rules/names.h"
 #include "node/network/rules/services.h"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,6 +32,10 @@ struct Routing {
     // These entrances are at all addresses. The others are at loopback, at the floating addresses,
     // and at those in the subnet of `self`.
     std::set<Port> everywhere{};
+    // Discovery lists the fallback ports of other nodes. These lead into the tunnel instead.
+    std::map<Answerer, Target> tunnelled_ports{};
+    // The containers that may reach a cloud's metadata service; nothing: all may.
+    std::optional<std::set<Ipv4>> metadata_readers{};
 };
 
 // In place of whatever was there. What is sent to an address of `services` and not translated is

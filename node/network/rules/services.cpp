@@ -40,7 +40,8 @@ std::vector<Target> targets_of_listed(const Port& port, const Service& service, 
         });
         if (const auto own = own_address(replica, ways)) {
             out.push_back({*own, number, replica.canary_weight});
-        } else if (replica.container.empty() && !ways.tunnel_only && far != replica.ports.end()) {
+        } else if (replica.container.empty() && !replica.needs_tunnel &&
+                   far != replica.ports.end()) {
             out.push_back({replica.node, far->host_port, replica.canary_weight});
         }
     }
@@ -72,15 +73,13 @@ void set_aside(std::vector<Target>& targets, Protocol protocol, std::set<Answere
     std::erase_if(targets, unwanted);
 }
 
-}  // namespace
-
-Translation translation_of(const Service& service, const Ways& ways) {
+Translation by_working_ways(const Service& service, const Ways& ways) {
     Translation out;
     for (const Replica& replica : service.replicas) {
         let_stay(replica, ways, out.staying);
         if (const auto own = own_address(replica, ways)) {
             out.any.push_back({*own, 0, replica.canary_weight});
-        } else if (replica.container.empty() && !ways.tunnel_only) {
+        } else if (replica.container.empty() && !replica.needs_tunnel) {
             for (const FarPort& port : replica.ports) {
                 out.ports[{port.protocol, port.container_port}].push_back(
                     {replica.node, port.host_port, replica.canary_weight});
@@ -100,10 +99,35 @@ Translation translation_of(const Service& service, const Ways& ways) {
     return out;
 }
 
+// The node of a replica answers at the published port itself.
+void add_published_ports(const Entrance& entrance, const Ways& ways, std::vector<Target>& targets,
+                         std::set<Answerer>& staying) {
+    for (const auto* replicas : {&entrance.service.replicas, &entrance.service.staying}) {
+        for (const Replica& replica : *replicas) {
+            if (!replica.needs_tunnel || replica.node.is_any()) continue;
+            const Target port{replica.node, entrance.port.second, replica.canary_weight};
+            const bool is_used =
+                replicas == &entrance.service.replicas && !own_address(replica, ways);
+            if (is_used) targets.push_back(port);
+            if (is_used || entrance.port.first == Protocol::Tcp)
+                staying.insert({entrance.port.first, port});
+        }
+    }
+}
+
+}  // namespace
+
+Translation translation_of(const Service& service, const Ways& ways) {
+    Translation out = by_working_ways(service, ways);
+    const bool has_way = !out.any.empty() || !out.ports.empty();
+    if (has_way || std::ranges::none_of(service.replicas, &Replica::needs_tunnel)) return out;
+    return by_working_ways(service, {.here = ways.here, .tunnelled = ways.routed});
+}
+
 Translation translation_of(const std::vector<Entrance>& entrances, const Ways& ways) {
     Translation out;
     for (const Entrance& entrance : entrances) {
-        Translation one = translation_of(entrance.service, ways);
+        Translation one = by_working_ways(entrance.service, ways);
         out.staying.merge(one.staying);
         auto& targets = one.ports[{entrance.port.first, entrance.container_port}];
         if (targets.empty()) {
@@ -111,6 +135,7 @@ Translation translation_of(const std::vector<Entrance>& entrances, const Ways& w
                 targets.push_back({direct.address, entrance.container_port, direct.canary_weight});
             }
         }
+        add_published_ports(entrance, ways, targets, out.staying);
         if (!targets.empty()) out.ports[entrance.port] = std::move(targets);
     }
     return out;

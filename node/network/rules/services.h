@@ -36,6 +36,7 @@ struct Replica {
     // The port of the replica for each port of the service that its job lists. A port that any
     // replica lists leads only to those that list it, and to those that list none.
     std::map<Port, std::uint16_t> targets{};
+    bool needs_tunnel = false;  // elsewhere: `ports` must not be used
 
     friend bool operator==(const Replica&, const Replica&) = default;
 };
@@ -109,14 +110,16 @@ struct Translation {
 struct Ways {
     std::map<std::string, Ipv4> here{};  // containers that are attached
     std::vector<Subnet> tunnelled{};
-    bool tunnel_only = false;         // no replica is reached through the ports of its host
     std::vector<Mapping> mappings{};  // the host ports of the containers here
+    std::vector<Subnet> routed{};     // into the tunnel, whether it answers or not
 };
 
-// What is not attached yet or no longer is left out.
+// What is not attached yet or no longer is left out. If that leaves no replica, connections go into
+// a tunnel that does not answer, and succeed if it recovers in time.
 [[nodiscard]] Translation translation_of(const Service& service, const Ways& ways);
 
-// One for all of them, by the port of the host.
+// One for all of them, by the port of the host. Without a way to a replica, it leads to the same
+// published port of the replica's node.
 [[nodiscard]] Translation translation_of(const std::vector<Entrance>& entrances, const Ways& ways);
 
 // For each port that has a target within `near`, sends nothing new to the others. Canaries are

@@ -21,17 +21,20 @@ void Soundings::watch(const std::vector<Subnet>& subnets, const std::vector<Subn
     }
 }
 
-std::vector<Ipv4> Soundings::round(const std::set<Ipv4>& answered) {
+std::vector<Ipv4> Soundings::round(const std::set<Ipv4>& answered, const std::set<Ipv4>& refused) {
     // The more there are, the more rarely each is asked: all get their turn.
     const std::size_t rest = std::max(kRestMin, 2 * all_.size() / kAskedMax);
     std::vector<Ipv4> out;
     for (auto& [subnet, one] : all_) {
+        if (refused.contains(subnet.gateway())) one.refusal_counts_for = kUnansweredMax;
         if (answered.contains(subnet.gateway())) one = {true, 0, rest};
         if (one.rest > 0) {
             --one.rest;
         } else if (out.size() < kAskedMax) {
             out.push_back(subnet.gateway());
-            if (++one.unanswered > kUnansweredMax) one = {false, kUnansweredMax, rest};
+            if (one.refusal_counts_for > 0) --one.refusal_counts_for;
+            if (++one.unanswered > kUnansweredMax)
+                one = {false, kUnansweredMax, rest, one.refusal_counts_for};
         }
     }
     return out;
@@ -41,6 +44,14 @@ std::vector<Subnet> Soundings::reached() const {
     std::vector<Subnet> out;
     for (const auto& [subnet, one] : all_) {
         if (one.reached) out.push_back(subnet);
+    }
+    return out;
+}
+
+std::vector<Subnet> Soundings::ignoring_pings() const {
+    std::vector<Subnet> out;
+    for (const auto& [subnet, one] : all_) {
+        if (!one.reached && one.refusal_counts_for > 0) out.push_back(subnet);
     }
     return out;
 }

@@ -112,7 +112,7 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
     if (door.is_access_token && door.is_access_token(bearer)) return std::nullopt;
     if (bearer.empty()) {
         return Refusal{401, "unauthorized", "the bearer token is missing",
-                       "SHOAL_API_TOKEN is unset or empty; set it to a token from "
+                       "SHOAL_API_TOKEN is unset; set it to a token from "
                        "'shoal access add'"};
     }
     return Refusal{401, "unauthorized", "the bearer token is wrong or expired",

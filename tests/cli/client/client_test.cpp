@@ -159,10 +159,10 @@ TEST_F(Reaching, ErrorsOfTheApiBecomeExitStatuses) {
     }
 }
 
-TEST_F(Reaching, TheApiTokenGoesNowhereButOverHttp) {
+TEST_F(Reaching, EveryTokenGoesToTheSocket) {
     environment_["SHOAL_API_TOKEN"] = "secret";
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Ok);
-    EXPECT_THAT(node_.asked()[0].headers, Not(HasSubstr("secret")));
+    EXPECT_THAT(node_.asked()[0].headers, HasSubstr("Authorization: Bearer secret"));
     EXPECT_THAT(node_.asked()[0].headers, HasSubstr("Host: localhost"));
     environment_.erase("SHOAL_API_TOKEN");
     environment_["SHOAL_API_TOKEN_FILE"] = node_.folder() + "/none";
@@ -181,12 +181,6 @@ TEST_F(Reaching, AMisplacedOrEmptyTokenSendsNoRequest) {
     environment_["SHOAL_API_TOKEN"] = file;
     EXPECT_THAT(run({"job", "ls"}).err, HasSubstr("set SHOAL_API_TOKEN_FILE instead"));
     EXPECT_TRUE(node_.asked().empty());
-}
-
-TEST_F(Reaching, AnAccessTokenAlsoGoesToTheSocket) {
-    environment_["SHOAL_API_TOKEN"] = "shoal-access-ci-0123";
-    EXPECT_EQ(run({"job", "ls"}).exit, Exit::Ok);
-    EXPECT_THAT(node_.asked()[0].headers, HasSubstr("Authorization: Bearer shoal-access-ci-0123"));
 }
 
 TEST_F(Reaching, ATokenForPlainHttpGetsAWarning) {

@@ -60,7 +60,14 @@ protected:
     }
 
     [[nodiscard]] Service api() const {
-        return {"api", {{"", ip(kNeighbourAddress), {{Protocol::Tcp, 80, 20001}}, api_.address}}};
+        return {"api",
+                {{"",
+                  ip(kNeighbourAddress),
+                  {{Protocol::Tcp, 80, 20001}},
+                  api_.address,
+                  0,
+                  {},
+                  needs_tunnel_}}};
     }
 
     void serve() {
@@ -102,6 +109,7 @@ protected:
     Attachment stranger_;
     Attachment api_;
     Surroundings around_;
+    bool needs_tunnel_ = false;
 };
 
 TEST_F(OneNetwork, GoesByPortsOfTheHostUntilTheTunnelAnswers) {
@@ -127,32 +135,54 @@ TEST_F(OneNetwork, GoesByPortsOfTheHostUntilTheTunnelAnswers) {
     EXPECT_EQ(by_name(81), "more for 10.192.1.2") << "a restart changes no way";
 }
 
-TEST_F(OneNetwork, WithTunnelOnlySendsNothingToHostPorts) {
+TEST_F(OneNetwork, WithoutPlainTextSendsNothingToFallbackPorts) {
     const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
-    own_.tunnel.exclusive = true;
-    near_.reset();
-    near_ = opened(own_);
-    around_.entrances = {{kShared, 80, false, api()}};
+    needs_tunnel_ = true;
     serve();
     serve_there({});
-    EXPECT_EQ(by_name(80), "refused");
-    EXPECT_EQ(fetch(kNeighbour, kHostAddress, 8080), "refused");
+    EXPECT_FALSE(
+        reaches(web_.namespace_path, to_string(*near_->service_address("shop", "api")), 80));
     open_tunnel();
     EXPECT_EQ(by_name(80), "api for 10.192.1.2");
     EXPECT_THAT(near_->watch().restored, IsEmpty());
 }
 
-TEST_F(OneNetwork, WithTunnelOnlyClosesItsHostPortsToOtherNodes) {
+TEST_F(OneNetwork, WithoutPlainTextClosesItsFallbackPorts) {
     const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
     serve_there({});
     EXPECT_THAT(fetch(kHost, kNeighbourAddress, 20001), StartsWith("api"));
-    other_.tunnel.exclusive = true;
     at_the_neighbour([&] {
-        far_.reset();
-        far_ = opened(other_);
+        EXPECT_TRUE(
+            far_->serve({{"shop", {"api"}}}, {ip(kHostAddress)},
+                        {.self = ip(kNeighbourAddress), .tunnel_only = {ip(kHostAddress)}}));
     });
+    EXPECT_FALSE(reaches(kHost, kNeighbourAddress, 20001));
+}
+
+TEST_F(OneNetwork, LeadsAListedFallbackPortIntoTheTunnel) {
+    const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
+    const Answerer listed{Protocol::Tcp, {ip(kNeighbourAddress), 20001}};
+    around_.fallback = around_.fallback_by_project["shop"] = {listed};
+    around_.tunnel_only = {ip(kNeighbourAddress)};
+    around_.behind_fallback = {{listed, {api_.address, 80}}};
+    serve();
     serve_there({});
-    EXPECT_EQ(fetch(kHost, kNeighbourAddress, 20001), "refused");
+    EXPECT_EQ(fetch(web_.namespace_path, kNeighbourAddress, 20001), "refused");
+    open_tunnel();
+    EXPECT_EQ(fetch(kHost, kNeighbourAddress, 20001), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(web_.namespace_path, kNeighbourAddress, 20001), "api for 10.192.1.1");
+    EXPECT_FALSE(reaches(stranger_.namespace_path, kNeighbourAddress, 20001));
+}
+
+TEST_F(OneNetwork, SaysWhenOnlyPingsAreBlocked) {
+    write_sysctl("net/ipv4/icmp_echo_ignore_all", "1", kNeighbour);
+    serve_there({{near_->bridge().subnet, own_.tunnel.public_key, kHostAddress, 7374, 1400}});
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{kPatienceSeconds};
+    while (!detour().contains("no pings") && std::chrono::steady_clock::now() < end) {
+        near_->look();
+        std::this_thread::yield();
+    }
+    EXPECT_THAT(detour(), HasSubstr("no pings of 1320 bytes"));
 }
 
 TEST_F(OneNetwork, EndsConnectionsByAddressWhenTheirNodeIsDead) {

@@ -163,7 +163,7 @@ TEST_F(Published, TwoNodesShareAHost) {
 // The addresses exist only in the namespaces of this test.
 using Metadata = World;
 
-TEST_F(Metadata, IsBlockedForContainersOnRequest) {
+TEST_F(Metadata, IsBlockedForContainersThatMayNotReadIt) {
     run(kNeighbour, "ip address add 169.254.169.254/32 dev eth0");
     run(kHost, "ip address add 169.254.170.2/32 dev lo");
     const Server service{kNeighbour, "0.0.0.0", 80, "outside"};
@@ -177,6 +177,9 @@ TEST_F(Metadata, IsBlockedForContainersOnRequest) {
     network.reset();
     wanted.block_metadata = true;
     network = opened(wanted);
+    const auto reader = attached(*network, "reader", {});
+    ASSERT_TRUE(network->serve({}, {}, {.metadata_readers = {"reader"}}));
+    EXPECT_THAT(fetch(reader.namespace_path, "169.254.169.254", 80), StartsWith("outside"));
     EXPECT_EQ(fetch(web.namespace_path, "169.254.169.254", 80), "refused");
     EXPECT_EQ(fetch(web.namespace_path, "169.254.170.2", 80), "refused");
     EXPECT_THAT(fetch(web.namespace_path, "169.254.169.254", 53), StartsWith("names"));

@@ -8,6 +8,8 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -126,14 +128,19 @@ constexpr std::array kAccessRoutes{
 AccessFeature::AccessFeature(const AgentOptions& options)
     : Feature(kAccessRoutes), options_(options) {}
 
-api::Warnings AccessFeature::warnings(const Member& /*member*/) const {
+// Some clients take a refusal for an empty configuration.
+api::Warnings AccessFeature::warnings(const Member& member) const {
     api::Warnings out;
     for (const auto& face : options_.faces) {
-        if (face.name != "consul" || face.requires_token || !face.kv_prefixes.empty()) continue;
-        std::string text = "anybody who can connect to the Consul API at ";
-        text.append(to_string(face.at)).append(face.writes ? " can read and write" : " can read");
-        text.append(" all keys of the key-value store; append ',token' or ',kv=PREFIX' to --face");
-        out.push_back({"open-api", std::move(text)});
+        const bool is_nacos = face.name == "nacos";
+        if (!is_nacos && face.name != "consul" && face.name != "spring-config") continue;
+        if (face.requires_token || !face.kv_prefixes.empty()) continue;
+        const std::string prefix = is_nacos ? "nacos/" : "config/";
+        if (stored_token_names(member, std::string{agent::kKvPrefix} + prefix).empty()) continue;
+        out.push_back({"closed-api",
+                       fmt::format("the {0} API at {1} does not serve the values below {2}; append "
+                                   "',kv={2}' or ',token' to the agent's setting 'face'",
+                                   face.name, to_string(face.at), prefix)});
     }
     return out;
 }

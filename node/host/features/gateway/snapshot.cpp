@@ -5,6 +5,7 @@
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
 #include "node/runtime/served_replicas.h"
+#include "placement/rules/defaults/restrictions.h"
 
 #include <asio/ip/address_v4.hpp>
 
@@ -29,8 +30,7 @@ public:
         if (const auto own = container_address(replica); own != 0) {
             return to_string(Endpoint{asio::ip::address_v4{own}.to_string(), port});
         }
-        const bool is_here = *replica.node == sources_.view.self;
-        if (network_ != nullptr && (is_here || network_->tunnel_only)) return {};
+        if (!offers_fallback_ports(*replica.node)) return {};
         for (const auto& served : single_served_ports(*replica.claim)) {
             if (served.port == job::PlainPort{port})
                 return to_string(Endpoint{ip, served.host_port});
@@ -39,6 +39,14 @@ public:
     }
 
 private:
+    // After a restart of the agent, the rules lead these ports into the tunnel until the network
+    // has reported the addresses.
+    [[nodiscard]] bool offers_fallback_ports(const NodeId& node) const {
+        const auto& view = sources_.view;
+        if (network_ == nullptr && sources_.subnets.contains(view.self)) return true;
+        return node == view.self ? network_ == nullptr : !placement::needs_tunnel(view, node);
+    }
+
     // Another node names its own address, so it is checked before HAProxy gets it.
     [[nodiscard]] std::string node_address(const NodeId& node) const {
         const auto known = sources_.addresses.find(node);
@@ -68,7 +76,7 @@ std::optional<Result<std::string>> auth_secret_of(const ClusterView& cluster,
     const job::RouteAuth& auth = entry.route.auth;
     const auto name = auth.basic + auth.bearer + auth.jwt_keys;  // At most one is set.
     if (name.empty()) return std::nullopt;
-    if (!job::is_key_url(name)) return read_route_secret(cluster, entry.job, name);
+    if (!job::is_key_url(name)) return read_route_secret(cluster, entry.auth.job, name);
     auto set = read_key_set(cluster, name);
     if (!set.body.empty()) return std::move(set.body);
     return fail(Errc::Unavailable, set.error.empty() ? "the key set is being fetched"

@@ -3,6 +3,7 @@
 #include "node/api/job_json.h"
 #include "node/host/core/node_names.h"
 #include "node/job/route_rules.h"
+#include "placement/rules/defaults/restrictions.h"
 
 #include <fmt/format.h>
 
@@ -49,6 +50,15 @@ bool has_same_secret(const std::map<std::string, Result<std::string>>& a,
     return value(a) == value(b);
 }
 
+// A node has a tunnel only if its containers have networks of their own.
+bool lacks_needed_tunnel(const placement::View& view) {
+    const auto own = view.facts.find(view.self);
+    return own != view.facts.end() && !own->second.routes &&
+           std::ranges::any_of(view.facts, [&](const auto& node) {
+               return view.is_present(node.first) && placement::needs_tunnel(view, node.first);
+           });
+}
+
 }  // namespace
 
 std::vector<api::GatewayRoute> GatewayView::routes() const {
@@ -81,6 +91,12 @@ api::GatewayRoute GatewayView::route(const Entry& entry) const {
                             snapshot_.wanted.settings.acme_directory +
                             ", which accepts its terms of service");
     }
+    for (const auto& [key, source] :
+         {std::pair{"auth", entry.auth}, std::pair{"allow", entry.allow}}) {
+        if (!source.is_inherited || !entry.safe_defaults) continue;
+        out.notes.push_back(
+            fmt::format("it inherits '{0}' from {1}; '{0}: off' prevents that", key, source.route));
+    }
     if (!entry.versions.empty()) {
         out.notes.emplace_back("it keeps its earlier settings while the previous version serves");
     }
@@ -109,6 +125,7 @@ bool GatewayView::is_served(const Entry& entry) const {
     const auto& entries = served->wanted.table.entries;
     const auto same = entries.find(shoal::gateway::match_key(route.host, route));
     return same != entries.end() && same->second.route == route &&
+           same->second.safe_defaults == entry.safe_defaults &&
            has_same_targets(same->second, entry) && same->second.versions == entry.versions &&
            served->wanted.servers.at(entry.id).cached_versions ==
                snapshot_.wanted.servers.at(entry.id).cached_versions &&
@@ -209,6 +226,12 @@ api::Warnings GatewayView::warnings() const {
     api::Warnings out;
     const auto error = supervisor_.error();
     if (!error.empty()) out.push_back({"gateway", "the gateway of this node: " + error});
+    if (!supervisor_.is_off() && lacks_needed_tunnel(member_.cluster().view())) {
+        out.push_back({"tunnel",
+                       "this node has no tunnel, so its gateway does not reach the containers of "
+                       "other nodes; set 'gateway: off' here, or allow plain text with "
+                       "'tunnel-only: false' on all nodes"});
+    }
     const auto add = [&](const std::string& name, const job::Route& route,
                          const std::string& text) {
         if (out.size() == kWarningsMax) return;

@@ -16,7 +16,8 @@ namespace {
 void list_exemptions(const CallOf<api::kListExemptions>& call) {
     const auto& cluster = call.member().cluster();
     call.reply({.projects = names_below(cluster, kAllowedProjectPrefix),
-                .jobs = names_below(cluster, kAllowedJobPrefix)});
+                .jobs = names_below(cluster, kAllowedJobPrefix),
+                .metadata = names_below(cluster, kMetadataJobPrefix)});
 }
 
 // Sets the key, or deletes it for the method DELETE.
@@ -49,13 +50,13 @@ void change_project(const CallOf<kEndpoint>& call) {
                   call.reply.after_write({.name = call.name}));
 }
 
-template <const auto& kEndpoint>
+template <const auto& kEndpoint, const auto& kKeyPrefix>
 void change_job(const CallOf<kEndpoint>& call) {
     if (!job::is_name(call.name)) {
         return call.respond(error(
             Errc::Malformed, "name: expected the name of a job, such as monitoring/prometheus"));
     }
-    write_setting(call, kAllowedJobPrefix + call.name, "job '" + call.name + "'",
+    write_setting(call, kKeyPrefix + call.name, "job '" + call.name + "'",
                   call.reply.after_write({.name = call.name}));
 }
 
@@ -63,8 +64,10 @@ constexpr std::array kIsolationRoutes{
     route<api::kListExemptions, list_exemptions>(),
     route<api::kExemptProject, change_project<api::kExemptProject>>(),
     route<api::kIsolateProject, change_project<api::kIsolateProject>>(),
-    route<api::kExemptJob, change_job<api::kExemptJob>>(),
-    route<api::kIsolateJob, change_job<api::kIsolateJob>>(),
+    route<api::kExemptJob, change_job<api::kExemptJob, kAllowedJobPrefix>>(),
+    route<api::kIsolateJob, change_job<api::kIsolateJob, kAllowedJobPrefix>>(),
+    route<api::kAllowMetadata, change_job<api::kAllowMetadata, kMetadataJobPrefix>>(),
+    route<api::kBlockMetadata, change_job<api::kBlockMetadata, kMetadataJobPrefix>>(),
 };
 
 }  // namespace

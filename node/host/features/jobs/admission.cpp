@@ -7,6 +7,7 @@
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/job/route_rules.h"
+#include "placement/rules/defaults/port_owners.h"
 #include "placement/rules/defaults/split_volumes.h"
 #include "placement/rules/member_marks.h"
 #include "placement/rules/waiting.h"
@@ -34,6 +35,19 @@ OperationResult<void> admit_volumes(const placement::View& view, const job::Spec
               "src=NAME,dst=PATH,shared; for one each, add --separate-volumes");
 }
 
+std::string owner_of(const std::string& name) {
+    const auto project = job::project_of(name);
+    return project.empty() ? "job " + name : fmt::format("project {} (job {})", project, name);
+}
+
+OperationResult<void> admit_ports(const placement::View& view, const job::Spec& spec) {
+    const auto rival = placement::new_port_rival(view, spec);
+    if (!rival) return {};
+    return reject(Errc::Conflict,
+                  fmt::format("host port {} belongs to {}", rival->port, owner_of(rival->job)),
+                  "publish another port, or stop that job: shoal stop " + rival->job);
+}
+
 OperationResult<void> admit_write(const ClusterView& cluster, const placement::View& view,
                                   const access::Grant& grant, const job::Spec& written,
                                   WriteKind kind) {
@@ -45,6 +59,7 @@ OperationResult<void> admit_write(const ClusterView& cluster, const placement::V
     }
     if (kind != WriteKind::Backup && kind != WriteKind::Renewal) {
         if (auto good = admit_volumes(view, spec); !good) return good;
+        if (auto good = admit_ports(view, spec); !good) return good;
     }
     const auto settings = gateway::read_settings(cluster);
     const bool is_change = kind == WriteKind::Change || kind == WriteKind::Renewal;
@@ -164,6 +179,17 @@ api::Warnings conflict_warnings(const ClusterView& cluster) {
                                                name, port),
                            .job = name});
         }
+    }
+    for (const auto& [name, known] : cluster.view().jobs) {
+        const auto rival =
+            known.spec ? placement::port_rival(cluster.view(), *known.spec) : std::nullopt;
+        if (!rival) continue;
+        out.push_back(
+            {.kind = "conflict",
+             .text = fmt::format("a conflict of {}: {} publishes port {} too, so which of "
+                                 "them answers depends on the node; change one of them",
+                                 name, rival->job, rival->port),
+             .job = name});
     }
     for (const auto& conflict : access::name_conflicts(cluster.view())) {
         out.push_back(

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/open_access.h"
 #include "node/host/features/jobs/release_routes.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
@@ -98,6 +99,7 @@ api::Warnings JobsFeature::warnings(const Member& member) const {
     append(out, release_warnings(sight.cluster.view()));
     append(out, reverted_secret_warnings(sight.cluster));
     append(out, jobs::conflict_warnings(sight.cluster));
+    append(out, open_access_warnings(sight.cluster));
     append(out, older_node_warnings(sight.cluster, sight.now));
     append(out, slow_start_warnings(sight.cluster.view(), member.clock().wall()));
     append(out, volume_warnings(sight.cluster));

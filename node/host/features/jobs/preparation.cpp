@@ -99,6 +99,7 @@ OperationResult<agent::ClientJob> prepare_submission(const Member& member, job::
     if (const auto zoned = store_time_zones(spec, member.clock().wall()); !zoned) {
         return reject(zoned.error());
     }
+    spec.safe_defaults = true;
     auto request = client_job(member, std::move(spec), options);
     // A hook job, or a job that is removed after it has run, is no release of its project.
     if (request.spec.remove_after_ms == 0 && !job::is_hook(request.spec)) request.release = release;

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/job_platforms.h"
+#include "node/host/features/jobs/open_access.h"
 #include "node/host/features/jobs/queue_views.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
@@ -175,6 +176,7 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out.timezone_outdated = has_outdated_time_zone(*spec, wall);
     out.platforms = job::platform_names(spec->container.architectures);
     out.platforms_outdated = has_outdated_platforms(agent, *spec);
+    out.open_access = open_access_of(agent, *spec);
     add_release_details(agent, *spec, wall, out);
     out.state =
         with_hook_result(agent.view(), *spec, api::job_state(out, out.release->state, out.slots));

@@ -22,25 +22,11 @@ constexpr const char* kJoinAgainHint =
 void create_cluster(const CallOf<api::kCreateCluster>& call) {
     const auto body = call.read_body({.ignores_unknown = true});
     if (!body) return call.respond(error(body.error()));
-    const auto entered = call.node.init();
-    if (!entered) return call.respond(error(entered.error()));
-    MemberTrust& link = call.member().peers().trust();
-    const bool has_list = link.has_lost_list() || call.member().cluster().trust().list().exists();
-    const api::CreatedCluster created{.cluster = to_hex(entered->cluster),
-                                      .created = entered->changed,
-                                      .address = to_string(call.node.advertised()),
-                                      .trust = body->secure || has_list ? "members" : "shared-key"};
-    if (!body->secure || has_list) return call.reply(created);
-    if (!entered->changed) {
-        return call.respond(error(Errc::Conflict,
-                                  "this node is already in a cluster, which has no member list",
-                                  "shoal cluster secure"));
-    }
-    link.request(trust::Secure{.cluster = entered->cluster},
-                 [reply = call.reply, created](const Result<void>& done) {
-                     if (!done) return reply.respond(error(done.error()));
-                     reply(created);
-                 });
+    found_with_member_list(call.node, body->secure,
+                           [reply = call.reply](const OperationResult<api::CreatedCluster>& made) {
+                               if (!made) return reply.respond(error(made.error()));
+                               reply(*made);
+                           });
 }
 
 Result<JoinRequest> join_request_in(const CallOf<api::kJoinCluster>& call) {
@@ -121,6 +107,34 @@ constexpr std::array kMemberRoutes{
 
 }  // namespace
 
+// An existing cluster is not secured here, because an operator has to confirm its members.
+void found_with_member_list(Node& node, bool demands_list, const FoundingCallback& done) {
+    const auto entered = node.init();
+    if (!entered) return done(reject(entered.error()));
+    const ClusterView& cluster = node.member()->cluster();
+    MemberTrust& link = node.member()->peers().trust();
+    api::CreatedCluster out{.cluster = to_hex(entered->cluster),
+                            .created = entered->changed,
+                            .address = to_string(node.advertised()),
+                            .trust = "members"};
+    const bool is_new = entered->changed || (node.is_founding() && cluster.view().members() == 1);
+    if (cluster.trust().list().exists() || (!is_new && link.has_lost_list())) return done(out);
+    if (is_new) {
+        return link.request(trust::Secure{.cluster = entered->cluster},
+                            [done, out](const Result<void>& secured) {
+                                if (!secured) return done(reject(secured.error()));
+                                done(out);
+                            });
+    }
+    if (demands_list) {
+        return done(reject(Errc::Conflict,
+                           "this node is already in a cluster, which has no member list",
+                           "shoal cluster secure"));
+    }
+    out.trust = "shared-key";
+    done(out);
+}
+
 std::optional<http::Response> refuse_outsider(const Call& call, const api::Operation& operation,
                                               Audience audience) {
     if (!allow(call.caller, operation, call.name, {.audience = audience})) {
@@ -152,6 +166,7 @@ api::Warnings MembersFeature::warnings(const Member& member) const {
         }
     }
     warn_of_unseen_members(member, out);
+    append(out, join_token_warnings(member));
     std::vector<std::string> names;
     for (const NodeId& node : member.cluster().trust().exchange().disputes()) {
         names.push_back(display_name(member.cluster(), node));

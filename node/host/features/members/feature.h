@@ -1,15 +1,23 @@
 // How nodes become members and stop being members: init, join, join tokens and the member list.
 #pragma once
 
+#include "node/api/endpoints/members.h"
 #include "node/host/features/members/joiner.h"
 #include "node/host/router/feature.h"
 
 #include <asio/io_context.hpp>
 
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
+
+using FoundingCallback = std::function<void(const OperationResult<api::CreatedCluster>&)>;
+
+// Creates a cluster unless the node is in one, and completes a creation that was interrupted.
+// Conflict: `demands_list`, and the node's cluster has a shared key.
+void found_with_member_list(Node& node, bool demands_list, const FoundingCallback& done);
 
 class MembersFeature : public Feature {
 public:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/api/endpoints/members.h"
+#include "node/api/warning.h"
 #include "node/host/router/typed_call.h"
 
 #include <optional>
@@ -18,6 +19,7 @@ namespace shoal::host {
 [[nodiscard]] OperationResult<void> require_listed(const Member& member);
 
 // token_routes.cpp
+[[nodiscard]] api::Warnings join_token_warnings(const Member& member);
 void show_join_token(const CallOf<api::kShowJoinToken>& call);
 void list_join_tokens(const CallOf<api::kListJoinTokens>& call);
 void add_join_token(const CallOf<api::kAddJoinToken>& call);

@@ -7,10 +7,13 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/platform/sys/lowered_limit.h"
+#include "trust/codec.h"
 #include "trust/join_token.h"
+#include "trust/signed_entry.h"
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <utility>
@@ -21,6 +24,8 @@ namespace {
 
 constexpr std::size_t kJoinTokensMax = 1000;
 constexpr const char* kDefaultTokenName = "default";
+constexpr std::int64_t kTokenLifetimeMs = 86'400'000;
+constexpr std::int64_t kDefaultTokenReuseMs = 3'600'000;
 
 std::vector<trust::IssuedTicket> all_tickets(const Member& member) {
     return member.cluster().trust().tickets().all(member.sight().signer);
@@ -106,8 +111,7 @@ void issue_ticket(const Call& call, trust::Ticket ticket,
         });
 }
 
-// Nodes that did not see one another can each have made a default token, so this repeats until no
-// token has the name.
+// There can be several default tokens, so this repeats until no token has the name.
 void remove_tickets(Member& member, trust::TokenId token, const std::string& name,
                     const WriteCallback& done) {
     write_ticket(member, token, std::nullopt,
@@ -138,9 +142,14 @@ Result<trust::Ticket> requested_ticket(const CallOf<api::kAddJoinToken>& call) {
     if (body->lifetime_ms == 0) {
         return fail(Errc::Malformed, std::string{"lifetime_ms: "} + api::kExpectedTokenLifetime);
     }
-    trust::Ticket out{.uses = body->uses.value_or(0)};
-    if (body->lifetime_ms) out.expires = WallTime{call.clock().wall().ms + *body->lifetime_ms};
-    return out;
+    const WallTime end{call.clock().wall().ms + body->lifetime_ms.value_or(kTokenLifetimeMs)};
+    return trust::Ticket{.expires = end, .uses = body->uses.value_or(0)};
+}
+
+bool is_fresh_default(const trust::IssuedTicket& issued, WallTime now) {
+    const trust::Ticket& ticket = issued.ticket;
+    return ticket.is_default && issued.is_current && ticket.expires &&
+           ticket.expires->ms - now.ms > kTokenLifetimeMs - kDefaultTokenReuseMs;
 }
 
 }  // namespace
@@ -156,6 +165,28 @@ LimitUses MembersFeature::limits(const Member& member) const {
              "remove unused ones with 'shoal token rm'"}};
 }
 
+// Only earlier releases have made tokens that never expire.
+api::Warnings join_token_warnings(const Member& member) {
+    const trust::MemberList& list = member.cluster().trust().list();
+    if (member.peers().trust().is_excluded() || member.peers().joining()) return {};
+    if (!list.exists()) {
+        return {{"shared-key",
+                 "the cluster has a shared key, so its join token never ends, and a forgotten "
+                 "node can return; run 'sudo shoal cluster secure'"}};
+    }
+    const std::string prefix{trust::kTicketPrefix};
+    for (const auto& name : stored_token_names(member, prefix)) {
+        const Blob& entry = member.cluster().store().find(prefix + name)->body;
+        const auto payload = trust::unverified_payload(list, entry.view(), member.signer());
+        const auto ticket = trust::decode_ticket(payload.value_or(Blob{}).view());
+        if (!ticket || ticket->expires) continue;
+        return {{"join-token",
+                 "a join token never expires, and gives every right; 'sudo shoal token ls' shows "
+                 "it, and 'sudo shoal token rm ID' ends it"}};
+    }
+    return {};
+}
+
 // Released clients send a GET, so this route also creates the default token.
 void show_join_token(const CallOf<api::kShowJoinToken>& call) {
     if (auto refused = refuse_token_call(call, api::kShowJoinToken, false))
@@ -163,9 +194,11 @@ void show_join_token(const CallOf<api::kShowJoinToken>& call) {
     if (!call.member().cluster().trust().list().exists()) {
         return call.reply({call.node.token().value(), to_string(call.node.advertised())});
     }
-    const auto issued = ticket_named(call.member(), kDefaultTokenName);
-    if (issued) return call.reply(ticket_secret(call.node, *issued));
-    issue_ticket(call, trust::Ticket{.is_default = true},
+    const WallTime now = call.clock().wall();
+    for (const auto& issued : all_tickets(call.member())) {
+        if (is_fresh_default(issued, now)) return call.reply(ticket_secret(call.node, issued));
+    }
+    issue_ticket(call, {.expires = WallTime{now.ms + kTokenLifetimeMs}, .is_default = true},
                  [reply = call.reply](const api::AddedJoinToken& added) { reply(added.secret); });
 }
 

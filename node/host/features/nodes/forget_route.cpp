@@ -3,12 +3,15 @@
 #include "node/agent/epitaph.h"
 #include "node/agent/undertaker.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "placement/model/copy_records.h"
+#include "placement/model/level.h"
 #include "placement/rules/defaults/only_copies.h"
 #include "placement/rules/volume_identity.h"
 
+#include <memory>
 #include <utility>
 
 namespace shoal::host {
@@ -26,6 +29,26 @@ Result<NodeId> find_node_to_forget(const ClusterView& cluster, const std::string
         }
     }
     return member;
+}
+
+// Takes the node off the member list, and ends the default join tokens, which it knows. A node of
+// 0.5.0 would then refuse the access tokens that were created on it, so this waits for the upgrade.
+void dismiss(Member& member, const NodeId& node, MemberTrust::Completion done) {
+    const ClusterView& cluster = member.cluster();
+    if (!cluster.trust().list().is_member(node)) return;
+    for (const auto& issued : cluster.trust().tickets().all(member.sight().signer)) {
+        if (!issued.ticket.is_default) continue;
+        member.write({.key = trust::ticket_key(issued.token),
+                      .submission = WriteOptions{}.submission,
+                      .wall = member.clock().wall()},
+                     [](const store::WriteDone& /*written*/) {});
+    }
+    const auto stays_older = [&](const auto& older) {
+        return older.first != node &&
+               placement::is_counted_on(cluster.view(), older.first, member.sight().now);
+    };
+    if (std::ranges::any_of(cluster.view().older, stays_older)) return;
+    member.peers().trust().request(trust::Remove{.node = node}, std::move(done));
 }
 
 }  // namespace
@@ -60,13 +83,20 @@ void forget_node(const CallOf<api::kForgetNode>& call) {
     }
     const auto gone = known.value_or(membership::Member{.claim = {.about = *node}});
     auto burial = agent::burial_of(agent::grave_of(gone, cluster.store()), cluster.view());
+    // The database stores the list first, so the outcome is known when the grave is written.
+    const auto dismissed = std::make_shared<Result<void>>();
+    dismiss(call.member(), *node, [dismissed](const Result<void>& done) { *dismissed = done; });
+    const auto finish = [dismissed, reply = call.reply.after_write({.name = shown})](
+                            const OperationResult<WriteReceipt>& written) {
+        if (!*dismissed) return reply(reject(dismissed->error()));
+        reply(written);
+    };
     call.member().write({.key = std::move(burial.key),
                          .body = std::move(burial.epitaph),
                          .submission = options->submission,
                          .wall = call.clock().wall(),
                          .acks = options->acks},
-                        completing(cluster, options->submission, "name '" + shown + "'",
-                                   call.reply.after_write({.name = shown})));
+                        completing(cluster, options->submission, "name '" + shown + "'", finish));
 }
 
 }  // namespace shoal::host

@@ -1,5 +1,6 @@
 #include "node/host/features/services/directory.h"
 
+#include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
@@ -27,10 +28,12 @@ ListedNode listed_node(const ClusterView& cluster, const NodeId& id) {
     return out;
 }
 
-Listing::Listing(const ClusterView& cluster)
-    : registrations_(registrations_in(cluster)), view_(view_for(registrations_, cluster.view())) {
+Listing::Listing(const ClusterView& cluster, std::map<NodeId, std::string> unreached)
+    : registrations_(registrations_in(cluster)),
+      view_(view_for(registrations_, cluster.view())),
+      unreached_(std::move(unreached)) {
     const auto& view = cluster.view();
-    catalog::Sources sources{.view = view};
+    catalog::Sources sources{.view = view, .unreached = unreached_};
     for (const auto& member : cluster.membership().members()) {
         const NodeId& id = member.claim.about;
         nodes_[id] = listed_node(cluster, id);
@@ -58,8 +61,10 @@ Listing::Listing(const Listing& whole, const ReachedProjects& reached)
 
 const Services& Listing::services() const {
     std::call_once(decoded_, [this] {
-        catalog::add_registered(
-            {.view = view_, .leases = catalog::leases_in_force(view_, registrations_)}, services_);
+        catalog::add_registered({.view = view_,
+                                 .leases = catalog::leases_in_force(view_, registrations_),
+                                 .unreached = unreached_},
+                                services_);
         drop_hidden_by_jobs(view_, services_);
         virtual_services_ = host::virtual_services(view_, services_);
     });
@@ -89,7 +94,8 @@ void Directory::await_sync(std::chrono::steady_clock::time_point deadline) {
 std::shared_ptr<const Listing> Directory::current() {
     const auto change = node_.changes().last(service_prefixes());
     if (!listing_ || change != change_) {
-        listing_ = std::make_shared<const Listing>(node_.member()->cluster());
+        listing_ = std::make_shared<const Listing>(node_.member()->cluster(),
+                                                   unreached_nodes(node_.member()->sight()));
         change_ = change;
         responses_.clear();
         response_bytes_ = 0;

@@ -33,7 +33,8 @@ struct ListedNode {
 // it.
 class Listing {
 public:
-    explicit Listing(const ClusterView& cluster);
+    // `unreached`: see catalog::Sources.
+    explicit Listing(const ClusterView& cluster, std::map<NodeId, std::string> unreached = {});
 
     // Calls `use` with what a caller sees that reaches these projects.
     auto seen_with(const ReachedProjects& reached, const auto& use) const {
@@ -58,6 +59,7 @@ private:
     catalog::ServiceFacts registrations_;
     placement::View view_;  // only the nodes, and the names of the jobs
     std::map<NodeId, ListedNode> nodes_;
+    std::map<NodeId, std::string> unreached_;
     bool is_large_ = false;
     mutable std::once_flag decoded_;
     mutable Services services_;
