@@ -1,6 +1,7 @@
 // `shoal node add USER@HOST...`: installs shoal over SSH, and joins the machines to the cluster.
 #include "cli/frame/commands.h"
 #include "cli/install/package_source.h"
+#include "cli/nodes/network_words.h"
 #include "cli/nodes/reachability.h"
 #include "cli/nodes/token.h"
 #include "cli/text/text.h"
@@ -38,7 +39,9 @@ NewLinks judge_new_links(const Links& links, const std::string& id) {
     const auto node = std::ranges::find(links.nodes(), id, &Links::Node::id);
     if (node == links.nodes().end()) return {.faults = {"the other nodes do not list it"}};
     NewLinks out;
-    for (const auto& fault : links.troubles()) {
+    auto faults = links.troubles();
+    faults.append_range(tunnel_troubles(links));
+    for (const auto& fault : faults) {
         if (fault.from == node->name || fault.to == node->name) out.faults.push_back(fault.text);
     }
     for (const auto& other : links.nodes()) {

@@ -4,6 +4,7 @@ In a world of its own (scripts/lab): the machine's bridges and rules stay as the
 """
 import json
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -130,15 +131,31 @@ class Bridge(ProcessTest):
               self.agent)
 
     def test_the_restrictions_of_the_agent_reach_its_containers(self):
-        self.agent.flags += ["--drop-net-raw", "--block-metadata"]
+        self.agent.flags += ["--drop-net-raw"]
         self.begin()
         ran = self.agent.cli("run", "-d", "--name", "web", "test/busybox:1", "sh", "-c",
                              "grep CapBnd /proc/self/status; sleep 1000")
         self.assertEqual(ran.code, 0, ran)
         until(lambda: "CapBnd" in self.agent.cli("logs", "web").out, "it prints its capabilities", self.agent)
         self.assertIn("a80405fb", self.agent.cli("logs", "web").out, "the default set, without bit 13")
-        rules = subprocess.run(["nft", "list", "ruleset"], check=True, stdout=subprocess.PIPE, text=True).stdout
-        self.assertIn("no cloud metadata for containers", rules)
+
+    def test_only_an_allowed_job_is_exempt_from_the_rule_against_cloud_metadata(self):
+        self.begin()
+        for name in ("web", "uploader"):
+            self.apply(self.agent, name=name, image="test/busybox:1", command=SERVER)
+            until(lambda: self.healthy_on(self.agent, name), f"{name} runs", self.agent)
+
+        def readers():
+            rules = subprocess.run(["nft", "list", "ruleset"], check=True, stdout=subprocess.PIPE, text=True).stdout
+            self.assertRegex(rules, r"169\.254\.0\.0/16 .* ip saddr != @metadata_readers goto refuse")
+            return re.findall(r"\d+\.[\d.]+", re.search(r"set metadata_readers {[^}]*", rules)[0])
+
+        self.assertEqual(readers(), [])
+        self.assertEqual(self.agent.cli("isolation", "allow", "--metadata", "uploader").code, 0)
+        until(lambda: readers() == [self.job(self.agent, "uploader")["slots"][0]["address"]], "it is exempt", self.agent)
+        self.assertRegex(self.agent.cli("isolation", "ls").out, "uploader +metadata")
+        self.assertEqual(self.agent.cli("isolation", "rm", "--metadata", "uploader").code, 0)
+        until(lambda: readers() == [], "it is blocked again", self.agent)
 
     def test_containers_find_the_faces_of_their_node(self):
         self.agent.flags += ["--face", "consul=0.0.0.0:8500", "--face", "dns=0.0.0.0:53"]

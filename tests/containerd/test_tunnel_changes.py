@@ -9,13 +9,13 @@ import lab
 import releases
 from cluster import Cluster
 from harness import DEADLINE, SHOAL, main
-from wired import ECHO, EXPOSED, IMAGE, OUTSIDE, REFUSED, Wired, call, compose, network_of, on_host, server
+from wired import ECHO, EXPOSED, IMAGE, OUTSIDE, REFUSED, SILENCE, Wired, call, compose, network_of, on_host, server
 
 SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 24
+    HOSTS = 26
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -71,7 +71,8 @@ class Changes(Wired):
         self.first.shoal("restart", "shop/far")
         self.by_tunnel(web, self.replica("shop/far"))
 
-    def test_a_node_without_a_tunnel_is_reached_by_host_ports(self):
+    def test_with_plain_text_a_node_without_a_tunnel_is_reached_by_host_ports(self):
+        self.first.agent.flags += ["--tunnel-only=false"]
         self.second.agent.flags += ["--tunnel-port", "0"]
         web, far = self.begin()
         self.all_go_by("host-ports")
@@ -82,18 +83,50 @@ class Changes(Wired):
         self.second.agent.start("--tunnel-port", "7400")
         self.by_tunnel(web, far)
 
-    def test_with_tunnel_only_a_node_without_a_tunnel_is_not_reached(self):
-        self.first.agent.flags += ["--tunnel-only"]
-        self.second.agent.flags += ["--tunnel-port", "0"]
-        web, _ = self.begin()
-        self.until(lambda: [link["way"] for link in self.first.ways()] == ["none"], "the way is reported")
-        self.hears(web.place, web.finds("far"), EXPOSED, REFUSED)
-        self.until(lambda: "with --tunnel-only" in str(self.first.agent.api("GET", "/v1/status")[1]["warnings"]),
-                   "the status has a warning")
+    def listed(self, job):
+        """The address and the port of each instance that discovery on the first node lists."""
+        services = self.first.agent.api("GET", "/v1/services")[1]["services"]
+        return [(one["address"], one["doors"][0]["at"]) for service in services if service["name"] == job
+                for one in service["instances"]]
+
+    def test_behind_a_closed_port_nothing_flows_in_plain_text(self):
+        web, far = self.begin(site=server(self.second, ports=[f"8080:{EXPOSED}"]))
+        self.by_tunnel(web, far)
+        self.until(lambda: self.listed("shop/far"), "it is listed")
+        (address, port), = self.listed("shop/far")
+        gateway = ipaddress.ip_network(network_of(self.first)["subnet"])[1]
+        self.hears(web.place, address, port, f"{far.name} saw {gateway}")
+
+        on_host(self.second, "nft", "add table ip test; add chain ip test in { type filter hook input priority 0; }; "
+                                    "add rule ip test in udp dport 7374 drop")
+        self.all_go_by("none")
+        self.assertEqual(call(web.place, web.finds("far"), EXPOSED, patience=1), SILENCE)
+        self.assertEqual(call(web.place, address, port), REFUSED)
+        self.until(lambda: not self.listed("shop/far"), "it is no longer listed")
+        self.hears(OUTSIDE, self.first.host.address, 8080, "shop-site-0")
+        for words in (["status"], ["doctor"], ["node", "reachability"]):
+            self.assertIn("open port 7374/udp", " ".join(self.first.agent.cli(*words).out.split()), words)
+        self.assertEqual(self.first.agent.cli("node", "reachability").code, 1)
+
+        on_host(self.second, "nft", "flush chain ip test in; add rule ip test in icmp type echo-request drop")
+        self.until(lambda: "no pings" in self.first.agent.cli("status").out.replace("\n", " "), "the pings are named")
+        on_host(self.second, "nft", "delete table ip test")
+        self.by_tunnel(web, far)
+        self.until(lambda: self.listed("shop/far"), "it is listed again")
+
+    def test_join_says_that_the_tunnel_is_missing(self):
+        self.first.agent.flags += ["--tunnel-port", "0"]
+        for member in self.members:
+            member.agent.start()
+        self.first.shoal("init")
+        token = self.first.agent.cli("token", "-q").out.encode()
+        ran = self.second.agent.cli("join", self.first.host.address, "--token-file", "-", stdin=token)
+        self.assertEqual(ran.code, 0, ran)
+        self.assertIn("its tunnel is switched off", " ".join(ran.err.split()))
 
     def test_the_loser_of_a_subnet_stops_nobody_and_takes_another_once_it_is_empty(self):
         for member in self.members:
-            member.agent.flags += ["--bridge-subnet", SUBNET]
+            member.agent.flags += ["--tunnel-only=false", "--bridge-subnet", SUBNET]
         web, far = self.begin()
         self.all_go_by("host-ports")
         self.assertIn(SUBNET, self.first.ways()[0]["way_detail"])

@@ -70,7 +70,7 @@ void change_registration(std::uint32_t size) {
         names.registrations_changed(cluster, ids);
         const auto stale = names.take_stale();
         SHOAL_CHECK(
-            !RegisteredNames::compute({.plain_name = plain_name}, cluster.view(), stale.facts)
+            !RegisteredNames::compute({.plain_name = plain_name}, {}, cluster.view(), stale.facts)
                  .zones.empty());
     };
     update();

@@ -147,7 +147,7 @@ class Add(Machines):
         self.fails(4, "remove is disabled", f"{ADD} --from conflict {n2.address}")
         self.assertEqual(installations(n2), 0)
 
-    def test_a_tarball_joins_with_a_shared_key_and_is_upgraded_through_ssh(self):
+    def test_a_tarball_joins_and_is_upgraded_through_ssh(self):
         n1, n2, _ = self.machines
         n2.ok("sudo rm /usr/bin/apt-get")
         n1.put(release(tarball=True), "release")
@@ -249,6 +249,26 @@ class Upgrade(Machines):
         n3.ok(f"sudo SHOAL_CONTAINERD_NAMESPACE={n3.host.namespace} apt-get purge -y shoal")
         self.assertEqual(containers(n3), [])
         self.assertNotRegex(n3.ok("ip -brief link; sudo nft list tables").out, "shoal[-_]|-wg")
+
+    def test_a_new_default_that_would_cut_something_off_stops_the_upgrade(self):
+        n1, n2, _ = self.machines
+        clients = self.deploy_on_old_release("0.5.0", PROJECT)
+        self.each(lambda machine: machine.ok("sudo mkdir /run/dbus"))  # The installed program needs D-Bus.
+        n2.ok("sudo nft 'add table ip test; add chain ip test in { type filter hook input priority 0; }; "
+              "add rule ip test in udp dport 7374 drop'")
+        until(lambda: all("does not reach" in one.ok("sudo shoal status").out for one in self.machines), "it falls back")
+        before = self.each(containers), self.each(program_of)
+        self.fails(4, r"tunnel-only:\s+false", f"{UPGRADE} --from release")
+        self.fails(100, r"tunnel-only:\s+false", "sudo apt-get install -y ./release/*_amd64.deb")
+        self.assertEqual((self.each(containers), self.each(program_of)), before)
+        self.each(lambda machine: machine.ok("echo 'tunnel-only: false' | sudo tee -a /etc/shoal/agent.yaml"))
+        with repeating(*clients) as answers:
+            n1.ok(f"{UPGRADE} --from release")
+        self.assertEqual(list(answers), [b"hello\n"])
+        self.assertEqual(self.each(containers), before[0])
+        self.assertIn("by host ports", n1.ok("sudo shoal node reachability").out)
+        self.assertIn("metadata", n1.ok("sudo shoal up").err)
+        self.assertEqual(self.each(containers), before[0])
 
     def test_a_broken_package_reaches_at_most_one_node(self):
         n1, n2, n3 = self.machines

@@ -20,8 +20,8 @@ from cluster import Cluster, Member
 from containerd_process import Containerd
 from harness import SHOAL, until
 
-FACES = ("consul=0.0.0.0:8500,write", "eureka=0.0.0.0:8761,write", "nacos=0.0.0.0:8848,write",
-         "spring-config=0.0.0.0:8888")
+FACES = ("consul=0.0.0.0:8500,write,kv=config/", "eureka=0.0.0.0:8761,write", "nacos=0.0.0.0:8848,write,kv=nacos/",
+         "spring-config=0.0.0.0:8888,kv=config/")
 LOGS = Path(os.environ["SHOAL_TEST_LOGS"])
 CASE = LOGS.name
 DEADLINE = 300

@@ -17,7 +17,7 @@ class FacesTest(ProcessTest):
         for node in nodes:
             node.consul, node.prometheus, node.eureka, node.dns = (free_port() for _ in range(4))
             node.flags += ["--face", f"eureka=127.0.0.1:{node.eureka},write", "--face", f"dns=127.0.0.1:{node.dns}",
-                           "--face", f"consul=127.0.0.1:{node.consul},write",
+                           "--face", f"consul=127.0.0.1:{node.consul},write,kv=*",
                            "--face", f"prometheus=127.0.0.1:{node.prometheus}"]
         return self.joined(*nodes)
 

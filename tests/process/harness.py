@@ -18,6 +18,8 @@ import tempfile
 import time
 import unittest
 
+import releases
+
 SHOAL = os.environ["SHOAL"]
 # The deep tests run the agents under sanitizers, and the commands as they ship.
 AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
@@ -275,6 +277,21 @@ class ProcessTest(unittest.TestCase):
     def cluster(self, *names):
         """Nodes by these names, the first founded, the others joined through it, all seeing all."""
         return self.joined(*(self.node(name) for name in names))
+
+    def with_shared_key(self, node):
+        """Lets 0.5.0 found a cluster on the node, which does not run yet, because `init` now makes a member list."""
+        own, flags, node.flags = node.program, node.flags, []
+        node.program = releases.unpack("0.5.0", node.dir)
+        node.start("--init")
+        until(lambda: not os.path.exists(os.path.join(node.data, "state/founding")), "the cluster is founded", node)
+        node.terminate()
+        node.program, node.flags = own, flags
+        return node
+
+    def readmit(self, node, seed):
+        """Joins a forgotten node again, which runs."""
+        ran = node.cli("join", "--again", "-y", seed.address, "--token-file", "-", stdin=self.token_of(seed).encode())
+        self.assertEqual(ran.code, 0, ran)
 
     def joined(self, *nodes):
         """The same with these, which do not run yet."""

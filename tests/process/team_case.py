@@ -26,7 +26,7 @@ class TeamTest(FacesTest):
         self.ports = {face: free_port(1000) for face in FACES}
         self.open_consul = free_port(1000)
         self.b.flags += [f"--face={face}=127.0.0.1:{port},token" for face, port in self.ports.items()]
-        self.b.flags += [f"--face=consul=127.0.0.1:{self.open_consul}"]
+        self.b.flags += [f"--face=consul=127.0.0.1:{self.open_consul},kv=*"]
         for node in (self.a, self.b):
             node.flags += ["--gateway", "off"]
         self.joined(self.a, self.b)

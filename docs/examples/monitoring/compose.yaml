@@ -32,6 +32,7 @@ services:
     image: telegraf:1.41.0
     restart: always
     deploy: {mode: global}
+    labels: {shoal.docker-logs: all}
     configs: [{source: collector, target: /etc/telegraf/telegraf.conf}]
     volumes: ["/var/run/docker.sock:/var/run/docker.sock:ro"]
 

@@ -16,7 +16,7 @@ class Audit(FacesTest):
     def test_it_has_who_did_what_on_the_node_that_was_asked(self):
         a, b = self.node("a"), self.node("b")
         tcp, consul = free_port(), free_port()
-        a.flags += ["--http", f"127.0.0.1:{tcp}", "--face", f"consul=127.0.0.1:{consul},write"]
+        a.flags += ["--http", f"127.0.0.1:{tcp}", "--face", f"consul=127.0.0.1:{consul},write,kv=*"]
         self.joined(a, b)
         self.assertEqual(a.cli("kv", "put", "--node", "b", "relayed", "hush").code, 0)
         self.assertEqual(b.api("DELETE", "/v1/jobs/none")[0], 404)

@@ -318,7 +318,7 @@ class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
         self.ask(a, "DELETE /v1/kv/{key}", "a/b")
 
     def isolation(self, a):
-        for kind, name in (("projects", "shop"), ("jobs", "shop/web")):
+        for kind, name in (("projects", "shop"), ("jobs", "shop/web"), ("metadata", "shop/web")):
             self.ask(a, f"PUT /v1/isolation/{kind}/{{name}}", name, body={})
             self.assertEqual(self.ask(a, "GET /v1/isolation")[kind], [name])
             self.ask(a, f"DELETE /v1/isolation/{kind}/{{name}}", name)
@@ -364,7 +364,7 @@ class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
         self.ask(a, "DELETE /v1/services/{id}", "billing-1")
         self.ask(a, "GET /v1/watch")
         port, instance = free_port(1000), {"serviceName": "orders", "ip": "192.0.2.1", "port": "1"}
-        node, = self.joined(self.node("nacos", flags=["--face", f"nacos=127.0.0.1:{port},write"]))
+        node, = self.joined(self.node("nacos", flags=["--face", f"nacos=127.0.0.1:{port},write,kv=nacos/"]))
         client = NacosClient(port).set_up()
         self.addCleanup(client.close)
         client.ok("InstanceRequest", type="registerInstance", serviceName="orders", instance=instance)

@@ -275,12 +275,12 @@ class DockerApi(DockerTest):
             self.assertEqual(a.api("DELETE", "/v1/jobs/big")[0], 200)
             until(lambda: hang_up.poll(0), "the client that never reads is disconnected", a)
 
-    def mounting(self, node, name, words, projects=""):
+    def mounting(self, node, name, words, projects="", logs="all"):
         """The socket of a new job on that node."""
         pattern = os.path.join(node.dir, "docker.d", "*")
         before = set(glob.glob(pattern))
         self.start(name=name, image="example/proxy", constraints=[f"node.name == {node.name}"],
-                   labels={"shoal.docker-socket": words},
+                   labels={"shoal.docker-socket": words, **({"shoal.docker-logs": logs} if logs else {})},
                    mounts=[{"type": "docker-socket", "source": projects, "target": "/var/run/docker.sock"}])
         path, = set(glob.glob(pattern)) - before
         return Docker(path)
@@ -288,6 +288,18 @@ class DockerApi(DockerTest):
     def everything_at(self, docker):
         out = [docker.get(target) for target in ("/info", "/containers/json?all=1", "/networks", "/services", "/tasks")]
         return json.dumps(out + [docker.get(f"/containers/{one['Id']}/json") for one in out[1]])
+
+    def test_by_default_a_socket_shows_only_the_logs_of_its_project(self):
+        a, = self.with_sockets("a")
+        for name in ("shop/web", "bank/vault"):
+            self.start(name=name, image="fake/talk")
+        docker = self.mounting(a, "shop/proxy", "", logs="")
+        self.assertTrue(docker.logs("/containers/shop-web-0/logs?stdout=1"))
+        task, = docker.get("/tasks?" + filters(service=["bank_vault"]))
+        for target in ("containers/bank-vault-0", "services/bank_vault", "tasks/" + task["ID"]):
+            self.assertIn("shoal.docker-logs: all", docker.get(f"/{target}/logs?stdout=1", 403)["message"])
+        self.assertEqual(a.api("PUT", "/v1/jobs/x", {"image": "x", "labels": {"shoal.docker-logs": "yes"}, "mounts": [
+            {"type": "docker-socket", "target": "/var/run/docker.sock"}]})[0], 400)
 
     def test_a_socket_shows_nothing_outside_its_scope(self):
         a, b = self.with_sockets("a", "b")

@@ -27,7 +27,7 @@ class NacosTest(FacesTest):
     def node(self, name, **options):
         node = super().node(name, program=AGENT, **options)
         node.nacos, node.read_only, node.guarded = (free_port(1000) for _ in range(3))
-        node.flags += ["--face", f"nacos=127.0.0.1:{node.nacos},write",
+        node.flags += ["--face", f"nacos=127.0.0.1:{node.nacos},write,kv=nacos/",
                        "--face", f"nacos=127.0.0.1:{node.read_only},kv=nacos/public/",
                        "--face", f"nacos=127.0.0.1:{node.guarded},write,token"]
         return node

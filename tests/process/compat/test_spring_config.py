@@ -10,7 +10,7 @@ MEDIA_TYPE = "application/vnd.spring-cloud.config-server.v2+json"
 
 
 class SpringConfig(FacesTest):
-    def listener(self, node, options=""):
+    def listener(self, node, options=",kv=config/"):
         port = free_port()
         node.flags += ["--face", f"spring-config=127.0.0.1:{port}{options}"]
         return port

@@ -388,6 +388,9 @@ export type Responses = {
     "/v1/isolation/jobs/{name}": Written & {
       name: string;
     };
+    "/v1/isolation/metadata/{name}": Written & {
+      name: string;
+    };
     "/v1/isolation/projects/{name}": Written & {
       name: string;
     };
@@ -452,6 +455,9 @@ export type Responses = {
       name: string;
     };
     "/v1/isolation/jobs/{name}": Written & {
+      name: string;
+    };
+    "/v1/isolation/metadata/{name}": Written & {
       name: string;
     };
     "/v1/isolation/projects/{name}": Written & {
@@ -840,6 +846,7 @@ export type Instance = {
 
 export type Isolation = {
   jobs: string[];
+  metadata?: string[];
   projects: string[];
 };
 
@@ -903,6 +910,7 @@ export type JobSlot = Slot & {
 export type JobStatus = JobSummary & {
   before?: Before;
   losing: Losing[];
+  open_access?: OpenAccess[];
   platforms: string[];
   platforms_outdated: boolean;
   release: Release;
@@ -1307,6 +1315,7 @@ export type NewJob = {
   };
   routes?: {
     allow?: string[];
+    allow_off?: boolean;
     auth?: {
       allow_preflight?: boolean;
       basic?: string;
@@ -1320,6 +1329,7 @@ export type NewJob = {
       jwt_issuer?: string;
       jwt_keys?: string;
     };
+    auth_off?: boolean;
     breaker?: boolean;
     cache_ms?: number | string;
     cert?: string;
@@ -1493,6 +1503,13 @@ export type Offer = {
   labels: Record<string, string>;
   node: string;
   zone: string;
+};
+
+export type OpenAccess = {
+  keep: string;
+  kind: string;
+  route?: string;
+  text: string;
 };
 
 export type PastRelease = {
@@ -1717,6 +1734,7 @@ export type RouteService = {
 
 export type RouteSettings = {
   allow?: string[];
+  allow_off?: boolean;
   auth?: {
     allow_preflight?: boolean;
     basic?: string;
@@ -1730,6 +1748,7 @@ export type RouteSettings = {
     jwt_issuer?: string;
     jwt_keys?: string;
   };
+  auth_off?: boolean;
   breaker?: boolean;
   cache_ms?: number | string;
   cert?: string;

@@ -75,14 +75,15 @@ TEST_F(RegistrationChanges, LeadToTheZoneOfAllRegistrations) {
     for (int step = 0; step < 1000; ++step) {
         change_something(names);
         const auto stale = names.take_stale();
-        auto fresh = RegisteredNames::compute(options_, view_, stale.facts);
+        auto fresh = RegisteredNames::compute(options_, {}, view_, stale.facts);
         for (const auto& part : stale.parts) {
             sum.zones.erase(part);
             sum.by_job.erase(part);
         }
         sum.zones.merge(fresh.zones);
         sum.by_job.merge(fresh.by_job);
-        const auto all = RegisteredNames::compute(options_, view_, registrations_in(lone_.agent()));
+        const auto all =
+            RegisteredNames::compute(options_, {}, view_, registrations_in(lone_.agent()));
         ASSERT_TRUE(sum.zones == all.zones && sum.by_job == all.by_job) << "step " << step;
         most_parts = std::max(most_parts, all.zones.size());
     }
