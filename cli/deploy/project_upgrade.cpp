@@ -83,14 +83,12 @@ bool is_closed_by(const Job& job, const api::OpenAccess& access) {
                value_in(job.labels, job::kDockerLogsLabel) != "all" &&
                !value_in(job.labels, job::kDockerSocketLabel).contains("no-logs");
     }
-    return std::ranges::any_of(items_at(job.json, "routes"), [&](const Json& route) {
-        const job::Route place{.host = text_at(route, "host"),
-                               .path = route.contains("path") ? text_at(route, "path") : "/",
-                               .exact = member(route, "exact") == true,
-                               .prefix = member(route, "prefix") == true};
+    return std::ranges::any_of(job.routes, [&](const api::JobRoute& route) {
+        const job::Route place{
+            .host = route.host, .path = route.path, .exact = route.exact, .prefix = route.prefix};
         if (job::route_label(place) != access.route) return false;
-        if (access.kind == "http") return text_at(route, "tls") != "off";
-        return member(route, access.kind == "auth" ? "auth_off" : "allow_off") != true;
+        if (access.kind == "http") return route.tls != "off";
+        return !(access.kind == "auth" ? route.auth_off : route.allow_off);
     });
 }
 

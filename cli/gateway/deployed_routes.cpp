@@ -84,7 +84,7 @@ void remove_unused_route_secrets(Context& context, const std::string& project,
                                  const std::vector<Step>& steps) {
     // A job keeps the secrets of its previous routes for a rollback, even if it has no route now.
     const auto may_free_secrets = [](const Step& step) {
-        return step.kind == Step::Kind::Remove || !items_at(step.there.json, "routes").empty();
+        return step.kind == Step::Kind::Remove || !step.there.routes.empty();
     };
     if (std::ranges::none_of(steps, may_free_secrets)) return;
     const auto secrets = context.client.call(api::kListSecrets, {.query = {project}});

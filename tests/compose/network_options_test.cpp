@@ -44,8 +44,9 @@ TEST(NetworkOptions, OnlyThoseThatRestrictAccessAreRefused) {
     const auto refuses = [](const char* option) {
         return is_refused(loaded(file_with_option(option)).findings.at(0));
     };
-    for (const char* option : {"bridge.enable_icc: 'false'", "bridge.enable_ip_masquerade: 0",
-                               "bridge.gateway_mode_ipv4: isolated", "bridge.inhibit_ipv4: true"}) {
+    for (const char* option :
+         {"bridge.enable_icc: 'false'", "bridge.enable_ip_masquerade: 0",
+          "bridge.gateway_mode_ipv4: isolated", "bridge.inhibit_ipv4: 'true'"}) {
         EXPECT_TRUE(refuses(option)) << option;
     }
     for (const char* option :

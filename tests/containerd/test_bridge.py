@@ -146,7 +146,8 @@ class Bridge(ProcessTest):
             until(lambda: self.healthy_on(self.agent, name), f"{name} runs", self.agent)
 
         def readers():
-            rules = subprocess.run(["nft", "list", "ruleset"], check=True, stdout=subprocess.PIPE, text=True).stdout
+            table = f"shoal_{self.agent.api('GET', '/v1/status')[1]['id'][:8]}_services"
+            rules = subprocess.check_output(["nft", "list", "table", "ip", table], text=True)
             self.assertRegex(rules, r"169\.254\.0\.0/16 .* ip saddr != @metadata_readers goto refuse")
             return re.findall(r"\d+\.[\d.]+", re.search(r"set metadata_readers {[^}]*", rules)[0])
 

@@ -115,6 +115,7 @@ class Callers(Wired):
         self.assertEqual((warning in plan, "shop/web calls" in plan), (True, False), plan)
 
     def test_by_the_ports_of_the_hosts(self):
+        self.first.agent.flags += ["--tunnel-only=false"]
         self.second.agent.flags += ["--tunnel-port", "0"]
         self.begin("host-ports")
         known = self.check_every_caller()

@@ -112,6 +112,7 @@ class ProjectsApart(Wired):
         self.assert_closed(self.x, *ends)
 
     def test_without_the_tunnel_the_same_rule_holds(self):
+        self.first.agent.flags += ["--tunnel-only=false"]
         self.second.agent.flags += ["--tunnel-port", "0"]
         self.begin("host-ports")
         self.check_every_path()

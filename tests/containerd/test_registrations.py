@@ -166,7 +166,7 @@ class Registrations(Registering):
         self.eventually(lambda: hosts() == [canary.address] * 2 + ["shop-api-0"] * 2, "both replicas get calls")
         self.assertFalse(warns())
         self.addCleanup(restart_second, "tunnel")
-        restart_second("host-ports", "--tunnel-port", "0")
+        restart_second("none", "--tunnel-port", "0")
         canary.consul("service/register", {"Name": "named", "Address": "shop-api-0"})
         self.eventually(warns, "the status says that the name leads to the old replica")
 

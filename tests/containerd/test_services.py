@@ -26,6 +26,8 @@ class Services(Wired):
     def setUpClass(cls):
         super().setUpClass()
         host_resolver.serve("nas.prod", "absent" + LONG, "db-1.db")
+        for member in cls.members:
+            member.agent.flags += ["--tunnel-only=false"]
         cls.boot()
         cls.first, cls.second = cls.members
 

@@ -8,7 +8,7 @@ import signal
 import socket
 
 from harness import DEADLINE, main
-from wired import EXPOSED, HIDDEN, OUTSIDE, SERVER, Wired, call, compose, network_of, on_host, server
+from wired import EXPOSED, HIDDEN, OUTSIDE, SERVER, SILENCE, Wired, call, compose, network_of, on_host, server
 
 ALL_PROTOCOLS = 3  # ETH_P_ALL
 SO_RCVBUFFORCE = 33
@@ -149,16 +149,17 @@ class Tunnel(Wired):
         self.is_kept_from(one, three)
         self.is_kept_from(one, self.near)
 
-    def test_behind_a_closed_firewall_services_go_by_host_ports_until_it_opens(self):
+    def test_behind_a_closed_firewall_only_published_ports_answer_until_it_opens(self):
         on_host(self.second, "nft", CLOSED)
         try:
-            self.all_go_by("host-ports")
+            self.all_go_by("none")
             self.assertIn("7374", self.first.ways()[0]["way_detail"])
             with tapped(self.first) as wire:
-                self.hears(self.web.place, self.web.finds("far"), EXPOSED, f"shop-far-0 saw {self.first.host.address}")
+                self.assertEqual(call(self.web.place, self.web.finds("far"), EXPOSED, patience=1), SILENCE)
+            self.assertNotIn(b"cgi-bin", wire)
+            with tapped(self.first) as wire:
+                self.hears(OUTSIDE, self.first.host.address, 8080, self.far.name)
             self.assertTrue(b"shop-far-0 saw" in wire, "what passes in clear is seen")
-            self.hears(self.far.place, self.far.finds("web"), EXPOSED, self.web.name)
-            self.hears(OUTSIDE, self.first.host.address, 8080, self.far.name)
         finally:
             on_host(self.second, "nft", "delete table inet closed")
         self.all_is_reached()

@@ -86,7 +86,7 @@ class Changes(Wired):
     def listed(self, job):
         """The address and the port of each instance that discovery on the first node lists."""
         services = self.first.agent.api("GET", "/v1/services")[1]["services"]
-        return [(one["address"], one["doors"][0]["at"]) for service in services if service["name"] == job
+        return [(one["address"], one["ports"][0]["at"]) for service in services if service["name"] == job
                 for one in service["instances"]]
 
     def test_behind_a_closed_port_nothing_flows_in_plain_text(self):

@@ -189,7 +189,7 @@ TEST(RemovedGuards, AreThoseThatServedRequestsNoLongerPass) {
     const auto open = shop_route();
     const auto api = shop_route({.path = "/api", .auth = {.bearer = "tokens"}});
     EXPECT_THAT(job::removed_guards({open, api}, {open}), ElementsAre("auth of a.test/api"));
-    EXPECT_THAT(job::removed_guards({api}, {api, shop_route({.path = "/api/x"})}),
+    EXPECT_THAT(job::removed_guards({api}, {api, shop_route({.path = "/api/x", .auth_off = true})}),
                 ElementsAre("auth of a.test/api/x"));
     EXPECT_THAT(job::removed_guards({api}, {shop_route({.path = "/apix"})}), IsEmpty());
     EXPECT_THAT(job::removed_guards({open}, {open, api}), IsEmpty());

@@ -105,7 +105,7 @@ TEST(ServiceRules, LetTheNodeAnswerPingsWithoutTheTunnel) {
 
 TEST(ServiceRules, RefuseWhatNobodyAnswers) {
     const auto text = text_of({"api", {}});
-    EXPECT_THAT(text, Not(HasSubstr("dnat ip to")));
+    EXPECT_THAT(text, Not(testing::ContainsRegex("dnat ip to [0-9n]")));
     EXPECT_THAT(text, HasSubstr("ip daddr 10.199.8.0/28 goto refuse"));
     EXPECT_THAT(services_text(kServiceNames, {.services = kServices}), Not(HasSubstr("goto to_")));
 }

@@ -95,6 +95,19 @@ struct JobHooks {
 
 SHOAL_FIELDS(JobHooks, ROW(kind), ROW(revision));
 
+struct JobRoute {
+    std::string host{};
+    std::string path = "/";
+    bool exact = false;
+    bool prefix = false;
+    std::string tls{};
+    bool auth_off = false;
+    bool allow_off = false;
+};
+
+SHOAL_FIELDS(JobRoute, ROW(host), ROW(path), ROW(exact), ROW(prefix), ROW(tls), ROW(auth_off),
+             ROW(allow_off));
+
 // The parts of a job's specification that clients read; the agent never writes this struct.
 // A job::Spec cannot serve, because its parser rejects hidden values and the fields of newer
 // agents.
@@ -123,12 +136,13 @@ struct JobDefinition {
     JobUpdate update{};
     JobStandby standby{};
     JobBackup backup{};
+    std::vector<JobRoute> routes{};
 };
 
 SHOAL_FIELDS(JobDefinition, ROW(labels), ROW(mounts), ROW(after), ROW(constraints), ROW(publish),
              ROW(on_volume_node_loss), ROW(ttl_ms), ROW(probes), ROW(files), ROW(containers),
              ROW(secrets), ROW(expose), ROW(aliases), ROW(cpus), ROW(cpu_reservation), ROW(restart),
              ROW(on_partition), ROW(manual), ROW(schedule), ROW(health), ROW(process), ROW(update),
-             ROW(standby), ROW(backup));
+             ROW(standby), ROW(backup), ROW(routes));
 
 }  // namespace shoal::api

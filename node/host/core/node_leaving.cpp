@@ -123,9 +123,10 @@ void Node::ended(const membership::MustStop& why) {
             promised().size());
     }
     if (why.twin) {
-        events_.end(1, "another process uses this node's identity, at " + to_string(why.other) +
-                           "; that process keeps running, and this one stops. Was the disk cloned? "
-                           "Delete identity.key on one of the two and join again");
+        events_.end(
+            1, "another process uses this node's identity, at " + to_string(why.other) +
+                   "; that process keeps running, and this one stops. Was the disk cloned? "
+                   "Delete identity.key on one of the two, and run 'shoal join --again' there");
         return;
     }
     leave_network();

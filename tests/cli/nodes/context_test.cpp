@@ -107,15 +107,6 @@ TEST_F(SavedContextTest, ATokenForPlainHttpGetsAWarning) {
                 HasSubstr("warning: the token is sent unencrypted"));
 }
 
-TEST_F(SavedContextTest, ATokenThatTheSocketIgnoresGetsAWarning) {
-    node_.answers("GET /v1/status", R"({"cluster": null})");
-    const auto warning_for = [this](const std::string& token) {
-        return run({"context", "add", "x", node_.address(), "--token-file", "-"}, token).err;
-    };
-    EXPECT_THAT(warning_for("junk"), HasSubstr("the rights of root"));
-    EXPECT_THAT(warning_for("shoal-access-ci-0123"), Not(HasSubstr("the rights of root")));
-}
-
 TEST_F(SavedContextTest, BadInputSavesNothing) {
     add("prod", prod_);
     stage_.answers("GET /v1/status", R"({"cluster": "c2"})");

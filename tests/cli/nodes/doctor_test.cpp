@@ -381,7 +381,8 @@ TEST_F(Doctor, WarnsOfNodesThatTheTunnelDoesNotReach) {
     auto status = good_status();
     status["warning_details"] = Json::parse(R"([{"kind": "tunnel", "text": "unencrypted"}])");
     node_.answers("GET /v1/status", status.dump());
-    EXPECT_THAT(run({"doctor"}).out, AllOf(HasSubstr("warning   unencrypted"), HasSubstr("pings")));
+    EXPECT_THAT(run({"doctor"}).out,
+                AllOf(HasSubstr("warning   unencrypted"), HasSubstr("node reachability")));
 }
 
 TEST_F(Doctor, WarnsOfAFillingDiskOfVolumes) {

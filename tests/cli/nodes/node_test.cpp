@@ -169,7 +169,7 @@ TEST_F(Reachability, SaysWhichWayContainersGo) {
     EXPECT_EQ(ran.exit, Exit::Ok) << "a detour works";
     EXPECT_EQ(ran.out,
               "the only link works in both directions\n"
-              "containers of a reach those of b by host ports: open 7374/udp\n"
+              "containers of a reach those of b by host ports, unencrypted: open 7374/udp\n"
               "all other containers reach one another through the tunnel\n");
 }
 

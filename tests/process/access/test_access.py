@@ -264,18 +264,19 @@ class Access(FacesTest):
             self.assertEqual(status, 200, answer)
             self.assertNotIn("password-in-output", str(answer))
 
-    def test_the_socket_ignores_credentials_that_are_no_token_of_shoal(self):
+    def test_the_socket_refuses_credentials_that_are_no_token_of_shoal(self):
         a, = self.with_token_faces("a")
         with open(os.path.join(a.data, "api-token"), encoding="utf-8") as file:
             api_token = file.read().strip()
-        for header, status in (("Basic x", 200), ("Bearer of-another-cluster", 200), (f"Bearer {api_token}", 403),
+        for header, status in (("Basic x", 401), ("Bearer of-another-cluster", 401), (f"Bearer {api_token}", 403),
                                ("Bearer " + self.add(a, "ops", "admin"), 403), ("Bearer shoal-access-ops-01", 401)):
             self.assertEqual(a.api("GET", "/v1/token", headers={"Authorization": header})[0], status, header)
         self.assertEqual(self.call(a.http, "of-another-cluster", "GET", "/v1/jobs")[0], 401)
 
-    def test_a_consul_api_without_a_token_is_limited_or_reported(self):
+    def test_a_consul_api_without_a_token_serves_the_keys_of_its_option(self):
         a, limited, unlimited = self.node("a"), free_port(), free_port()
-        a.flags += ["--face", f"consul=127.0.0.1:{limited},write,kv=app/", "--face", f"consul=127.0.0.1:{unlimited}"]
+        a.flags += ["--face", f"consul=127.0.0.1:{limited},write,kv=app/",
+                    "--face", f"consul=127.0.0.1:{unlimited},kv=*"]
         self.joined(a)
         a.api("PUT", "/v1/kv/private", {"value": "x"})
         self.send(limited, "PUT", "/v1/kv/app/a", "1")
@@ -283,8 +284,6 @@ class Access(FacesTest):
             self.send(limited, method, "/v1/kv/private", status=403)
         self.assertEqual(self.send(limited, "GET", "/v1/kv/?keys"), ["app/a"])
         self.assertEqual(self.send(unlimited, "GET", "/v1/kv/?keys"), ["app/a", "private"])
-        warning, = a.api("GET", "/v1/status")[1]["warnings"]
-        self.assertIn(f"127.0.0.1:{unlimited} can read all keys", warning)
 
     def test_a_token_is_added_listed_removed_and_expires(self):
         a, b = self.cluster("a", "b")

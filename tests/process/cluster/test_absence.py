@@ -92,6 +92,8 @@ class LateReturn(ProcessTest):
         until(lambda: stored_bytes(a) != stored, "the horizon is written", a)
 
         b.start()
+        self.shows(b, ["status"], "shoal join --again")
+        b.cli("join", "--again", "-y", a.address, "--timeout", "3s", env={"SHOAL_TOKEN": self.token_of(a)})
         self.shows(b, ["status"], "this node is refused", "shoal stop", "shoal reset")
         self.shows(a, ["status"], "is refused: it was forgotten")
         self.assertNotEqual(b.cli("--node", "a", "ls").code, 0)

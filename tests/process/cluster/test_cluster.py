@@ -108,7 +108,7 @@ class Cluster(ProcessTest):
             self.assertIn(cluster[:8], refused.err)
 
     def test_a_seed_that_is_not_there_yet_is_tried_until_it_is(self):
-        a = self.node("a").start()
+        a = self.with_shared_key(self.node("a")).start()
         self.assertEqual(a.cli("init").code, 0)
         token = self.token_of(a)
         a.kill()

@@ -39,7 +39,7 @@ class Identity(ProcessTest):
         # What the message advises helps.
         stopped.kill()
         os.unlink(os.path.join(stopped.data, "identity.key"))
-        stopped.start()
+        self.readmit(stopped.start(), a)
         self.all_see([a, stays, stopped], stopped, "alive")
         self.all_see([a, stays, stopped], stays, "alive")
         self.assertIn("identity.key was missing", stopped.read_log())

@@ -19,8 +19,8 @@ def other_key(body):
 
 
 class Join(ProcessTest):
-    def founded(self, name):
-        node = self.node(name).start()
+    def founded(self, name, shared_key=False):
+        node = (self.with_shared_key(self.node(name)) if shared_key else self.node(name)).start()
         self.assertEqual(node.cli("init").code, 0)
         return node
 
@@ -28,9 +28,8 @@ class Join(ProcessTest):
         return node.cli("join", *words, "--token-file", "-", stdin=token.encode())
 
     def test_a_node_that_the_seed_cannot_reach_is_refused_unless_forced(self):
-        for name, flags in (("shared", []), ("listed", ["--secure"])):
-            seed = self.node(name).start()
-            self.assertEqual(seed.cli("init", *flags).code, 0)
+        for name in ("shared", "listed"):
+            seed = self.founded(name, shared_key=name == "shared")
             token = {"SHOAL_TOKEN": self.token_of(seed)}
             node = self.node(name + "-joiner", flags=["--advertise", "127.0.0.2"]).start()  # It listens elsewhere.
             ran = node.cli("join", seed.address, env=token)
@@ -41,7 +40,7 @@ class Join(ProcessTest):
             self.assertEqual(node.cli("join", seed.address, "--force", env=token).code, 0)
 
     def test_the_wrong_key_is_told_to_both_sides_and_a_reset_mends_it(self):
-        a, b = self.founded("a"), self.node("b").start()
+        a, b = self.founded("a", shared_key=True), self.node("b").start()
         token = self.token_of(a)
         ran = self.join(b, forged(token, other_key), a.address)
         self.assertEqual(ran.code, 1, ran)
@@ -82,7 +81,7 @@ class Join(ProcessTest):
         self.all_see([a, b], b, "alive")
 
     def test_one_good_seed_is_enough_and_the_bad_ones_are_explained(self):
-        a, b, c = self.founded("a"), self.node("b").start(), self.node("c").start()
+        a, b, c = self.founded("a", shared_key=True), self.node("b").start(), self.node("c").start()
         nobody = f"127.0.0.1:{self.node('nobody').port}"
         ran = self.join(b, self.token_of(a), "no-such-host.invalid", nobody, "--timeout", "1s")
         self.assertEqual(ran.code, 5, ran)
@@ -96,12 +95,15 @@ class Join(ProcessTest):
         self.all_see([a, c], c, "alive")
 
     def test_a_second_address_counts_when_the_first_was_wrong(self):
-        a, b = self.founded("a"), self.node("b").start()
         nobody = f"127.0.0.1:{self.node('nobody').port}"
-        self.assertEqual(self.join(b, self.token_of(a), nobody, "--timeout", "1s").code, 5)
-        ran = self.join(b, self.token_of(a), a.address)
-        self.assertEqual(ran.code, 0, ran)
-        self.all_see([a, b], b, "alive")
+        for name, code in (("shared", 5), ("listed", 7)):
+            a, b = self.founded(name, shared_key=name == "shared"), self.node(name + "-joiner").start()
+            ran = self.join(b, self.token_of(a), nobody, "--timeout", "1s")
+            self.assertEqual(ran.code, code, ran)
+            self.assertIn(nobody, ran.err)
+            ran = self.join(b, self.token_of(a), "no-such-host.invalid", nobody, a.address)
+            self.assertEqual(ran.code, 0, ran)
+            self.all_see([a, b], b, "alive")
 
     def test_who_has_a_new_address_like_everybody_is_found_by_one_join(self):
         nodes = self.cluster("a", "b", "c")

@@ -37,7 +37,7 @@ class MemberList(FacesTest):
 
     def secured(self, *names):
         first, *others = nodes = [self.node(name).start() for name in names]
-        self.assertIn("    shoal2-", self.ok(first, "init", "--secure").out)
+        self.assertIn("    shoal2-", self.ok(first, "init").out)
         for node in others:
             self.admit(node, first)
         self.all_alive(*nodes)
@@ -56,7 +56,7 @@ class MemberList(FacesTest):
         until(lambda: once["id"] in b.cli("token", "ls").out, "b knows the token", b)
         ran = self.join(c, b, once["token"])
         self.assertEqual(ran.code, 0, ran)
-        self.assertRegex(self.ok(a, "token", "ls").out, rf"default +never +1 +a\n{once['id']} +\S+Z +1/1 +a\n")
+        self.assertRegex(self.ok(a, "token", "ls").out, rf"default +\S+Z +1 +a\n{once['id']} +\S+Z +1/1 +a\n")
         self.fails(self.join(d, a, once["token"]), 1, "no uses left")
 
         brief = self.ok(a, "token", "--for", "1ms", "-q").out
@@ -139,7 +139,7 @@ class MemberList(FacesTest):
         a.kill()
         self.assertEqual(self.token_of(a.start("--init", "--secure")), token)
         self.assertIn("--secure requires --init", self.refuses(b, "--secure"))
-        b.start("--init").kill()
+        self.with_shared_key(b)
         self.assertIn("shoal cluster secure", self.refuses(b, "--init", "--secure"))
         self.assertEqual(self.status(b.start())["trust"], "shared-key")
 

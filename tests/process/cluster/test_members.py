@@ -76,7 +76,7 @@ class Members(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
         until(lambda: "left" in c.standings().values() and "b" not in c.standings(),
               "the other hears of it, and what b had said of itself is gone", a, c)
-        b.start()
+        self.readmit(b.start(), a)
         self.all_see(self.nodes, b, "alive")
 
 

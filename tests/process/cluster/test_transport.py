@@ -61,7 +61,7 @@ class Proxy:
 
 class Transport(ProcessTest):
     def join_through_proxy(self):
-        seed = self.node("seed").start()
+        seed = self.with_shared_key(self.node("seed")).start()
         joiner = self.node("joiner").start()
         self.assertEqual(seed.cli("init").code, 0)
         proxy = Proxy(seed)

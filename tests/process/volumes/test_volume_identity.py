@@ -102,12 +102,11 @@ class VolumeIdentity(VolumeTest):
         self.assertEqual((self.path(node, "data") / "file").read_text(), "rows")
 
     def test_the_disk_of_a_lone_node_waits_for_its_earlier_identity(self):
-        node, = self.cluster("a")
+        node, = self.joined(self.with_shared_key(self.node("a")))
         self.check_waits_until_forgotten(node, self.boot_under_new_identity(node))
 
     def test_it_does_so_with_a_member_list_too(self):
         node, = self.cluster("a")
-        self.shoal(node, "cluster", "secure", "-y")
         earlier = self.boot_under_new_identity(node)
         self.shows(node, ["ps"], "this node is not a member")
         self.shoal(node, "cluster", "recover", "-y")

@@ -133,7 +133,7 @@ class Volumes(ProcessTest):
         until(lambda: self.where(new) == new.name, "it starts with an empty volume", new)
         new.terminate()
         new.start()
-        old.start()
+        self.readmit(old.start(), new)
         copies = f"volume shop_pg-data.0 has a current copy on {new.name} and a stale copy on {old.name}"
         for node in (old, new):
             self.shows(node, ["status"], copies)
