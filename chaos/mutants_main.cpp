@@ -248,6 +248,7 @@ const std::vector<Case>& cases() {
         in_scenario("trust-recovery", Mutant::OldLineCounts, "OldLineCounts", {"T5"}),
         in_scenario("trust-absence", Mutant::LeftOutIsDead, "LeftOutIsDead", {"T6"}),
         in_scenario("trust-tokens", Mutant::ScopeFollowsToken, "ScopeFollowsToken", {"T6"}),
+        in_scenario("trust-tokens", Mutant::RemovedNodeKeepsToken, "RemovedNodeKeepsToken", {"T4"}),
         in_scenario("volume-takeovers", Mutant::UseIncompleteCopy, "UseIncompleteCopy",
                     {"D1", "S19"}),
         in_scenario("volume-takeovers", Mutant::SkipVerification, "SkipVerification", {"D1"}),

@@ -1,6 +1,7 @@
 // Redeeming a join token. The seed signs the admission, unless the token has limited uses: then its
 // maker signs, so that one node counts all uses. The signer stores an admission before anybody else
 // learns of it, because a crash would otherwise give the use back.
+#include "node/base/mutant.h"
 #include "trust/codec.h"
 #include "trust/trust.h"
 
@@ -46,7 +47,9 @@ Refusal Trust::judge(const std::optional<IssuedTicket>& issued, const NodeId& no
     if (list_.revoked().contains(node)) return Refusal::Revoked;
     // A node that was taken off the list knows all tokens of its time.
     const bool was_removed = list_.history_of(node) != nullptr && !list_.is_member(node);
-    if (was_removed && !issued->is_current) return Refusal::UnknownToken;
+    if (was_removed && !issued->is_current && !SHOAL_MUTANT(RemovedNodeKeepsToken)) {
+        return Refusal::UnknownToken;
+    }
     const bool is_used_up = issued->ticket.uses != 0 && issued->used >= issued->ticket.uses;
     if (is_used_up && !list_.admitted_with(issued->token).contains(node)) return Refusal::UsedUp;
     const bool is_busy = pending_.size() + forwarded_.size() >= kRedemptionsMax;

@@ -85,6 +85,7 @@ public:
         use_up_token(hosts[0], hosts[1]);
         end_tokens(hosts[1], hosts[2]);
         remove_used_token(hosts[2], hosts[0]);
+        remove_node(hosts[0], hosts[1]);
         return finish();
     }
 
@@ -154,6 +155,21 @@ private:
         if (succeeds(redeem(seed, token))) oracles().fail("T4", "a removed token admits a node");
         expect_agreement("T6", running_hosts());
         if (replicas("web") != before) oracles().fail("T6", "removing a token changed a replica");
+    }
+
+    void remove_node(Host maker, Host seed) {
+        const trust::TokenId earlier = make_token(maker);
+        cluster().kill_agent(kNewcomer);
+        require("T4", ask(maker, trust::Remove{.node = id_of(kNewcomer)}));
+        cluster().run_for(std::chrono::seconds{10});
+        if (succeeds(ask(seed, trust::Redeem{.token = earlier, .node = id_of(kNewcomer)}))) {
+            oracles().fail("T4", "a removed node returns with a token from before its removal");
+        }
+        if (!succeeds(redeem(seed, earlier))) {
+            oracles().fail("T4", "the removal of a node has ended a token for other nodes");
+        }
+        join(kNewcomer, seed, make_token(maker));
+        expect_agreement("T3", running_hosts());
     }
 };
 

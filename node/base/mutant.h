@@ -164,6 +164,7 @@ enum class Mutant : std::uint8_t {
     OldLineCounts,           // a record from before a recovery is accepted
     LeftOutIsDead,           // a node that is only left out counts as dead
     ScopeFollowsToken,       // a node loses its rights when its join token is removed
+    RemovedNodeKeepsToken,   // a forgotten node returns with a token from before its removal
     // copies of volumes
     UseIncompleteCopy,     // a standby takes over before its first round is complete
     SkipVerification,      // a copy is installed without finishing the round that was interrupted

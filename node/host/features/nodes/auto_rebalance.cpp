@@ -5,6 +5,7 @@
 #include "node/host/features/nodes/feature.h"
 #include "node/host/router/requests.h"
 #include "placement/failover/shared_replicas.h"
+#include "placement/rules/older_nodes.h"
 
 #include <fmt/format.h>
 
@@ -50,8 +51,9 @@ SpreadOutlook spread_outlook(const ClusterView& cluster, const placement::Shared
     const auto command = "shoal rebalance " + shared.job;
     if (shared.remedy == placement::SpreadRemedy::Blocked) {
         const auto target = display_name(cluster, shared.target);
+        const bool is_too_old = placement::is_too_old(cluster.view(), shared.target, shared.job);
         return {fmt::format("node {} cannot take one, because it {}", target, shared.obstacle),
-                "shoal node inspect " + target};
+                is_too_old ? "shoal cluster upgrade" : "shoal node inspect " + target};
     }
     if (shared.remedy == placement::SpreadRemedy::Manual) {
         return {"they do not spread by themselves, because the job " + shared.obstacle, command};
