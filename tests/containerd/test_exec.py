@@ -8,7 +8,7 @@ import struct
 import subprocess
 import termios
 
-from harness import SHOAL, main, until
+from harness import DEADLINE, SHOAL, main, until
 from one_node import OneNode
 
 # What `sleep` is told, so that it is found among the processes of this world.
@@ -56,8 +56,8 @@ class Exec(OneNode):
         for one in (self.agent, self.other):
             until(lambda: self.healthy_on(one, name) == [node], f"{name} runs on {node}", one)
 
-    def start(self, node, *words, **popen):
-        environment = dict(os.environ, SHOAL_ADDR="unix://" + node.socket)
+    def start(self, node, *words, variables=(), **popen):
+        environment = dict(os.environ, SHOAL_ADDR="unix://" + node.socket, **dict(variables))
         process = subprocess.Popen([SHOAL, "exec", *words], env=environment, **popen)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
@@ -121,6 +121,13 @@ class Exec(OneNode):
         self.assertEqual(self.ran(self.other, "-i", "web", "true", stdin=much)[0], 0, "what nobody reads is in no way")
         self.begin("back", "b")
         self.assertEqual(self.ran(self.agent, "back", "echo", "hello"), (0, b"hello\n", b""))
+        self.nothing_is_left()
+
+    def test_removing_a_token_ends_its_commands(self):
+        token = self.other.cli("access", "add", "dev", "--role", "admin", "-q").out.strip()
+        process = self.sleeping(self.other, variables={"SHOAL_API_TOKEN": token})
+        self.assertEqual(self.agent.cli("access", "rm", "dev").code, 0)
+        self.assertNotEqual(process.wait(DEADLINE), 0)
         self.nothing_is_left()
 
     def test_it_runs_as_the_container_does_unless_told_otherwise(self):

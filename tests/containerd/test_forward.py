@@ -1,4 +1,5 @@
 """`shoal forward` to real containers on another node. In a world of its own (scripts/lab)."""
+import contextlib
 import os
 import socket
 from concurrent.futures import ThreadPoolExecutor
@@ -66,6 +67,17 @@ class Forward(Wired):
         self.addCleanup(self.first.shoal, "up", "-y", "-", stdin=compose("shop", db=server(self.second)))
         self.until(lambda: len(self.second.containers()) == 2, "the successor runs")
         self.assertEqual(call(OUTSIDE, "127.0.0.1", port), "shop-db-0 saw 127.0.0.1")
+
+    def test_removing_a_token_ends_its_connections(self):
+        token = self.first.shoal("access", "add", "dev", "--role", "admin").out.strip()
+        variables = {"SHOAL_ADDR": f"unix://{self.first.agent.socket}", "SHOAL_API_TOKEN": token}
+        _, port = self.enterContext(forward(self.first.agent, "db", f":{ECHO}", variables))
+        with socket.create_connection(("127.0.0.1", port), DEADLINE) as line:
+            line.sendall(b"x")
+            self.assertEqual(line.recv(1), b"x")
+            self.first.shoal("access", "rm", "dev")
+            with contextlib.suppress(ConnectionResetError):
+                self.assertEqual(line.recv(1), b"")
 
     def test_refuses_a_wrong_port_and_a_token_that_may_not_exec(self):
         ran = self.first.agent.cli("forward", "db", ":1234")

@@ -143,7 +143,8 @@ class Volumes(ProcessTest):
         self.assertNotIn("node forget", self.agent.cli("status").out)
         for words in ("node forget -y b", "node uncordon a", "job run shop/report"):
             self.assertEqual(self.agent.cli(*words.split()).code, 0, words)
-        self.all_see([self.agent], other.start(), "alive")
+        self.readmit(other.start(), self.agent)
+        self.all_see([self.agent], other, "alive")
         self.shows(self.agent, ["volume", "ls"], "stale")
         self.assertNotIn("stale", self.agent.cli("status").out)
 
