@@ -18,8 +18,8 @@ Error error_of(Refusal refusal) {
             return {Errc::Refused, "the seed is not on a member list; use another seed"};
         case Refusal::UnknownToken:
             return {Errc::Denied,
-                    "the join token was removed, or has ended because a node was revoked or "
-                    "forgotten; create a new one"};
+                    "the join token was removed, or is older than a revocation or than the "
+                    "'node forget' that has ended it for this node; create a new one"};
         case Refusal::Expired:
             return {Errc::Denied, "the join token has expired; create a new one"};
         case Refusal::UsedUp:

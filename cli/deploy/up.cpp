@@ -58,21 +58,27 @@ bool only_adds_service_ports(const Step& step) {
                        [](const auto& one) { return one.at("op") == "add"; });
 }
 
-bool only_turns_off_inheritance(const api::FieldChange& change) {
-    if (!change.field.starts_with("routes.") || !change.after.is_object()) return false;
+bool only_states_inheritance(const api::FieldChange& change, const Job& stored) {
+    if (!change.field.starts_with("routes.") || !change.before.is_object() ||
+        !change.after.is_object())
+        return false;
     auto without = change.after;
-    without.erase("auth_off");
-    without.erase("allow_off");
+    for (const std::string guard : {"auth", "allow"}) {
+        without.erase(guard + "_off");
+        if (!std::ranges::contains(stored.open_access, guard, &api::OpenAccess::kind)) continue;
+        without.erase(guard);
+        if (change.before.contains(guard)) without[guard] = change.before.at(guard);
+    }
     return without == change.before;
 }
 
 // Earlier releases did not store these settings, so an unchanged file adds them once.
 bool only_states_known_settings(const Step& step) {
-    const auto states_one = [](const api::FieldChange& change) {
+    const auto states_one = [&](const api::FieldChange& change) {
         if (change.field == "separate_volumes" || change.field == "backup.disabled" ||
             change.field == "defaults")
             return true;
-        if (only_turns_off_inheritance(change)) return true;
+        if (only_states_inheritance(change, step.there)) return true;
         return change.field.ends_with("process.oom_score_adj") && !change.replaces_containers &&
                change.after == 0;
     };

@@ -303,8 +303,10 @@ void add_join_command(Program& program) {
                     "file with the join token, or '-' for standard input (default: SHOAL_TOKEN, or "
                     "a prompt)")
         .type_name("FILE");
-    command.add_flag("--force", arguments->force,
-                     "join even if the seed cannot connect to this node's advertised address");
+    command.add_flag(
+        "--force", arguments->force,
+        "join even if the seed cannot connect to this node's advertised address, or if "
+        "this node has forgotten another");
     command.add_flag("--again", arguments->again,
                      "readmit a node that is excluded or in a dispute: it takes the seed's member "
                      "list, and the changes that were made on it take effect in the cluster");

@@ -64,6 +64,7 @@ public:
         const auto translated = translate_proxy_labels(source_, variables_, out_, problems_);
         read_services({source_, variables_, own_variables_}, out_, problems_);
         keep_guards_apart(out_.services, translated);
+        copy_inherited_guards(out_.services);
         check_batches(out_, problems_);
         out_.deadline_ms = read_project_deadline(out_, problems_);
         read_priorities(out_, problems_);

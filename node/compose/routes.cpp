@@ -262,6 +262,11 @@ private:
     job::Route out_;
 };
 
+// An empty host stands for the job's own name.
+std::string host_key(const Service& service, const job::Route& route) {
+    return route.host.empty() ? "/" + service.name : route.host;
+}
+
 }  // namespace
 
 void read_routes(const Value& routes, const Surroundings& around, Service& out,
@@ -288,6 +293,29 @@ void keep_guards_apart(std::vector<Service>& services, const std::set<std::strin
         if (!translated.contains(service.name)) continue;
         for (job::Route& route : service.job.routes) {
             job::turn_off_inheritance(guarded[route.host], route);
+        }
+    }
+}
+
+void copy_inherited_guards(std::vector<Service>& services) {
+    std::map<std::string, std::vector<job::Route>> by_host;
+    decltype(Service::route_secrets) secrets;
+    for (const Service& service : services) {
+        secrets.insert_range(service.route_secrets);
+        for (const job::Route& route : service.job.routes) {
+            by_host[host_key(service, route)].push_back(route);
+        }
+    }
+    for (auto& [host, routes] : by_host) {
+        routes = job::with_inherited_guards(std::move(routes));
+    }
+    for (Service& service : services) {
+        for (job::Route& route : service.job.routes) {
+            job::inherit_guards(*job::covering_route(by_host[host_key(service, route)], route),
+                                route);
+            const auto name = route.auth.basic + route.auth.bearer + route.auth.jwt_keys;
+            if (const auto secret = secrets.find(name); secret != secrets.end())
+                service.route_secrets.insert(*secret);
         }
     }
 }

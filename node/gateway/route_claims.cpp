@@ -17,12 +17,12 @@ WallTime claimed_since(const job::Spec& spec, const Route& route) {
     return since == spec.route_state.since.end() ? WallTime{} : since->second;
 }
 
-// Whether the job's last good version has routes that a release changes, and still has a replica.
+// Whether a release changes the routes of the job's last good version, which still has a replica.
 bool keeps_earlier_routes(const View& view, const std::string& job) {
     const auto& fallback = view.release(job).fallback;
     const job::Spec* spec = view.spec(job);
     if (!fallback || spec == nullptr || view.is_expired(*spec)) return false;
-    return !fallback->routes.empty() && fallback->routes != spec->routes &&
+    return fallback->routes != spec->routes &&
            std::ranges::any_of(catalog::candidates_for(view, job, catalog::Stage::Live),
                                [&](const auto& one) { return view.is_fallback(*one.claim); });
 }
@@ -48,7 +48,11 @@ Route interim_route(const Route& earlier, const Route& later) {
 
 void defer_change(const job::Spec& fallback, RouteClaim& claim) {
     claim.earlier = job::covering_route(fallback.routes, claim.route);
-    if (claim.earlier != nullptr) claim.route = interim_route(*claim.earlier, claim.route);
+    if (claim.earlier != nullptr) {
+        claim.route = interim_route(*claim.earlier, claim.route);
+    } else {
+        claim.route.auth_off = claim.route.allow_off = false;  // Another job may guard this path.
+    }
 }
 
 void add_dropped_routes(const job::Spec& spec, const job::Spec& fallback,

@@ -63,16 +63,6 @@ const Route* enclosing_route(const std::vector<Route>& routes, const Route& rout
     return out;
 }
 
-// Returns the routes with the guards that they inherit from one another.
-std::vector<Route> with_inherited_guards(std::vector<Route> routes) {
-    std::ranges::sort(routes, {}, covered_path_key);
-    for (Route& route : routes) {
-        if (const Route* enclosing = enclosing_route(routes, route))
-            inherit_guards(*enclosing, route);
-    }
-    return routes;
-}
-
 void add_removed_guards(const Route* from, const Route* to, const Route& place,
                         std::set<std::string>& out) {
     if (from == nullptr || to == nullptr) return;
@@ -111,6 +101,15 @@ const Route* covering_route(const std::vector<Route>& routes, const Route& route
 void inherit_guards(const Route& enclosing, Route& route) {
     if (!has_auth(route) && !route.auth_off) copy_auth(enclosing, route);
     if (route.allow.empty() && !route.allow_off) route.allow = enclosing.allow;
+}
+
+std::vector<Route> with_inherited_guards(std::vector<Route> routes) {
+    std::ranges::sort(routes, {}, covered_path_key);
+    for (Route& route : routes) {
+        if (const Route* enclosing = enclosing_route(routes, route))
+            inherit_guards(*enclosing, route);
+    }
+    return routes;
 }
 
 void turn_off_inheritance(const std::vector<Route>& all, Route& route) {

@@ -17,6 +17,9 @@ namespace shoal::job {
 // off.
 void inherit_guards(const Route& enclosing, Route& route);
 
+// Returns the routes with the guards that they inherit from one another, in another order.
+[[nodiscard]] std::vector<Route> with_inherited_guards(std::vector<Route> routes);
+
 // Turns off the guards that `route` would inherit from others among `all`.
 void turn_off_inheritance(const std::vector<Route>& all, Route& route);
 

@@ -243,6 +243,17 @@ TEST(Routes, InheritedGuardsAreTurnedOffOnlyByAWord) {
     EXPECT_THAT(complaints(file_with_route("{host: a.test, allow: []}")), HasSubstr("allow"));
 }
 
+TEST(Routes, APathStoresTheGuardsThatItInheritsInItsFile) {
+    const auto project = loaded(R"(services:
+  api: {image: a, x-shoal: {routes: [a.test:80/api, {host: a.test, port: 80, path: /x, allow: off}]}}
+  other: {image: a, x-shoal: {routes: [b.test:80/api]}}
+  web: {image: a, x-shoal: {routes: [{host: a.test, port: 80, allow: [10.0.0.0/8]}]}})");
+    const auto& routes = project.services.at(0).job.routes;
+    EXPECT_THAT(routes.at(0).allow, ElementsAre("10.0.0.0/8"));
+    EXPECT_THAT(routes.at(1).allow, IsEmpty());
+    EXPECT_THAT(project.services.at(1).job.routes.at(0).allow, IsEmpty());
+}
+
 TEST(Routes, ARouterOfTraefikHasOnlyItsOwnGuards) {
     const std::string router = "traefik.http.routers.";
     const auto project = loaded(

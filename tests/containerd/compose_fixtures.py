@@ -64,6 +64,10 @@ class Fixture:
                    for service in self.project["services"].values() for volume in service.get("volumes", []))
         return any(source.startswith(("./", "~", ".:")) or source == "." for source in sources)
 
+    def host_ports(self):
+        return {str(port["published"]) for service in self.project["services"].values()
+                for port in service.get("ports", []) if "published" in port}
+
     def folders_of_the_host(self):
         """How many it keeps; what is only read travels."""
         with open(os.path.join(FIXTURES, "expected", self.title + ".txt"), encoding="utf-8") as file:

@@ -5,12 +5,14 @@ its own (scripts/lab), with the demo's hosts.
 """
 import collections
 import concurrent.futures
+import contextlib
 import os
 import queue
 import re
 import socket
 import subprocess
 import tempfile
+import threading
 import traceback
 import unittest
 import urllib.request
@@ -106,8 +108,9 @@ class Fixtures(unittest.TestCase):
                 self.assertEqual(self.of(one, self.first.ask("ls")), set())
 
     def test_all_others_run_answer_and_go(self):
-        # Three at once: of those that want one port of the host each finds a node. Those with folders of the host run
-        # where they were brought up, so each has a node for itself.
+        # Three run at once, unless they publish the same port. Those with folders of the host run where they were
+        # brought up, so each has a node for itself.
+        self.port_locks = {port: threading.Lock() for one in self.started for port in one.host_ports()}
         tied = [one for one in self.started if one.wants_folders()]
         others = [one for one in self.started if not one.wants_folders()]
         went = {}
@@ -126,7 +129,10 @@ class Fixtures(unittest.TestCase):
         """What went wrong with it, or None; so that one that fails does not hide the others."""
         member = self.free.get()
         try:
-            self.runs_answers_and_goes(fixture, member)
+            with contextlib.ExitStack() as ports:
+                for port in sorted(fixture.host_ports()):
+                    ports.enter_context(self.port_locks[port])
+                self.runs_answers_and_goes(fixture, member)
         except Exception:  # pylint: disable=broad-exception-caught
             return f"{fixture.name}: {traceback.format_exc()}"
         finally:

@@ -86,8 +86,8 @@ class Changes(Wired):
     def listed(self, job):
         """The address and the port of each instance that discovery on the first node lists."""
         services = self.first.agent.api("GET", "/v1/services")[1]["services"]
-        return [(one["address"], one["ports"][0]["at"]) for service in services if service["name"] == job
-                for one in service["instances"]]
+        return [(one["address"], port["at"]) for service in services if service["name"] == job
+                for one in service["instances"] for port in one["ports"] if port["port"] == EXPOSED]
 
     def test_behind_a_closed_port_nothing_flows_in_plain_text(self):
         web, far = self.begin(site=server(self.second, ports=[f"8080:{EXPOSED}"]))

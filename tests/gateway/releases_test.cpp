@@ -61,6 +61,16 @@ TEST_F(RouteReleases, ChangesWaitForTheLastOldReplicaButAddedGuardsDoNot) {
     EXPECT_FALSE(entry("/x").route.is_proxied());
 }
 
+TEST_F(RouteReleases, ANewPathTurnsOffInheritanceOnlyAfterTheLastOldReplica) {
+    submit("site", {shop_route({.allow = {"10.0.0.0/8"}})});
+    submit({.name = "web", .safe_defaults = true});
+    run("web", 0);
+    release("web", {shop_route({.path = "/open", .allow_off = true})});
+    EXPECT_THAT(entry("/open").route.allow, ElementsAre("10.0.0.0/8"));
+    run("web", 0, 1, ClaimState::Stopped);
+    EXPECT_THAT(entry("/open").route.allow, IsEmpty());
+}
+
 TEST_F(RouteReleases, ASharedRouteSwitchesWithItsLastService) {
     for (const auto* name : {"shop/blue", "shop/green"}) {
         submit(name, {shop_route({.rate = "1/s"})});

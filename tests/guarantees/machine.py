@@ -27,7 +27,7 @@ class Machine(Member):
     def attempt(self, *words, stdin=b"", token=""):
         """Runs a command with the version of shoal that this machine has."""
         return self.agent.cli(*words, stdin=stdin, timeout=DEADLINE, program=self.agent.program,
-                              env={"SHOAL_API_TOKEN": token})
+                              env={"SHOAL_API_TOKEN": token} if token else {})
 
     def shoal(self, *words, stdin=b""):
         ran = self.attempt(*words, stdin=stdin)

@@ -66,7 +66,8 @@ std::optional<NamedFile> environment_file(const Value& item, Problems& problems)
 void add_label(Texts& labels, const std::string& name, std::string value, Mark mark,
                Problems& problems) {
     const bool for_people = name == "shoal.name" || name == "shoal.openapi" ||
-                            name == "shoal.service-variables" || name == "shoal.docker-socket";
+                            name == "shoal.service-variables" || name == "shoal.docker-socket" ||
+                            name == "shoal.docker-logs";
     if (name.starts_with("shoal.") && !for_people) {
         problems.add(mark,
                      "label " + shown(name) + ": names that begin with 'shoal.' are reserved");

@@ -45,21 +45,29 @@ bool contests(const job::Spec& spec, const job::Spec& other, const job::PortWish
 }
 
 // The ports that `stored` contests do not count. It may be null.
+std::optional<PortRival> rivalry(const View& view, const job::Spec& spec, const job::Spec& other,
+                                 const job::Spec* stored) {
+    if (have_same_owner(other.name, spec.name) || !holds_ports(view, other)) return std::nullopt;
+    for (const job::PortWish& own : spec.container.ports) {
+        for (const job::PortWish& theirs : other.container.ports) {
+            if (job::names_host_port(own) && job::names_host_port(theirs) &&
+                job::want_same_host_port(own, theirs) && contests(spec, other, theirs) &&
+                (stored == nullptr || !contests(*stored, other, theirs))) {
+                return PortRival{other.name, std::max(own.host_port, theirs.host_port)};
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 std::optional<PortRival> find_rival(const View& view, const job::Spec& spec,
                                     const job::Spec* stored) {
     for (const job::PortWish& own : spec.container.ports) {
         if (!job::names_host_port(own)) continue;
         for (const auto& name : view.names.at_ports(job::span_at(own.host_port, own))) {
             const job::Spec* other = view.spec(name);
-            if (other == nullptr || have_same_owner(name, spec.name) || !holds_ports(view, *other))
-                continue;
-            for (const job::PortWish& theirs : other->container.ports) {
-                if (job::names_host_port(theirs) && job::want_same_host_port(own, theirs) &&
-                    contests(spec, *other, theirs) &&
-                    (stored == nullptr || !contests(*stored, *other, theirs))) {
-                    return PortRival{name, std::max(own.host_port, theirs.host_port)};
-                }
-            }
+            if (other == nullptr) continue;
+            if (auto rival = rivalry(view, spec, *other, stored)) return rival;
         }
     }
     return std::nullopt;
@@ -86,8 +94,15 @@ std::optional<PortRival> port_rival(const View& view, const job::Spec& spec) {
 std::optional<PortRival> new_port_rival(const View& view, const job::Spec& spec) {
     if (spec.container.ports.empty() || !wants_replicas(spec)) return std::nullopt;
     const job::Spec* current = view.spec(spec.name);
-    return find_rival(view, spec,
-                      current != nullptr && holds_ports(view, *current) ? current : nullptr);
+    const job::Spec* stored = current != nullptr && holds_ports(view, *current) ? current : nullptr;
+    if (auto rival = find_rival(view, spec, stored)) return rival;
+    // A release that fails returns to the ports of its last good version.
+    for (const auto& [name, known] : view.jobs) {
+        const auto& fallback = view.release(name).fallback;
+        if (!fallback) continue;
+        if (auto rival = rivalry(view, spec, *fallback, stored)) return rival;
+    }
+    return std::nullopt;
 }
 
 }  // namespace shoal::placement

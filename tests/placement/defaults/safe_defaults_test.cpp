@@ -41,6 +41,14 @@ TEST_F(PortOwners, AreProjectsAndJobsWithoutOne) {
     EXPECT_EQ(rival(publishing("blog/web", {.host_port = 8080, .host_port_last = 8090})), "");
 }
 
+TEST_F(PortOwners, AReleaseKeepsThePortOfItsLastGoodVersion) {
+    auto moved = publishing("shop/web", {.host_port = 8081});
+    moved.template_gen = 1;
+    moved.before = job::Before{.container = publishing("shop/web").container};
+    store(moved);
+    EXPECT_EQ(rival(publishing("blog/web")), "shop/web");
+}
+
 TEST_F(PortOwners, AStoppedJobGivesItsPortUpAndAnExistingConflictStays) {
     auto stopped = publishing("shop/web");
     stopped.replicas = 0;

@@ -58,6 +58,20 @@ class ClosedDefaults(FacesTest):
         self.readmit(c, a)
         until(lambda: [one["node"] for one in a.cli("volume", "ls", "-o", "json").json()] == ["c"], "it has its volume", a)
 
+    def test_a_node_that_has_forgotten_a_living_member_cannot_join_again(self):
+        a, b, c = self.cluster("a", "b", "c")
+        c.kill()
+        until(lambda: a.cli("node", "forget", "-y", "c").code == 0, "c is forgotten", a)
+        for node in (a, b):
+            node.terminate()
+        c.start()
+        until(lambda: c.cli("node", "forget", "-y", "a").code == 0, "c forgets a", c)
+        a.start()
+        self.all_see([b.start()], a, "alive")
+        self.assertIn("shoal reset", self.join(c, b, self.token_of(b), "--again", "-y", code=6).err)
+        self.shoal(c, "reset")
+        self.join(c, b, self.token_of(b))
+
     def test_a_shared_key_is_reported(self):
         a, = self.joined(self.with_shared_key(self.node("a")))
         self.shows(a, ["status"], "sudo shoal cluster secure")

@@ -24,7 +24,7 @@ class Certificates(AcmeTest):
                    {"host": hosts[0], "path": "/api", "tls": "auto", "auth": {"bearer": "tokens"}},
                    files={"tokens": "t"})
         self.shows(self.first, ["route", "ls"], f"{hosts[0]} has no certificate")
-        self.assertEqual([self.status(hosts[0]), self.status(hosts[0], "/api", bearer("t"))], [200, 503])
+        self.assertEqual([self.status(hosts[0]), self.status(hosts[0], "/api", bearer("t"))], [503, 503])
 
         address, root = self.start_pebble(self.nodes[2])
         ca = UnreliableCa(self, address, f"{self.root}/pebble.crt", f"{self.root}/pebble.key")

@@ -27,6 +27,17 @@ def raw_signature(der):
 class Guards(GatewayTest):
     NAMES = ("n1", "n2")
 
+    def test_a_path_stays_guarded_when_the_enclosing_service_is_removed(self):
+        self.up({"web": self.service({"host": "shop.test", "auth": {"bearer": "tokens"}}),
+                 "api": self.service({"host": "shop.test", "path": "/api"})}, {"tokens": "secret"})
+        self.up({"app": self.service({"host": "shop.test", "path": "/blog"})}, project="blog")
+        self.assertIn("would be open", " ".join(self.shoal("rm", "-y", "shop/web", code=6).err.split()))
+        self.everywhere(401, "shop.test", "/blog")
+        self.shoal("rm", "-y", "blog/app")
+        self.shoal("rm", "-y", "shop/web")
+        self.everywhere(404, "shop.test")
+        self.assertEqual([self.status("shop.test", "/api", one) for one in ({}, bearer("secret"))], [401, 200])
+
     def test_basic_and_bearer(self):
         hashes = {user: openssl("passwd", scheme, "right").decode().strip() for user,
                   scheme in (("a", "-apr1"), ("s", "-6"))}

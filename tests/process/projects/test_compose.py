@@ -236,13 +236,13 @@ services:
   web: {image: example/web, restart: always, ports: ["5353:53/udp", "18080:80", "81"], deploy: {replicas: 1}}
 """
         ran = a.cli("up", "-y", "-d", "-", stdin=text)
-        self.assertEqual(ran.code, 0, ran)
+        self.assertEqual(ran.code, 6, ran)
         self.assertIn("  create web: 1 replica of example/web\n    ports    5353:53/udp, 18080:80, 81\n", ran.err)
         for port in ("5353/udp", "18080"):
             self.assertIn(
                 f"warning: other/web: port {port} is taken on every node that could run it, by shop/web on a, b",
                 ran.err)
-        self.assertEqual(a.cli("down", "-y", "-p", "other").code, 0)
+        self.assertIn("belongs to project shop", " ".join(ran.err.split()))
 
         more = self.up(a, SHOP.replace(b"example/db", b"example/db:2"), "-d")
         self.assertIn("  keep Web: 2 replicas of example/web\n", more.err)

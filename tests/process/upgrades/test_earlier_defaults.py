@@ -1,5 +1,6 @@
 """An upgrade cuts nothing off: jobs keep their access until their next `up`, and the package stops for a node."""
 import glob
+import json
 import os
 import subprocess
 from pathlib import Path
@@ -63,6 +64,29 @@ class StoredJobs(GatewayTest):
         self.shoal("gateway", "set", "trusted=127.0.0.1/32")
         self.everywhere(200, "shop.example.com", headers={"x-forwarded-proto": "https"})
         self.assertEqual(self.status("shop.example.com"), 503)
+
+    def test_a_job_without_a_project_is_told_what_closes(self):
+        self.shoal("run", "--name", "alone", "-v", "/var/run/docker.sock:/var/run/docker.sock:ro", "fake/talk")
+        self.first.terminate()
+        self.first.program = AGENT
+        self.first.start()
+        self.shows(self.first, ["status"], "shoal job apply", "shoal.docker-logs: all")
+
+
+class Downgrade(GatewayTest):
+    NAMES = ("n1",)
+
+    def test_an_up_with_the_released_program_keeps_the_routes(self):
+        released = releases.unpack("0.5.0", self.root)
+        services = {"web": self.service({"host": "a.test"}, volumes=["/anonymous"])}
+        self.up(services)
+        self.shoal("up", "-y", "-", stdin=json.dumps({"name": "shop", "services": services}).encode(), program=released)
+        self.first.terminate()
+        self.first.program = released
+        self.first.start()
+        self.await_replicas()
+        self.shows(self.first, ["route", "ls"], "a.test")
+        self.everywhere(200, "a.test")
 
 
 class Nodes(ProcessTest):

@@ -3,6 +3,7 @@
 #include "node/access/shared_names.h"
 #include "node/base/ascii.h"
 #include "node/gateway/admission.h"
+#include "node/gateway/table.h"
 #include "node/host/features/gateway/secret_checks.h"
 #include "node/host/features/gateway/stored.h"
 #include "node/host/features/jobs/job_ownership.h"
@@ -164,6 +165,32 @@ void Admission::write(Member& member, const access::Grant& grant, agent::ClientJ
     }
     auto completion = completing(cluster, job.submission, "name '" + job.spec.name + "'", done);
     member.submit(AdmissionPass{}, std::move(job), std::move(completion));
+}
+
+OperationResult<void> admit_removal(const ClusterView& cluster, const job::Spec& spec) {
+    const auto is_guarded = [](const job::Route& route) {
+        return job::has_auth(route) || !route.allow.empty();
+    };
+    if (std::ranges::none_of(spec.routes, is_guarded)) return {};
+    const auto project = job::project_of(spec.name);
+    const auto table =
+        shoal::gateway::make_table({cluster.view(), gateway::read_settings(cluster)});
+    for (const auto& [key, entry] : table.entries) {
+        const bool is_own =
+            entry.job == spec.name || (!project.empty() && job::project_of(entry.job) == project);
+        if (is_own || entry.targets.empty() || !entry.safe_defaults) continue;
+        for (const auto& [guard, source] :
+             {std::pair{"auth", &entry.auth}, std::pair{"allow", &entry.allow}}) {
+            if (!source->is_inherited || source->job != spec.name) continue;
+            return reject(Errc::Conflict,
+                          fmt::format("the route {} of {} inherits '{}' from {}, and would be open",
+                                      job::route_label(entry.route), entry.job, guard, spec.name),
+                          fmt::format("remove {0} first, or give that route its own '{1}', or "
+                                      "'{1}: off'",
+                                      entry.job, guard));
+        }
+    }
+    return {};
 }
 
 api::Warnings conflict_warnings(const ClusterView& cluster) {

@@ -33,6 +33,11 @@ public:
                       const WriteCallback& done);
 };
 
+// Conflict: a route of another project inherits a guard from this job, and would be open without
+// it.
+[[nodiscard]] OperationResult<void> admit_removal(const ClusterView& cluster,
+                                                  const job::Spec& spec);
+
 // Names the job of a release that an error is about.
 [[nodiscard]] OperationError about_job(const std::string& name, OperationError error);
 

@@ -22,6 +22,20 @@ namespace {
 
 using OpenAccesses = std::vector<api::OpenAccess>;
 
+bool has_older_nodes(const placement::View& view) {
+    return std::ranges::any_of(view.older,
+                               [&](const auto& node) { return view.is_present(node.first); });
+}
+
+std::string remedy_without_project(const OpenAccesses& accesses) {
+    std::vector<std::string> texts;
+    for (const api::OpenAccess& access : accesses) {
+        texts.push_back(fmt::format("{} (to keep it, {})", access.text, access.keep));
+    }
+    return "'shoal job apply' of its file, or 'shoal rm' and 'shoal run', closes " +
+           join(texts, ", and ");
+}
+
 class OpenAccessFinder {
 public:
     explicit OpenAccessFinder(const ClusterView& cluster) : cluster_(cluster) {}
@@ -104,7 +118,12 @@ private:
 }  // namespace
 
 OpenAccesses open_access_of(const ClusterView& cluster, const job::Spec& spec) {
-    return OpenAccessFinder{cluster}.of(spec);
+    auto out = OpenAccessFinder{cluster}.of(spec);
+    if (out.empty() || !has_older_nodes(cluster.view())) return out;
+    for (api::OpenAccess& access : out) {
+        access.text += ", but on nodes of 0.5.0 not before their upgrade";
+    }
+    return out;
 }
 
 api::Warnings open_access_warnings(const ClusterView& cluster) {
@@ -116,6 +135,7 @@ api::Warnings open_access_warnings(const ClusterView& cluster) {
         const std::string project{job::project_of(name)};
         by_project[project.empty() ? name : project + "/"].push_back(name);
     }
+    const char* when = has_older_nodes(cluster.view()) ? "upgrade all nodes first, and then " : "";
     api::Warnings out;
     for (auto& [project, names] : by_project) {
         const auto first = names.front();
@@ -127,11 +147,12 @@ api::Warnings open_access_warnings(const ClusterView& cluster) {
         const auto remedy =
             project.ends_with('/')
                 ? std::string{"'shoal up --dry-run' shows what closes, and 'shoal up' closes it"}
-                : "'shoal inspect " + first + "' shows what closes when you submit the job again";
-        out.push_back({.kind = "open-access",
-                       .text = fmt::format("the less safe defaults of 0.5.0 still apply to {}; {}",
-                                           join(names, ", "), remedy),
-                       .job = first});
+                : remedy_without_project(finder.of(*cluster.view().spec(first)));
+        out.push_back(
+            {.kind = "open-access",
+             .text = fmt::format("the less safe defaults of 0.5.0 still apply to {}; {}{}",
+                                 join(names, ", "), when, remedy),
+             .job = first});
     }
     return out;
 }

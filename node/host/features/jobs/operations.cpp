@@ -310,6 +310,8 @@ void remove(Member& member, const Caller& caller, const std::string& name,
     }
     const auto* known = cluster.view().spec(name);
     const auto removed = known == nullptr ? job::Spec{} : *known;
+    if (const auto good = admit_removal(cluster, removed); !good)
+        return done(std::unexpected{good.error()});
     record_volume_owners(member, caller, removed);
     const auto finish = [&member, removed, done](const OperationResult<WriteReceipt>& written) {
         if (written) gateway::end_orphaned_maintenance(member, removed);

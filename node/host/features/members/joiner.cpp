@@ -2,9 +2,11 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/call_backs.h"
+#include "node/host/core/node_names.h"
 #include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
 #include "node/platform/identity/token.h"
+#include "trust/codec.h"
 
 #include <algorithm>
 #include <utility>
@@ -23,6 +25,37 @@ bool has_detached_itself(const Member* member) {
     const trust::MemberList& list = member->cluster().trust().list();
     return list.members().size() == 1 && list.is_member(member->cluster().self()) &&
            list.revoked().empty();
+}
+
+// Whether a newest epoch of the list has only removed nodes, and not this one.
+bool ends_with_removal(const trust::MemberList& list, const NodeId& self) {
+    return std::ranges::any_of(list.heads(), [&](const Digest& head) {
+        const auto& stored = list.records().at(list.hashes().at(head));
+        const auto record = trust::decode_record(stored.record.body.view());
+        const auto* epoch = record ? std::get_if<trust::Epoch>(&record->change) : nullptr;
+        return epoch != nullptr && epoch->revoked.empty() && !epoch->recovers &&
+               std::ranges::contains(epoch->members, self);
+    });
+}
+
+// A node that was cut off may have forgotten members that are alive. Its state would make the
+// cluster give up their volumes, and the seed opens the way for it when it admits the node.
+OperationResult<void> check_forgotten_nodes(const ClusterView& cluster) {
+    const trust::MemberList& list = cluster.trust().list();
+    if (!ends_with_removal(list, cluster.self())) return {};
+    for (const auto& member : cluster.membership().members()) {
+        const NodeId& node = member.claim.about;
+        if (member.standing != Standing::Left || list.history_of(node) == nullptr ||
+            list.is_member(node) || list.revoked().contains(node))
+            continue;
+        return reject(Errc::Conflict,
+                      "node " + display_name(cluster, node) +
+                          " was forgotten on this node; if it is alive, joining again would make "
+                          "the cluster give up its volumes",
+                      "run 'shoal reset' and then 'shoal join ADDR'; if the cluster has forgotten "
+                      "that node too, add --force");
+    }
+    return {};
 }
 
 std::unexpected<OperationError> reject_unreachable(const trust::JoinReply& reply) {
@@ -48,6 +81,10 @@ void Joiner::join(const JoinRequest& request, const Callback& done) {
     const auto is_needed = needs_admission(request, token->cluster);
     if (!is_needed) return done(reject(is_needed.error()));
     if (!*is_needed) return done(join_result_of(node_.reconnect(token->cluster, request.seeds)));
+    if (node_.member() != nullptr && !request.force) {
+        const auto safe = check_forgotten_nodes(node_.member()->cluster());
+        if (!safe) return done(std::unexpected{safe.error()});
+    }
     auto signer = node_.identity();
     if (!signer) return done(reject(signer.error()));
     options_ = call_options(request, *token);
