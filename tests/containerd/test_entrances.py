@@ -151,18 +151,19 @@ class Entrances(Wired):
         with socket_at(self.second.host.network) as sshd:
             sshd.bind(("", 22))
 
-    def test_of_two_projects_with_one_port_a_node_serves_its_own_or_else_the_first(self):
-        self.up("zulu", web=server(self.first, ports=["8090:9000"]))
+    def test_of_two_services_with_one_port_a_node_serves_its_own_or_else_the_first(self):
+        zulu, alfa = (server(member, ports=["8090:9000"]) for member in (self.first, self.second))
+        self.up("twice", zulu=zulu)
         for member in self.members:
-            self.answers(member, 8090, "zulu-web-0")
-        self.up("alfa", web=server(self.second, ports=["8090:9000"]))
-        self.answers(self.second, 8090, "alfa-web-0")
-        self.tells(self.third, "8090/tcp", "alfa/web", "none")
+            self.answers(member, 8090, "twice-zulu-0")
+        self.up("twice", zulu=zulu, alfa=alfa)
+        self.answers(self.second, 8090, "twice-alfa-0")
+        self.tells(self.third, "8090/tcp", "twice/alfa", "none")
         self.assertEqual([self.who_answers(member, 8090) for member in self.members],
-                         [{"zulu-web-0"}, {"alfa-web-0"}, {"zulu-web-0"}])
-        self.first.shoal("down", "-y", "-p", "zulu")
+                         [{"twice-zulu-0"}, {"twice-alfa-0"}, {"twice-zulu-0"}])
+        self.first.shoal("rm", "-y", "twice/zulu")
         for member in self.members:
-            self.answers(member, 8090, "alfa-web-0")
+            self.answers(member, 8090, "twice-alfa-0")
 
 
 if __name__ == "__main__":

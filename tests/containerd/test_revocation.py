@@ -6,7 +6,7 @@ import json
 import signal
 
 from harness import main
-from wired import EXPOSED, REFUSED, SILENCE, Wired, call, network_of, on_host, server
+from wired import EXPOSED, SILENCE, Wired, call, network_of, on_host, server
 
 
 class Revocation(Wired):
@@ -15,7 +15,6 @@ class Revocation(Wired):
     def test_a_revoked_node_reaches_no_container(self):
         self.boot()
         first, second = self.members
-        first.shoal("cluster", "secure", "-y")
         self.up("shop", web=server(first), far=server(second))
         web, far = self.replica("shop/web"), self.replica("shop/far")
         self.reaches(far, web)
@@ -28,7 +27,7 @@ class Revocation(Wired):
         # The stopped agent cannot learn of the revocation, so its side of the tunnel stays.
         second.agent.signal(signal.SIGSTOP)
         first.shoal("node", "revoke", second.name, "-y")
-        self.hears(second.host.network, first.host.address, port, REFUSED)
+        self.hears(second.host.network, first.host.address, port, SILENCE)
         self.hears(far.place, web.address, EXPOSED, SILENCE)
         self.assertNotIn(f"{subnet} dev {first.link_prefix()}wg ", on_host(first, "ip", "route"))
         self.assertIn(" saw ", call(web.place, "127.0.0.1", EXPOSED))

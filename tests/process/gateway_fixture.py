@@ -169,12 +169,12 @@ class GatewayTest(ProcessTest):
                 "deploy": {"replicas": len(self.nodes) if replicas is None else replicas, "update_config": BRIEF_UPDATE,
                            "placement": {"max_replicas_per_node": 1}}, **keys}
 
-    def up(self, services, files=None, code=0, project="shop", flags=()):
+    def up(self, services, files=None, code=0, project="shop", flags=(), **options):
         """`files` become the configs of the project."""
         configs = {name: {"content": content} for name, content in (files or {}).items()}
         text = json.dumps({"name": project, "services": services, "configs": configs,
                            "volumes": {"data": {}}}).replace("$", "$$")
-        ran = self.shoal("up", "-y", *flags, "-", stdin=text.encode(), code=code)
+        ran = self.shoal("up", "-y", *flags, "-", stdin=text.encode(), code=code, **options)
         if code == 0 and not flags:
             self.await_replicas()
         return ran

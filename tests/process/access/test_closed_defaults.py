@@ -69,7 +69,7 @@ class ClosedDefaults(FacesTest):
         a.start()
         self.all_see([b.start()], a, "alive")
         self.assertIn("shoal reset", self.join(c, b, self.token_of(b), "--again", "-y", code=6).err)
-        self.shoal(c, "reset")
+        self.shoal(c, "reset", "-y")
         self.join(c, b, self.token_of(b))
 
     def test_a_shared_key_is_reported(self):

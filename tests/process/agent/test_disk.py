@@ -81,7 +81,8 @@ class Damage(ProcessTest):
         a.kill()
         shutil.rmtree(aside)
         shutil.rmtree(aside + ".2")
-        a.start()
+        self.shows(a.start(), ["status"], "shoal cluster recover")
+        self.assertEqual(a.cli("cluster", "recover", "-y").code, 0)
         self.assertEqual(a.api("GET", "/v1/status")[1]["warnings"], [])
 
     def test_a_journal_with_garbage_for_a_manifest_is_set_aside(self):

@@ -86,7 +86,8 @@ class Hostile(ProcessTest):
             one.close()
 
     def test_captured_datagrams_cut_flipped_and_replayed_change_nothing(self):
-        nodes = self.cluster("a", "b", "c")
+        # Only with a shared key does a node send datagrams before a seed has admitted it.
+        nodes = self.joined(self.with_shared_key(self.node("a")), self.node("b"), self.node("c"))
         pids, before = self.state(nodes)
         genuine = self.captured(self.token_of(nodes[0]), 2)
         for datagram in genuine:

@@ -77,7 +77,7 @@ class Limits(ProcessTest):
 
     def test_join_tokens_warn_and_those_that_a_revocation_has_ended_are_removed(self):
         a, _ = self.lowered(100, "a", "b")
-        self.assertEqual(a.cli("cluster", "secure", "-y").code, 0)
+        self.assertEqual(a.cli("token", "rm", "default").code, 0)
         kinds = (("/v1/tokens", {}), ("/v1/access/{}", {"role": "read"}))
         self.assertEqual(self.fill(a, "POST", *kinds[0]), 10)
         for number in range(10):

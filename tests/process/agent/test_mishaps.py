@@ -51,8 +51,7 @@ class Scarce(ProcessTest):
         self.assertTrue(told and "bad_alloc" in told[0], told)
 
     def test_seeds_are_looked_up_once_there_can_be_threads_for_it(self):
-        a, b = self.node("a").start(), self.node("b").start()
-        self.assertEqual(a.cli("init").code, 0)
+        a, b = self.with_shared_key(self.node("a")).start(), self.node("b").start()
         token, nobody = self.token_of(a), free_port()
         seeds = [f"127.0.0.1:{nobody}"]
         self.assertEqual(b.api("POST", "/v1/join", {"seeds": seeds, "token": token})[0], 202)

@@ -207,8 +207,8 @@ class Api(ProcessTest):
         self.assertIn("UNIX socket", answer["error"]["message"])
         ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", "SHOAL_API_TOKEN": bearer[7:]})
         self.assertEqual(ran.code, 0, ran)
-        for token, message in (("", "SHOAL_API_TOKEN is unset or empty"), ("x", "token is wrong or expired")):
-            ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", "SHOAL_API_TOKEN": token})
+        for token, message in (({}, "SHOAL_API_TOKEN is unset"), ({"SHOAL_API_TOKEN": "x"}, "token is wrong or expired")):
+            ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", **token})
             self.assertIn(message, ran.err)
         # The token outlives a restart.
         a.kill()
@@ -245,9 +245,9 @@ class Api(ProcessTest):
         for node in (a, b):
             self.assertEqual(node.cli("init").code, 0)
             os.chmod(node.socket, 0o666)
-        self.assertIn("shoal1-", self.asked_for_the_token(a, 0))
+        self.assertIn("shoal2-", self.asked_for_the_token(a, 0))
         self.assertIn("sudo shoal token", self.asked_for_the_token(a, 65534))
-        self.assertIn("shoal1-", self.asked_for_the_token(b, 65534))
+        self.assertIn("shoal2-", self.asked_for_the_token(b, 65534))
 
     @staticmethod
     def asked_for_the_token(node, user):

@@ -167,6 +167,8 @@ class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
         unseen.remove(("Secret", "conflict"))  # See test_safe_defaults.py.
         unseen.remove(("RemainingReplica", "awaits"))  # See test_room_forecast.py.
         unseen -= {("VolumeCopy", "origin"), ("Replica", "port_ranges")}  # They need a kept copy and a port range.
+        # They need a job of an earlier release: see test_earlier_defaults.py.
+        unseen = {one for one in unseen if one[0] != "OpenAccess" and one != ("JobStatus", "open_access")}
         unseen = {one for one in unseen if one[0] not in ("Cause", "Warning")}  # See test_owners.py.
         unseen = {one for one in unseen if one[0] not in ("TimelineEvent", "NodeGap")}  # See test_timeline.py.
         # See test_failover.py.

@@ -26,7 +26,7 @@ class Faces(FacesTest):
     def test_only_those_that_may_write_do(self):
         node = self.node("a")
         port = free_port()
-        node.start("--face", f"consul=127.0.0.1:{port}")
+        node.start("--face", f"consul=127.0.0.1:{port},kv=*")
         self.assertEqual(self.ask(port, "GET", "/v1/catalog/services")[0], 503, "it is in no cluster yet")
         self.assertEqual(node.cli("init").code, 0)
         self.assertEqual(self.ask(port, "PUT", "/v1/kv/x", "1")[0], 403)

@@ -1,6 +1,5 @@
 """An upgrade cuts nothing off: jobs keep their access until their next `up`, and the package stops for a node."""
 import glob
-import json
 import os
 import subprocess
 from pathlib import Path
@@ -8,7 +7,7 @@ from pathlib import Path
 import releases
 from docker_api import Docker
 from gateway_fixture import GatewayTest, bearer
-from harness import AGENT, ProcessTest, free_port, main, until
+from harness import AGENT, SHOAL, ProcessTest, free_port, main, until
 
 PREINST = Path(__file__).parents[3] / "cmake/package/preinst"
 
@@ -19,11 +18,11 @@ class StoredJobs(GatewayTest):
     def node(self, name, **options):
         return super().node(name, program=releases.unpack("0.5.0", self.root), **options)
 
-    def deploy(self, *flags, **hooks):
+    def deploy(self, *flags, program=SHOAL, **hooks):
         web = self.service({"host": "a.test", "auth": {"bearer": "tokens"}}, {"host": "a.test", "path": "/api"},
                            {"host": "a.test", "path": "/hooks", **hooks}, {"host": "shop.example.com", "tls": "auto"},
                            volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"])
-        return " ".join(self.up({"web": web}, {"tokens": "secret"}, flags=flags).err.split())
+        return " ".join(self.up({"web": web}, {"tokens": "secret"}, flags=flags, program=program).err.split())
 
     def warnings(self, kind):
         return [one for one in self.first.api("GET", "/v1/status")[1]["warning_details"] if one["kind"] == kind]
@@ -39,7 +38,7 @@ class StoredJobs(GatewayTest):
 
     def test_they_keep_their_access_until_an_up_that_says_what_closes(self):
         self.shoal("run", "--name", "bank/vault", "fake/talk")
-        self.deploy()
+        self.deploy(program=self.first.program)
         slots = self.job(self.first, "shop%2Fweb")["slots"]
         self.first.terminate()
         self.first.program = AGENT
@@ -48,6 +47,10 @@ class StoredJobs(GatewayTest):
         self.shoal("scale", "shop/web=1")
         self.assertEqual(self.answers(), [200] * 4)
         self.assertEqual([one["job"] for one in self.warnings("open-access")], ["shop/web"])
+
+        self.assertEqual({(one["kind"], one.get("route")) for one in self.job(self.first, "shop%2Fweb")["open_access"]},
+                         {("auth", "a.test/api"), ("auth", "a.test/hooks"), ("http", "shop.example.com"),
+                          ("docker-logs", None)})
 
         plan = self.deploy("--dry-run")
         for text in ("a.test/hooks without the auth of a.test", "'auth: off'", "'tls: off'", "shoal.docker-logs: all"):
@@ -65,6 +68,10 @@ class StoredJobs(GatewayTest):
         self.everywhere(200, "shop.example.com", headers={"x-forwarded-proto": "https"})
         self.assertEqual(self.status("shop.example.com"), 503)
 
+    def test_a_new_client_keeps_a_path_open_at_an_older_node(self):
+        self.deploy(auth="off")
+        self.assertEqual([self.status("a.test", path) for path in ("/api", "/hooks")], [401, 200])
+
     def test_a_job_without_a_project_is_told_what_closes(self):
         self.shoal("run", "--name", "alone", "-v", "/var/run/docker.sock:/var/run/docker.sock:ro", "fake/talk")
         self.first.terminate()
@@ -80,7 +87,8 @@ class Downgrade(GatewayTest):
         released = releases.unpack("0.5.0", self.root)
         services = {"web": self.service({"host": "a.test"}, volumes=["/anonymous"])}
         self.up(services)
-        self.shoal("up", "-y", "-", stdin=json.dumps({"name": "shop", "services": services}).encode(), program=released)
+        services["web"]["labels"] = {"downgrade": "1"}
+        self.up(services, program=released)
         self.first.terminate()
         self.first.program = released
         self.first.start()

@@ -119,7 +119,7 @@ class VolumeFaults(ProcessTest):
         copy, = copy_directories(self.standby)
         self.standby.kill()
         shutil.rmtree(os.path.join(self.standby.data, "state/db"))
-        self.standby.start()
+        self.readmit(self.standby.start(), self.holder)
         self.wait(lambda: [one["id"] for one in volume(self.holder)["kept"]] == [copy.name], "the copy is kept")
         self.assertTrue((copy / "volumes/data.0/rows").read_bytes() == self.written)
 

@@ -154,7 +154,8 @@ class Volumes(ProcessTest):
         holder.kill()
         for file in glob.glob(os.path.join(holder.data, "state", "db", "*")):
             os.remove(file)
-        holder.start()
+        self.shows(holder.start(), ["status"], "shoal join --again")
+        self.readmit(holder, other)
         until(lambda: self.where(other) == name, "it is there again", holder)
         self.assertEqual(self.volumes(other), {("shop_pg-data.0", name)})
         self.assertIsNone(self.starts(other))

@@ -91,12 +91,18 @@ void forget_node(const CallOf<api::kForgetNode>& call) {
         if (!*dismissed) return reply(reject(dismissed->error()));
         reply(written);
     };
+    const auto complete = completing(cluster, options->submission, "name '" + shown + "'", finish);
     call.member().write({.key = std::move(burial.key),
                          .body = std::move(burial.epitaph),
                          .submission = options->submission,
                          .wall = call.clock().wall(),
                          .acks = options->acks},
-                        completing(cluster, options->submission, "name '" + shown + "'", finish));
+                        [complete, acks = options->acks](store::WriteDone written) {
+                            // The forgotten node has counted as left out when the write began.
+                            if (acks == 0 && written.missing.empty())
+                                written.wanted = written.acked;
+                            complete(written);
+                        });
 }
 
 }  // namespace shoal::host
