@@ -153,7 +153,8 @@ class Bridge(ProcessTest):
 
         self.assertEqual(readers(), [])
         self.assertEqual(self.agent.cli("isolation", "allow", "--metadata", "uploader").code, 0)
-        until(lambda: readers() == [self.job(self.agent, "uploader")["slots"][0]["address"]], "it is exempt", self.agent)
+        until(lambda: readers() == [self.job(self.agent, "uploader")["slots"][0]["address"]],
+              "it is exempt", self.agent)
         self.assertRegex(self.agent.cli("isolation", "ls").out, "uploader +metadata")
         self.assertEqual(self.agent.cli("isolation", "rm", "--metadata", "uploader").code, 0)
         until(lambda: readers() == [], "it is blocked again", self.agent)

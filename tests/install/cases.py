@@ -256,7 +256,8 @@ class Upgrade(Machines):
         self.each(lambda machine: machine.ok("sudo mkdir /run/dbus"))  # The installed program needs D-Bus.
         n2.ok("sudo nft 'add table ip test; add chain ip test in { type filter hook input priority 0; }; "
               "add rule ip test in udp dport 7374 drop'")
-        until(lambda: all("does not reach" in one.ok("sudo shoal status").out for one in self.machines), "it falls back")
+        until(lambda: all("does not reach" in one.ok("sudo shoal status").out for one in self.machines),
+              "it falls back")
         before = self.each(containers), self.each(program_of)
         self.fails(4, r"tunnel-only:\s+false", f"{UPGRADE} --from release")
         self.fails(100, r"tunnel-only:\s+false", "sudo apt-get install -y ./release/*_amd64.deb")

@@ -56,7 +56,8 @@ class ClosedDefaults(FacesTest):
         self.join(c, a, lasting, "--again", "-y", code=1)
         self.join(self.node("d").start(), a, lasting)
         self.readmit(c, a)
-        until(lambda: [one["node"] for one in a.cli("volume", "ls", "-o", "json").json()] == ["c"], "it has its volume", a)
+        until(lambda: [one["node"] for one in a.cli("volume", "ls", "-o", "json").json()] == ["c"],
+              "it has its volume", a)
 
     def test_a_node_that_has_forgotten_a_living_member_cannot_join_again(self):
         a, b, c = self.cluster("a", "b", "c")
@@ -95,7 +96,8 @@ class ClosedDefaults(FacesTest):
         def with_option(name, value):
             return project("shop", networks={"default": {"driver_opts": {"com.docker.network.bridge." + name: value}}})
 
-        self.assertIn("enable_icc", self.shoal(a, "up", "-y", "-", stdin=with_option("enable_icc", "false"), code=1).err)
+        refused = self.shoal(a, "up", "-y", "-", stdin=with_option("enable_icc", "false"), code=1)
+        self.assertIn("enable_icc", refused.err)
         self.assertEqual(a.api("GET", "/v1/jobs")[1], [])
         self.shoal(a, "up", "-y", "-", stdin=project("shop"))
         self.assertIn("next change", self.shoal(a, "up", "-", stdin=with_option("enable_icc", "false")).err)

@@ -207,7 +207,8 @@ class Api(ProcessTest):
         self.assertIn("UNIX socket", answer["error"]["message"])
         ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", "SHOAL_API_TOKEN": bearer[7:]})
         self.assertEqual(ran.code, 0, ran)
-        for token, message in (({}, "SHOAL_API_TOKEN is unset"), ({"SHOAL_API_TOKEN": "x"}, "token is wrong or expired")):
+        for token, message in (({}, "SHOAL_API_TOKEN is unset"),
+                               ({"SHOAL_API_TOKEN": "x"}, "token is wrong or expired")):
             ran = a.cli("status", env={"SHOAL_ADDR": f"http://127.0.0.1:{port}", **token})
             self.assertIn(message, ran.err)
         # The token outlives a restart.

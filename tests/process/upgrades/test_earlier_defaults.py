@@ -18,10 +18,10 @@ class StoredJobs(GatewayTest):
     def node(self, name, **options):
         return super().node(name, program=releases.unpack("0.5.0", self.root), **options)
 
-    def deploy(self, *flags, program=SHOAL, **hooks):
+    def deploy(self, *flags, program=SHOAL, labels=(), **hooks):
         web = self.service({"host": "a.test", "auth": {"bearer": "tokens"}}, {"host": "a.test", "path": "/api"},
                            {"host": "a.test", "path": "/hooks", **hooks}, {"host": "shop.example.com", "tls": "auto"},
-                           volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"])
+                           volumes=["/var/run/docker.sock:/var/run/docker.sock:ro"], labels=dict(labels))
         return " ".join(self.up({"web": web}, {"tokens": "secret"}, flags=flags, program=program).err.split())
 
     def warnings(self, kind):
@@ -63,6 +63,9 @@ class StoredJobs(GatewayTest):
         self.assertEqual(self.warnings("open-access"), [])
         self.assertEqual([one["epoch"] for one in self.job(self.first, "shop%2Fweb")["slots"]], [slots[0]["epoch"]])
         self.assertNotIn("closes", self.deploy(auth="off"))
+        self.deploy(auth="off", labels={"shoal.docker-logs": "all"})
+        self.until(lambda: len(glob.glob(os.path.join(self.first.dir, "docker.d", "*"))) == 1, "one socket is left")
+        self.assertEqual(self.foreign_logs(), 200)
 
         self.shoal("gateway", "set", "trusted=127.0.0.1/32")
         self.everywhere(200, "shop.example.com", headers={"x-forwarded-proto": "https"})
@@ -107,7 +110,8 @@ class Nodes(ProcessTest):
         config, installed = Path(node.dir, "agent.yaml"), Path(node.dir, "bin/shoal")
         config.write_text(f"socket: {node.socket}\n{settings}\n")
         installed.parent.mkdir(exist_ok=True)
-        installed.write_text(f'#!/bin/sh\n[ "$1" != agent ] || set -- "$@" --config {config}\nexec {node.program} "$@"\n')
+        installed.write_text(f'#!/bin/sh\n[ "$1" != agent ] || set -- "$@" --config {config}\n'
+                             f'exec {node.program} "$@"\n')
         installed.chmod(0o700)
         script = PREINST.read_text().replace("/etc/shoal/agent.yaml", str(config))
         ran = subprocess.run(["sh", "-c", script, "preinst", "upgrade"], capture_output=True, text=True, check=False,

@@ -1,6 +1,8 @@
 #include "node/host/features/gateway/views.h"
 
 #include "node/api/job_json.h"
+#include "node/catalog/answers.h"
+#include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/job/route_rules.h"
 #include "placement/rules/defaults/restrictions.h"
@@ -48,6 +50,20 @@ bool has_same_secret(const std::map<std::string, Result<std::string>>& a,
         return all.contains(key) ? all.at(key).value_or("") : "";
     };
     return value(a) == value(b);
+}
+
+std::vector<std::string> missing_tunnel_notes(const Member& member, const Entry& entry) {
+    const auto unreached = unreached_nodes(member.sight());
+    for (const auto& target : entry.targets) {
+        for (const auto& replica : catalog::candidates_for(member.cluster().view(), target.job)) {
+            if (!unreached.contains(*replica.node)) continue;
+            return {
+                fmt::format("the tunnel does not reach its replica on {}; 'shoal node "
+                            "reachability' says why",
+                            display_name(member.cluster(), *replica.node))};
+        }
+    }
+    return {};
 }
 
 // A node has a tunnel only if its containers have networks of their own.
@@ -104,6 +120,7 @@ api::GatewayRoute GatewayView::route(const Entry& entry) const {
         out.services.push_back({.job = target.job, .port = target.port, .weight = target.weight});
     }
     const auto& servers = snapshot_.wanted.servers.at(entry.id).replicas;
+    if (servers.empty()) out.notes.append_range(missing_tunnel_notes(member_, entry));
     double total = 0;
     for (const auto& [name, server] : servers) {
         total += server.weight;
