@@ -39,7 +39,7 @@ bool ends_with_removal(const trust::MemberList& list, const NodeId& self) {
 }
 
 // A node that was cut off may have forgotten members that are alive. Its state would make the
-// cluster give up their volumes, and the seed opens the way for it when it admits the node.
+// cluster treat their volumes as lost, and that state flows as soon as a seed admits the node.
 OperationResult<void> check_forgotten_nodes(const ClusterView& cluster) {
     const trust::MemberList& list = cluster.trust().list();
     if (!ends_with_removal(list, cluster.self())) return {};
@@ -51,7 +51,7 @@ OperationResult<void> check_forgotten_nodes(const ClusterView& cluster) {
         return reject(Errc::Conflict,
                       "node " + display_name(cluster, node) +
                           " was forgotten on this node; if it is alive, joining again would make "
-                          "the cluster give up its volumes",
+                          "the cluster treat its volumes as lost",
                       "run 'shoal reset' and then 'shoal join ADDR'; if the cluster has forgotten "
                       "that node too, add --force");
     }
