@@ -18,8 +18,6 @@ import tempfile
 import time
 import unittest
 
-import releases
-
 SHOAL = os.environ["SHOAL"]
 # The deep tests run the agents under sanitizers, and the commands as they ship.
 AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
@@ -280,6 +278,8 @@ class ProcessTest(unittest.TestCase):
 
     def with_shared_key(self, node):
         """Lets 0.5.0 found a cluster on the node, which does not run yet, because `init` now makes a member list."""
+        import releases  # noqa: PLC0415 (tests/install has another module of this name, which imports this one)
+
         own, flags, node.flags = node.program, node.flags, []
         node.program = releases.unpack("0.5.0", node.dir)
         node.start("--init")

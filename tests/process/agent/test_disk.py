@@ -147,8 +147,14 @@ class Damage(ProcessTest):
         self.assertEqual(a.api("GET", "/v1/status")[1]["warnings"], [])
 
     def test_the_others_give_back_what_a_damaged_journal_held(self):
+        self.check_given_back(self.cluster("a", "b", "c"), self.readmit)
+
+    def test_with_a_shared_key_they_give_it_back_without_a_command(self):
+        self.check_given_back(self.joined(self.with_shared_key(self.node("a")), self.node("b"), self.node("c")))
+
+    def check_given_back(self, nodes, readmit=None):
         """To one that had joined, and to the one that had founded the cluster and knows no seed."""
-        a, b, c = nodes = self.cluster("a", "b", "c")
+        a, b, c = nodes
         self.apply(a, name="web", image="example/web", replicas=3)
         until(lambda: len(self.healthy_on(a, "web")) == 3, "all replicas run", *nodes)
         for i in range(4):
@@ -160,6 +166,8 @@ class Damage(ProcessTest):
             os.unlink(os.path.join(db, "CURRENT"))
             lost.start()
             self.assertIn(f"{db} is damaged", " ".join(lost.api("GET", "/v1/status")[1]["warnings"]))
+            if readmit:
+                readmit(lost, c)
             self.all_see(nodes, lost, "alive")
             until(lambda: len(lost.api("GET", "/v1/kv")[1]) == 4, "the values are back", lost)
             until(lambda: len(self.healthy_on(lost, "web")) == 3, "all replicas run again", *nodes)
