@@ -260,7 +260,7 @@ class Upgrade(Machines):
               "it falls back")
         before = self.each(containers), self.each(program_of)
         self.fails(4, r"tunnel-only:\s+false", f"{UPGRADE} --from release")
-        self.fails(100, r"tunnel-only:\s+false", "sudo apt-get install -y ./release/*_amd64.deb")
+        self.fails(100, r"tunnel-only:\s+false", "sudo apt-get install -y ./release/*_amd64.deb >&2")
         self.assertEqual((self.each(containers), self.each(program_of)), before)
         self.each(lambda machine: machine.ok("echo 'tunnel-only: false' | sudo tee -a /etc/shoal/agent.yaml"))
         with repeating(*clients) as answers:
