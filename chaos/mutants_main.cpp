@@ -69,7 +69,7 @@ const std::vector<Case>& cases() {
         {Mutant::VoteUnseen, "VoteUnseen", {"S26"}},
         {Mutant::CountVotesAgain, "CountVotesAgain", {"S26"}, 5},
         {Mutant::LetAccuserVote, "LetAccuserVote", {"S26"}},
-        {Mutant::NeverForgive, "NeverForgive", {"L1"}},
+        {Mutant::NeverForgive, "NeverForgive", {"L1"}, 8},
         {Mutant::SkipFloorCheck, "SkipFloorCheck", {"S5", "L2", "S4"}},
         {Mutant::AckBeforeSync, "AckBeforeSync", {"S15"}},
         {Mutant::LowerVersionWins, "LowerVersionWins", {"S4", "L2", "S15"}},
