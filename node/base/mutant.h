@@ -13,7 +13,7 @@
 
 namespace shoal {
 
-enum class Mutant : std::uint8_t {
+enum class Mutant : std::uint16_t {
     None,
     // membership
     AcceptStaleAlive,       // an old sign of life overrides newer evidence

@@ -114,7 +114,7 @@ struct Ways {
     std::vector<Subnet> routed{};     // into the tunnel, whether it answers or not
 };
 
-// What is not attached yet or no longer is left out. If that leaves no replica, connections go into
+// The translation omits replicas that are not attached. If that leaves none, connections go into
 // a tunnel that does not answer, and succeed if it recovers in time.
 [[nodiscard]] Translation translation_of(const Service& service, const Ways& ways);
 

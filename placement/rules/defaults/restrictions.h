@@ -1,4 +1,4 @@
-// What the agents' settings `tunnel-only` and `block-metadata` mean for other nodes and for jobs.
+// These rules apply the agents' settings `tunnel-only` and `block-metadata` to nodes and jobs.
 #pragma once
 
 #include "placement/model/view.h"

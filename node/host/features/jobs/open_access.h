@@ -1,4 +1,4 @@
-// What the jobs of earlier releases can still do, although today's defaults would prevent it.
+// These functions report the access that jobs of earlier releases keep despite today's defaults.
 #pragma once
 
 #include "node/api/endpoints/jobs.h"
