@@ -31,6 +31,8 @@ DEV_BASE=${DEV_BASE:-}
 # Clones at different paths share the cache.
 # Precompiled headers: the cache is to go by what they hold, not by when they were made.
 export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros
+# By default, ccache identifies a compiler by the time of its file, so installing the same one again would empty the cache.
+export CCACHE_COMPILERCHECK='%compiler% --version'
 
 # Under sudo, Python would leave root's files among the sources.
 export PYTHONDONTWRITEBYTECODE=1
