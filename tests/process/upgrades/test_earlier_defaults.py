@@ -71,6 +71,9 @@ class StoredJobs(GatewayTest):
         self.everywhere(200, "shop.example.com", headers={"x-forwarded-proto": "https"})
         self.assertEqual(self.status("shop.example.com"), 503)
 
+        self.assertNotIn("defaults:", self.shoal("rollback", "shop", "--dry-run").out)
+        self.assertIn("defaults: current -> 0.5.0", self.shoal("rollback", "shop", "--to", "1", "--dry-run").out)
+
     def test_a_new_client_keeps_a_path_open_at_an_older_node(self):
         self.deploy(auth="off")
         self.assertEqual([self.status("a.test", path) for path in ("/api", "/hooks")], [401, 200])

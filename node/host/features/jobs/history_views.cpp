@@ -281,8 +281,13 @@ api::RollbackPlan view_rollback(const ClusterView& cluster, const ReleaseHistory
     for (const placement::RollbackStep& step : plan.steps) {
         std::vector<api::ChangedField> changes;
         if (step.action == placement::RollbackAction::Restore) {
-            changes =
-                view_release_changes(*cluster.view().stored(step.job), step.spec, show_values);
+            const job::Spec& stored = *cluster.view().stored(step.job);
+            changes = view_release_changes(stored, step.spec, show_values);
+            if (stored.safe_defaults && !step.spec.safe_defaults) {
+                changes.push_back({.field = "defaults",
+                                   .text = "defaults: current -> 0.5.0, which opens any access "
+                                           "that an 'up' has closed since the upgrade"});
+            }
         }
         jobs.push_back(
             {{step.job, std::string{to_string(step.action)}, std::move(changes)}, step.reason});
