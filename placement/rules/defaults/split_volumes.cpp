@@ -31,8 +31,10 @@ std::uint32_t replicas_with_volume(const job::Spec* stored, const std::string& v
 std::vector<std::string> unasked_splits(const View& view, const job::Spec& spec) {
     // In manifests, only the claim templates of a StatefulSet are not shared.
     const bool is_from_manifest = spec.container.labels.contains(job::kImageVolumesLabel);
+    // Replicas that must be on different nodes could not share a volume anyway.
+    const bool is_apart = spec.global || spec.per_node_max == 1;
     // Beside an older member, no job can store its consent.
-    if (spec.global || spec.replicas < 2 || spec.separate_volumes || is_from_manifest ||
+    if (is_apart || spec.replicas < 2 || spec.separate_volumes || is_from_manifest ||
         view.has_member_below(kLevel)) {
         return {};
     }

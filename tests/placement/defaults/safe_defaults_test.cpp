@@ -2,6 +2,7 @@
 #include "node/base/level.h"
 #include "placement/rules/defaults/port_owners.h"
 #include "placement/rules/defaults/restrictions.h"
+#include "placement/rules/defaults/split_volumes.h"
 
 #include <gtest/gtest.h>
 
@@ -90,6 +91,15 @@ TEST(PlainText, TakesTheSettingOnBothNodesOnceTheyAreUpgraded) {
     EXPECT_FALSE(need_tunnel(Default, {.level = kSupportedLevel, .routes = true}));
     EXPECT_TRUE(need_tunnel(On, {.level = kSupportedLevel, .routes = true}));
     EXPECT_FALSE(need_tunnel(On, {.level = kLevel, .routes = false}));
+}
+
+TEST(SplitVolumes, NeedNoConsentIfEachReplicaHasItsOwnNode) {
+    job::Spec spec{.name = "cache/redis", .replicas = 3};
+    spec.container.mounts.push_back({.source = "cache_data", .target = "/data"});
+    for (const std::uint32_t per_node : {0U, 1U, 2U}) {
+        spec.per_node_max = per_node;
+        EXPECT_EQ(unasked_splits(View{}, spec).empty(), per_node == 1) << per_node;
+    }
 }
 
 TEST(Metadata, StaysOpenOnlyForAnOlderJobOnANodeThatDidNotBlockIt) {
