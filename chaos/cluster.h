@@ -109,6 +109,8 @@ public:
     // The runtime goes away, for that reason, or is back (empty); what runs runs on.
     void trouble_runtime(Host host, const std::string& why);
     void run_low(Host host, const std::string& disk);  // of space; empty: there is enough again
+    // The program of a running container exits.
+    void exit_container(Host host, const placement::ContainerId& id, std::int32_t exit_code);
     void feed(Host host, agent::Input input);
 
     [[nodiscard]] Network& network() { return network_; }

@@ -128,14 +128,17 @@ void Cluster::fall_over(Host host, const placement::ContainerId& id) {
         const auto found = m.containers.find(id);
         if (found == m.containers.end() || found->second.up_at != began) return;
         const std::string& image = found->second.image;
-        const std::int32_t exit_code =
-            image == "once" || (image == "flaky" && random_.below(3) != 0) ? 0 : 1;
-        m.containers.erase(found);
-        if (!m.runs() || m.paused) m.ended[id] = exit_code;
-        feed(host,
-             agent::RuntimeReported{
-                 {.id = id, .state = placement::ContainerState::Exited, .exit_code = exit_code}});
+        const bool succeeds = image == "once" || (image == "flaky" && random_.below(3) != 0);
+        exit_container(host, id, succeeds ? 0 : 1);
     });
+}
+
+void Cluster::exit_container(Host host, const placement::ContainerId& id, std::int32_t exit_code) {
+    Machine& m = machine(host);
+    m.containers.erase(id);
+    if (!m.runs() || m.paused) m.ended[id] = exit_code;
+    feed(host, agent::RuntimeReported{
+                   {.id = id, .state = placement::ContainerState::Exited, .exit_code = exit_code}});
 }
 
 // The agent carries out a reload itself, so its death can interrupt one between the two steps.

@@ -86,25 +86,4 @@ ScenarioRun::Replicas ScenarioRun::replicas(const std::string& name) const {
     return out;
 }
 
-void ScenarioRun::ObserverList::stepped(Instant now, const Machine& machine,
-                                        const agent::Input& input, const agent::Effects& effects) {
-    for (Observer* observer : all_) {
-        observer->stepped(now, machine, input, effects);
-    }
-}
-
-void ScenarioRun::ObserverList::container_runs(Instant now, const Machine& machine,
-                                               const placement::ContainerId& id) {
-    for (Observer* observer : all_) {
-        observer->container_runs(now, machine, id);
-    }
-}
-
-void ScenarioRun::ObserverList::check_passed(Instant now, const Machine& machine,
-                                             const placement::ContainerId& id) {
-    for (Observer* observer : all_) {
-        observer->check_passed(now, machine, id);
-    }
-}
-
 }  // namespace shoal::chaos

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "chaos/cluster.h"
+#include "chaos/observer_list.h"
 #include "chaos/oracles.h"
 #include "chaos/scenarios/scenarios.h"
 #include "chaos/workload.h"
@@ -64,21 +65,6 @@ protected:
     [[nodiscard]] Replicas replicas(const std::string& name = {}) const;
 
 private:
-    class ObserverList final : public Observer {
-    public:
-        void add(Observer& observer) { all_.push_back(&observer); }
-
-        void stepped(Instant now, const Machine& machine, const agent::Input& input,
-                     const agent::Effects& effects) override;
-        void container_runs(Instant now, const Machine& machine,
-                            const placement::ContainerId& id) override;
-        void check_passed(Instant now, const Machine& machine,
-                          const placement::ContainerId& id) override;
-
-    private:
-        std::vector<Observer*> all_;
-    };
-
     Cluster cluster_;
     Oracles oracles_;
     Workload workload_;

@@ -34,6 +34,9 @@ public:
 
     [[nodiscard]] Conditions& conditions() { return conditions_; }
 
+    // The number of the last request that an agent has got.
+    [[nodiscard]] std::uint64_t last_request() const { return requests_; }
+
     void request(Host host, agent::CopyRequest request);
     // Reports the directories to the agent. Returns false if a replica must not start with them.
     bool examine(Host host, const std::vector<job::VolumeId>& volumes, bool accepted = false);

@@ -24,7 +24,9 @@ void VolumeOracle::write(const Machine& m, const Container& container) {
     for (const job::VolumeId& id : container.volumes) {
         Writes& writes = volumes[id];
         if (writes.empty() && !may_start_empty_) check_empty_start(m, id);
-        const std::uint32_t latest = std::exchange(latest_[id], last_write_);
+        auto& origins = origins_[id];
+        const std::uint32_t latest = origins.empty() ? 0 : origins.back().number;
+        origins.push_back({last_write_, m.host, cluster_.now()});
         const bool continues = latest == (writes.empty() ? 0 : writes.back());
         if (!continues && divergence_ != nullptr) {
             oracles_.fail(divergence_, m.facts.name + " writes to " + to_string(id) +
@@ -37,6 +39,11 @@ void VolumeOracle::write(const Machine& m, const Container& container) {
     if (has_data && volumes[kDataVolume] != volumes[kLogVolume]) {
         oracles_.fail("D1", m.facts.name + " runs a replica on volumes of different instants");
     }
+}
+
+std::span<const WriteOrigin> VolumeOracle::origins(const job::VolumeId& id) const {
+    const auto found = origins_.find(id);
+    return found == origins_.end() ? std::span<const WriteOrigin>{} : found->second;
 }
 
 // D5. A user who forgets a node also gives up what only that node has.

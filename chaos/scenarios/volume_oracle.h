@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <vector>
 
 namespace shoal::chaos {
@@ -33,6 +34,12 @@ struct HostFiles {
     std::uint64_t fingerprint = 1;  // of all directories; another disk has another one
 };
 
+struct WriteOrigin {
+    std::uint32_t number = 0;
+    Host host = 0;
+    Instant at{};
+};
+
 class VolumeOracle {
 public:
     VolumeOracle(Cluster& cluster, Oracles& oracles) : cluster_(cluster), oracles_(oracles) {}
@@ -40,6 +47,9 @@ public:
     [[nodiscard]] HostFiles& files(Host host) { return files_[host]; }
 
     [[nodiscard]] std::uint32_t last_write() const { return last_write_; }
+
+    // All writes that were ever made to the volume, in ascending order.
+    [[nodiscard]] std::span<const WriteOrigin> origins(const job::VolumeId& id) const;
 
     // The invariant that a write violates if its volume lacks an earlier write. It is null while
     // the scenario allows takeovers.
@@ -63,7 +73,7 @@ private:
     Oracles& oracles_;
     std::map<Host, HostFiles> files_;
     std::map<job::VolumeId, std::set<std::uint32_t>> excused_;
-    std::map<job::VolumeId, std::uint32_t> latest_;
+    std::map<job::VolumeId, std::vector<WriteOrigin>> origins_;
     std::uint32_t last_write_ = 0;
     bool may_start_empty_ = false;
     const char* divergence_ = "D3";

@@ -9,6 +9,12 @@ sim() {
         "$root/build/release/chaos/shoal-mutants" "$@"
         return
     fi
+    if [ "${1:-}" = operator ]; then
+        shift
+        compile release shoal-operator >&2
+        "$root/build/release/chaos/operator/shoal-operator" "$@"
+        return
+    fi
     if [ "${1:-}" = membership ]; then
         shift
         compile release shoal-crowd >&2

@@ -1,5 +1,6 @@
 shoal_tests(chaos DEPENDS shoal::chaos)
 add_subdirectory(crowd)
+add_subdirectory(operator)
 
 # For `./dev test`. The gate's stage `sim` runs many more.
 add_test(NAME sim.three_nodes COMMAND shoal-sim --nodes 3 --seeds 2)

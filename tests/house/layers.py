@@ -10,6 +10,7 @@ DAEMON_PARTS = tuple(f"node/{name}/" for name in
                      "platform network volumes runtime images containerd host compat daemon".split())
 BELOW_DAEMON = ("membership/", "store/", "placement/", "trust/",
                 *(f"node/{name}/" for name in "base os job agent catalog gateway access api".split()))
+OPERATOR_EVIDENCE = tuple(f"chaos/operator/{name}" for name in ("oracles/", "declared.", "knowledge.", "world."))
 
 # Each folder and the folders of ours it may include; the longest match counts.
 LAYERS = {
@@ -32,6 +33,10 @@ LAYERS = {
     "node/volumes/copier/": ("node/volumes/copier/", "node/os/", "node/base/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
+    # The oracles of the operator, and what they read, use none of the product's rules.
+    **dict.fromkeys(OPERATOR_EVIDENCE, (*OPERATOR_EVIDENCE, "chaos/operator/action.h", "chaos/operator/sequence.h",
+                                        "chaos/cluster.h", "chaos/oracles.h", "chaos/scenarios/volume_oracle.h",
+                                        "placement/model/availability.h", "placement/model/copy_records.h")),
     "cli/": ("cli/", "node/api/", "node/compose/", "node/manifests/", "node/job/", "node/os/", "node/base/"),
     "cli/main": ("cli/", "node/volumes/copier/copier.h", "node/containerd/mounts/share_child.h"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
@@ -65,7 +70,8 @@ THIRD_PARTY = {
     "nghttp2/": ("node/platform/http/grpc_connection.cpp",),
     "yaml-cpp/": (*DAEMON_PARTS, "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/loader/schema.",),
-    "nlohmann/": (*DAEMON_PARTS, "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json."),
+    "nlohmann/": (*DAEMON_PARTS, "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json.",
+                  "chaos/operator/main."),
     "CLI/": ("cli/", "chaos/", "node/daemon/"),
     "curl/": ("cli/", "node/images/registry/", "node/containerd/common/probe_"),
     "toml++/": ("node/images/registry/toml.h",),

@@ -226,6 +226,16 @@ def links(root):
                     yield f"{where}{named} does not exist"
 
 
+def citations(root):
+    """Every heading of the manual that a source cites exists. The simulator's oracles justify their exceptions so."""
+    for path, lines in files(root, SOURCES):
+        for number, line in enumerate(lines, 1):
+            for page, anchor in re.findall(r"(docs/[\w/-]+\.md)#([\w-]+)", line):
+                file = os.path.join(root, page)
+                if not os.path.exists(file) or anchor not in _anchors(file):
+                    yield f"{path}:{number}: {page} has no heading for #{anchor}"
+
+
 ALL = (layers, floors, agent_users, writers, folder_sizes, determinism, disks, sizes, class_sizes, headers, words,
-       sentences, readmes, references, links, reads_by_name, path_literals, routed_endpoints, write_permissions,
-       complete_tables)
+       sentences, readmes, references, links, citations, reads_by_name, path_literals, routed_endpoints,
+       write_permissions, complete_tables)

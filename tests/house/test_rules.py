@@ -212,6 +212,14 @@ class Planted(unittest.TestCase):
             self.expect(rules.references, "store/a.h", bad + "\n", good)
         self.expect(rules.references, "docs/a.md", "see b.md\n", "see a.md\n")
 
+    def test_citations(self):
+        self.expect(rules.citations, "chaos/a.cpp", "// See docs/a.md#room.\n", "// See the manual.\n")
+
+    def test_the_oracles_of_the_operator_use_no_rules_of_the_product(self):
+        for path in ("chaos/operator/oracles/a.cpp", "chaos/operator/world.h"):
+            for bad in ("placement/rules/slots.h", "chaos/operator/direct_driver.h"):
+                self.expect(rules.layers, path, f'#include "{bad}"\n', '#include "chaos/operator/declared.h"\n')
+
     def test_links(self):
         self.expect(rules.links, "docs/a.md", "[b](b.md)\n", "[self](a.md) [far](https://example.org)\n")
         self.expect(rules.links, "docs/a.md", "# One\n[here](#two)\n", "# One two\n[here](#one-two)\n")

@@ -1,0 +1,178 @@
+// This oracle checks "No needless stops" of docs/guarantees.md#room: each stop of a healthy replica
+// of a service needs a licence.
+#include "chaos/operator/oracles/oracle.h"
+
+#include <algorithm>
+
+namespace shoal::chaos::ops {
+namespace {
+
+constexpr Duration kLicenceLingers = 5s;
+constexpr Duration kPreemptorStartsIn = 30s;
+constexpr Duration kMoveGapAtMost = 1min;
+
+class NoNeedlessHarm final : public Oracle {
+public:
+    explicit NoNeedlessHarm(const Evidence& evidence) : Oracle{"no-needless-harm", evidence} {}
+
+    void before(const Action& action) override {
+        // A step can take away the job for which a victim has stopped.
+        std::erase_if(stops_, [&](const Stop& stop) { return has_higher_priority(*stop.job); });
+        const bool disturbs = action.verb == Verb::Leave || action.verb == Verb::Restore ||
+                              (action.is_fault() && action.verb != Verb::FailRounds);
+        if (disturbs) disturbed_ = now();
+    }
+
+    void accepted(const Action& action) override {
+        if (action.verb == Verb::Restore) restored_[action.subject] = now();
+        if (action.verb == Verb::Move) requested_[action.subject] = now();
+    }
+
+    void stepped(Instant /*now*/, const Machine& m, const agent::Input& /*input*/,
+                 const agent::Effects& effects) override {
+        for (const auto& effect : effects) {
+            if (const auto* stop = std::get_if<agent::StopContainer>(&effect)) judge(m, *stop);
+            const auto* start = std::get_if<agent::StartContainer>(&effect);
+            if (start == nullptr) continue;
+            const DeclaredJob& job = declared().job(start->id.slot.job);
+            // A higher priority takes the room (docs/reference/priorities.md#preemption).
+            std::erase_if(stops_, [&](const Stop& stop) {
+                return stop.host == m.host && stop.job->file.priority < job.file.priority;
+            });
+            std::erase_if(gaps_, [&](const Stop& gap) {
+                return gap.job == &job || gap.job->file.priority < job.file.priority;
+            });
+        }
+    }
+
+    void container_runs(Instant /*now*/, const Machine& m,
+                        const placement::ContainerId& id) override {
+        last_ran_[id.slot][m.host] = now();
+    }
+
+    void every_second() override {
+        for (const Host host : world().members()) {
+            for (const auto& [id, container] : world().machine(host).containers) {
+                last_ran_[id.slot][host] = now();
+            }
+        }
+        for (const Stop& stop : stops_) {
+            if (now() >= stop.at + kPreemptorStartsIn)
+                fail(stop.text + " without a reason that still holds");
+        }
+        std::erase_if(gaps_, [&](const Stop& gap) { return is_gap_excused(gap); });
+        for (const Stop& gap : gaps_) {
+            if (now() >= gap.at + kMoveGapAtMost)
+                fail(gap.text + ", and it does not run again within a minute");
+        }
+    }
+
+private:
+    struct Stop {
+        const DeclaredJob* job = nullptr;
+        Host host = 0;
+        Instant at{};
+        std::string text{};
+    };
+
+    void judge(const Machine& m, const agent::StopContainer& request) {
+        const auto found = m.containers.find(request.id);
+        const DeclaredJob& job = declared().job(request.id.slot.job);
+        if (found == m.containers.end() || is_hook(request.id.slot.job) || job.file.is_batch() ||
+            world().crashes(job.file.name))
+            return;
+        note_demand();
+        const Replica replica{m.host, request.id.slot, &found->second};
+        if (is_commanded(job, replica) || has_successor(job, replica)) return;
+        // A node that leaves stops all that is left
+        // (docs/reference/maintenance.md#remove-a-node-from-the-cluster).
+        if (m.leaving) return;
+        const Stop stop{&job, m.host, now(),
+                        m.facts.name + " stops " + to_string(replica.slot) + " (" +
+                            std::string{to_string(request.reason)} + ")"};
+        (may_move(job, m.host) && world().active_move(volume_of(job.file)) != nullptr ? gaps_
+                                                                                      : stops_)
+            .push_back(stop);
+    }
+
+    // The commands are those of docs/reference/releases.md#how-an-update-runs and
+    // docs/reference/backup.md#restore-a-volume.
+    [[nodiscard]] bool is_commanded(const DeclaredJob& job, const Replica& replica) const {
+        const auto has_run_at = [&](const auto& times, const auto& key) {
+            const auto found = times.find(key);
+            return found != times.end() &&
+                   replica.container->up_at <= found->second + kLicenceLingers;
+        };
+        const auto differs = [&](const Setting& other) {
+            return other.version != job.wanted.version;
+        };
+        const bool is_released = version_of(*replica.container) != job.wanted.version ||
+                                 (job.may_be_undone && std::ranges::any_of(job.earlier, differs));
+        // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
+        return !declared().is_known(job, replica.host) || is_released ||
+               replica.slot.index >= job.least_replicas() ||
+               has_run_at(job.removed, replica.slot.index) || has_run_at(restored_, job.file.name);
+    }
+
+    // Of two replicas of one slot, one stops (docs/reference/nodes.md#node-statuses). So does one
+    // whose volume a takeover has superseded (docs/reference/standbys.md#kept-copies).
+    [[nodiscard]] bool has_successor(const DeclaredJob& job, const Replica& replica) {
+        const auto is_twin = [&](const Replica& other) {
+            return other.slot == replica.slot && other.container != replica.container;
+        };
+        const auto ran_elsewhere = [&](const auto& seen) {
+            return seen.first != replica.host && now() <= seen.second + 2 * kLicenceLingers &&
+                   !world().machine(seen.first).runs();
+        };
+        const auto has_directory = [&](Host host) {
+            return host != replica.host &&
+                   world().files(host).volumes.contains(volume_of(job.file));
+        };
+        return std::ranges::any_of(world().replicas(job.file.name), is_twin) ||
+               std::ranges::any_of(last_ran_[replica.slot], ran_elsewhere) ||
+               std::ranges::any_of(world().members(), has_directory);
+    }
+
+    // The rules are in docs/reference/standbys.md#move-a-volume,
+    // docs/reference/maintenance.md#drain-a-node and
+    // docs/reference/maintenance.md#shut-down-or-reboot.
+    [[nodiscard]] bool may_move(const DeclaredJob& job, Host host) const {
+        const Move* move = world().last_move(volume_of(job.file));
+        const auto request = requested_.find(job.file.name);
+        const bool is_requested = move != nullptr && request != requested_.end() &&
+                                  move->began <= request->second + kLicenceLingers &&
+                                  move->began >= request->second - kLicenceLingers;
+        return is_requested ||
+               (job.file.standby != Standby::None && declared().may_be_drained(host)) ||
+               (job.file.takes_over() && world().departure(host) == Verb::Shutdown);
+    }
+
+    // The replicas wait for a lost node (docs/reference/standbys.md#move-a-volume).
+    [[nodiscard]] bool is_gap_excused(const Stop& gap) const {
+        const auto& nodes = world().sequence().nodes;
+        return disturbed_ + 10s >= gap.at || gap.job->changed + 10s >= gap.at ||
+               gap.job->least_replicas() == 0 || declared().is_broken(*gap.job) ||
+               std::ranges::any_of(nodes, &Node::is_older);
+    }
+
+    [[nodiscard]] bool has_higher_priority(const DeclaredJob& job) const {
+        return std::ranges::any_of(declared().jobs(), [&](const DeclaredJob& other) {
+            return other.file.priority > job.file.priority;
+        });
+    }
+
+    std::vector<Stop> stops_;  // Only a preemption can still justify them.
+    std::vector<Stop> gaps_;   // The replica has stopped for a move, and has not started again.
+    std::map<std::string, Instant> restored_;   // by job
+    std::map<std::string, Instant> requested_;  // the last move, by job
+    std::map<placement::SlotId, std::map<Host, Instant>> last_ran_;
+    Instant disturbed_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Oracle> make_no_needless_harm(const Evidence& evidence) {
+    return std::make_unique<NoNeedlessHarm>(evidence);
+}
+
+}  // namespace shoal::chaos::ops

@@ -1,0 +1,34 @@
+// A witness is a node of one side on which a missing replica could run.
+#pragma once
+
+#include "chaos/operator/oracles/room.h"
+
+#include <optional>
+
+namespace shoal::chaos::ops {
+
+class Witnesses {
+public:
+    Witnesses(const World& world, const Declared& declared, const Side& side)
+        : world_(world), declared_(declared), side_(side) {}
+
+    [[nodiscard]] std::optional<Host> of_service(const DeclaredJob& job) const;
+    [[nodiscard]] std::optional<Host> of_task(const DeclaredJob& job) const;
+    // Whether the wanted version could take the place of that replica on its node.
+    [[nodiscard]] bool can_replace(const DeclaredJob& job, const Replica& replica) const;
+
+private:
+    [[nodiscard]] std::optional<Host> with_volume(const DeclaredJob& job, Host holder) const;
+    [[nodiscard]] std::optional<Host> after_loss(const DeclaredJob& job, Host holder) const;
+    [[nodiscard]] bool takes_over(const DeclaredJob& job, const Round& round) const;
+    [[nodiscard]] bool may_preempt(const DeclaredJob& job) const;
+    [[nodiscard]] std::int64_t kept_for_others(const DeclaredJob& job, Host host) const;
+    [[nodiscard]] bool fits(const DeclaredJob& job, Host host, Reclaim reclaim) const;
+    [[nodiscard]] bool fits(const DeclaredJob& job, Host host) const;
+
+    const World& world_;
+    const Declared& declared_;
+    const Side& side_;
+};
+
+}  // namespace shoal::chaos::ops

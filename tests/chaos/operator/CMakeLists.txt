@@ -1,0 +1,1 @@
+shoal_tests(operator DEPENDS shoal::operator)
