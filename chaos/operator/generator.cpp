@@ -43,7 +43,9 @@ private:
         return static_cast<std::uint32_t>(out_.nodes.size());
     }
 
-    std::int32_t draw_priority() { return features_.priorities ? dice_.one_of({0, 10, 100}) : 0; }
+    std::int32_t draw_priority() {
+        return features_.priorities ? dice_.one_of({0, 0, 0, 10, 100, 100}) : 0;
+    }
 
     std::uint32_t draw_hook(std::uint32_t percent) {
         return features_.hooks && dice_.percent(percent) ? dice_.between(3, 20) : 0;
@@ -96,11 +98,11 @@ private:
 
     void add_backlog() {
         Service batch{.name = "night/tasks", .cpus = dice_.one_of({1U, 1U, 1U, 2U})};
-        if (features_.priorities) batch.priority = dice_.one_of({-10, 0, 0, 10, 10});
-        if (dice_.percent(50)) batch.task_seconds = dice_.between(20, 90);
-        const auto wanted = capacity_ * dice_.between(90, 130) / 100;
+        if (features_.priorities) batch.priority = dice_.one_of({-10, 0, 0, 0, 10, 10});
+        if (dice_.percent(45)) batch.task_seconds = dice_.between(20, 90);
+        const auto wanted = capacity_ * dice_.between(100, 140) / 100;
         batch.tasks = std::max(1U, (wanted - std::min(wanted, demand_)) / batch.cpus);
-        if (batch.task_seconds != 0) batch.tasks *= dice_.between(2, 8);
+        if (batch.task_seconds != 0) batch.tasks *= dice_.between(2, 16);
         if (dice_.percent(10)) batch.node = out_.nodes.at(any_node()).name;
         out_.services.push_back(std::move(batch));
     }

@@ -17,7 +17,7 @@ public:
 
     std::vector<Step> draw() {
         deploy();
-        for (auto left = dice_.between(2, 9); left > 0 && steps_.size() < kStepsMax;) {
+        for (auto left = dice_.between(3, 12); left > 0;) {
             const Verb verb = draw_verb();
             Step step{.verb = verb};
             if (!draw_operands(step)) continue;
@@ -30,8 +30,6 @@ public:
     }
 
 private:
-    static constexpr std::size_t kStepsMax = 12;
-
     // Many clusters have begun on fewer nodes, so their volumes are crowded. A project may be late.
     void deploy() {
         std::vector<std::string> projects;
@@ -44,7 +42,7 @@ private:
             removed_.insert(projects.back());
             projects.pop_back();
         }
-        std::string late_node = members_ > 1 && dice_.percent(40) ? any_node() : "";
+        std::string late_node = members_ > 1 && dice_.percent(50) ? any_node() : "";
         if (!late_node.empty()) steps_.push_back({.verb = Verb::Cordon, .subject = late_node});
         for (const auto& project : projects) {
             if (!late_node.empty() && deployed_.size() == 2)
@@ -57,33 +55,38 @@ private:
 
     Verb draw_verb() {
         const auto when = [](bool holds, std::uint32_t weight) { return holds ? weight : 0; };
+        const bool runs = members_ > absent_;
         const bool has_spare = members_ > absent_ + 1;
         const bool has_target = members_ > absent_ + closed_ + 1;
+        // What interrupts a move, or frees the room for which it waits, is worth trying often.
         const Verb last = steps_.back().verb;
+        const bool is_moving = last == Verb::Move || (last == Verb::Drain && features_.standbys);
+        const bool has_returned = last == Verb::Uncordon || last == Verb::Boot;
+        const std::uint32_t boost = is_moving ? 4 : 1;
+        const std::uint32_t moves = features_.standbys ? 2 : 1;
         return dice_.weighted<Verb>({
-            {Verb::Up, removed_.empty() ? 10 : 24},
-            {Verb::Down, 5},
+            {Verb::Up, removed_.empty() ? 12 : 24},
+            {Verb::Down, has_returned && has_acted_ && features_.backlog ? 24 : 5},
             {Verb::Stop, 3},
             {Verb::Start, when(!stopped_.empty(), 20)},
-            {Verb::Scale, 8},
+            {Verb::Scale, 10},
             {Verb::Rollback, when(!edited_.empty(), 8)},
             {Verb::Cordon, when(has_target, 2)},
-            {Verb::Drain, when(has_target, 14)},
-            {Verb::Uncordon, when(closed_ != 0, 30)},
-            {Verb::Move, when(has_target, 12)},
-            {Verb::Restore, 2},
-            {Verb::Leave, when(has_target && features_.standbys, 5)},
+            {Verb::Drain, when(has_target, 8 * moves * boost)},
+            {Verb::Uncordon, when(closed_ != 0, is_moving ? 60 : 40)},
+            {Verb::Move, when(has_target, 12 * moves)},
+            {Verb::Restore, 4},
+            {Verb::Leave, when(has_target && features_.standbys, 6)},
             {Verb::Forget, when(absent_ != 0 && features_.standbys, 5)},
-            {Verb::PowerOff, has_spare ? 14 : when(members_ > absent_, 2)},
-            {Verb::Shutdown,
-             has_spare ? (last == Verb::Move ? 40 : 12) : when(members_ > absent_, 2)},
-            {Verb::Boot, when(absent_ != 0, has_spare ? 20 : 40)},
-            {Verb::RestartAgent, when(members_ > absent_, 7)},
+            {Verb::PowerOff, has_spare ? 16 : when(runs, 4)},
+            {Verb::Shutdown, has_spare ? 7 * moves * boost : when(runs, 2)},
+            {Verb::Boot, when(absent_ != 0, has_spare ? 40 : 70)},
+            {Verb::RestartAgent, when(runs, 7 * boost)},
             {Verb::Crash, when(features_.bad_releases, 3)},
             {Verb::Cut, when(features_.partitions && has_spare, 12)},
-            {Verb::Heal, when(has_fault_, 25)},
-            {Verb::FailRounds, when(!has_fault_, features_.standbys ? 3 : 1)},
-            {Verb::Settle, when(last != Verb::Settle && has_acted_, 18)},
+            {Verb::Heal, when(has_fault_, 35)},
+            {Verb::FailRounds, when(!has_fault_, moves * boost)},
+            {Verb::Settle, when(last != Verb::Settle && has_acted_, 25)},
         });
     }
 
@@ -102,12 +105,14 @@ private:
         if (is_command && features_.partitions && absent_ == 0 && dice_.percent(30))
             step.via = any_node();
         const bool waits = is_command || step.verb == Verb::Move;
-        step.is_detached = waits && dice_.percent(30);
+        step.is_detached = waits && dice_.percent(step.verb >= Verb::Drain ? 50 : 25);
         return true;
     }
 
     bool draw_project_step(Step& step) {
-        const Service service = dice_.one_of(sequence_.services);
+        const bool ends_backlog = step.verb == Verb::Down && features_.backlog && dice_.percent(60);
+        const Service service =
+            ends_backlog ? sequence_.services.back() : dice_.one_of(sequence_.services);
         const auto project = step.subject = service.project();
         switch (step.verb) {
             case Verb::Up:
@@ -151,11 +156,13 @@ private:
         }
         if (step.verb == Verb::Move && service.standby != Standby::None && dice_.percent(25))
             step.argument = "standby(" + service.name + ")";
+        if (!service.volume.empty()) last_node_ = "holder(" + service.name + ")";
         return !service.volume.empty();
     }
 
     void draw_node_step(Step& step) {
-        step.subject = interesting_node();
+        const bool stays = last_node_.starts_with("holder") && absent_ == 0 && dice_.percent(50);
+        step.subject = last_node_ = stays ? last_node_ : interesting_node();
         switch (step.verb) {
             case Verb::Cordon:
             case Verb::Drain:
@@ -247,6 +254,7 @@ private:
     std::set<std::string> removed_;
     std::set<std::string> stopped_;
     std::set<std::string> edited_;
+    std::string last_node_;  // Steps that meet on one node find the most.
     std::size_t members_;
     std::size_t absent_ = 0;
     std::size_t closed_ = 0;

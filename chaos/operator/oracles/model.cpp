@@ -38,6 +38,33 @@ public:
         }
         for (const DeclaredJob& job : declared().jobs()) {
             if (!job.earlier.empty() && is_hindered(job)) ++hindered_[job.file.project()];
+            if (is_waiting(job)) {
+                waiting_since_.try_emplace(job.file.name, now());
+            } else {
+                waiting_since_.erase(job.file.name);
+                usurpers_.erase(job.file.name);
+            }
+        }
+    }
+
+    // A task does not take the room of a waiting service, also on a node that has just started or
+    // opened (docs/reference/priorities.md#the-waiting-line). An endless one would hide the
+    // witness.
+    void container_runs(Instant /*now*/, const Machine& m,
+                        const placement::ContainerId& id) override {
+        constexpr Duration kLossIsNoticedIn = 45s;
+        const Service& task = declared().job(id.slot.job).file;
+        if (!task.is_batch() || task.task_seconds != 0) return;
+        const Side side = world().members();
+        for (const auto& [name, since] : waiting_since_) {
+            const DeclaredJob& job = declared().job(name);
+            if (now() < since + kLossIsNoticedIn || job.file.priority != task.priority ||
+                std::ranges::contains(world().replicas(name), m.host, &Replica::host))
+                continue;
+            usurpers_[name].emplace(m.host, id);
+            if (!world().is_whole() ||
+                !Witnesses{world(), declared(), side, usurpers_}.has_free_room(job, m.host))
+                usurpers_[name].erase({m.host, id});
         }
     }
 
@@ -65,6 +92,12 @@ private:
                !is_outdated(other);
     }
 
+    [[nodiscard]] bool is_waiting(const DeclaredJob& job) const {
+        return !job.file.is_batch() &&
+               world().replicas(job.file.name).size() < job.least_replicas() &&
+               !declared().is_broken(job) && has_dependency(job, world().members());
+    }
+
     [[nodiscard]] bool is_outdated(const DeclaredJob& job) const {
         return std::ranges::any_of(world().replicas(job.file.name), [&](const Replica& replica) {
             return version_of(*replica.container) != job.wanted.version;
@@ -73,7 +106,7 @@ private:
 
     // Returns the owed slots with a witness each.
     [[nodiscard]] std::map<placement::SlotId, Host> owed_on(const Side& side) const {
-        const Witnesses witnesses{world(), declared(), side};
+        const Witnesses witnesses{world(), declared(), side, usurpers_};
         // Services come before tasks (docs/reference/priorities.md#the-order-for-free-room).
         const bool owes_tasks = world().is_whole() && !do_services_need_room(side);
         std::map<placement::SlotId, Host> out;
@@ -109,7 +142,7 @@ private:
         if (job.file.is_batch()) return false;
         const Side side = world().members();
         if (!world().is_whole() || !declared().is_all_known(side)) return true;
-        const Witnesses witnesses{world(), declared(), side};
+        const Witnesses witnesses{world(), declared(), side, usurpers_};
         const bool is_short = !missing_slots(world(), job, side, job.wanted.replicas).empty();
         const bool needs_hook = job.file.hook_seconds != 0 && is_outdated(job);
         if ((is_short || needs_hook) && (!witnesses.of_service(job) || !has_dependency(job, side)))
@@ -134,6 +167,8 @@ private:
     }
 
     std::map<std::pair<Host, placement::SlotId>, Instant> owed_since_;  // by a side's first node
+    std::map<std::string, Instant> waiting_since_;
+    Witnesses::Usurpers usurpers_;
     std::map<std::string, std::uint32_t> hindered_;  // the seconds since each project's release
 };
 

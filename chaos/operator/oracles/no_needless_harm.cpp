@@ -18,14 +18,20 @@ public:
     void before(const Action& action) override {
         // A step can take away the job for which a victim has stopped.
         std::erase_if(stops_, [&](const Stop& stop) { return has_higher_priority(*stop.job); });
-        const bool disturbs = action.verb == Verb::Leave || action.verb == Verb::Restore ||
-                              (action.is_fault() && action.verb != Verb::FailRounds);
-        if (disturbs) disturbed_ = now();
+        if (action.verb == Verb::Leave || (action.is_fault() && action.verb != Verb::FailRounds))
+            disturbed_ = now();
     }
 
     void accepted(const Action& action) override {
-        if (action.verb == Verb::Restore) restored_[action.subject] = now();
         if (action.verb == Verb::Move) requested_[action.subject] = now();
+        if (action.verb != Verb::Restore) return;
+        // The replica stops before the restore is acknowledged.
+        restored_[action.subject] = now();
+        const auto is_restored = [&](const Stop& stop) {
+            return stop.job->file.name == action.subject;
+        };
+        std::ranges::copy_if(stops_, std::back_inserter(gaps_), is_restored);
+        std::erase_if(stops_, is_restored);
     }
 
     void stepped(Instant /*now*/, const Machine& m, const agent::Input& /*input*/,
@@ -83,35 +89,44 @@ private:
             return;
         note_demand();
         const Replica replica{m.host, request.id.slot, &found->second};
-        if (is_commanded(job, replica) || has_successor(job, replica)) return;
         // A node that leaves stops all that is left
         // (docs/reference/maintenance.md#remove-a-node-from-the-cluster).
-        if (m.leaving) return;
+        if (is_removed(job, replica) || has_successor(job, replica) || m.leaving) return;
         const Stop stop{&job, m.host, now(),
                         m.facts.name + " stops " + to_string(replica.slot) + " (" +
                             std::string{to_string(request.reason)} + ")"};
-        (may_move(job, m.host) && world().active_move(volume_of(job.file)) != nullptr ? gaps_
-                                                                                      : stops_)
-            .push_back(stop);
+        if (is_released(job, replica)) {
+            // A larger successor may have to wait
+            // (docs/reference/priorities.md#updates-and-drains-beside-a-backlog).
+            if (job.most_cpus() <= cpus_of(found->second) && !job.file.volume.empty())
+                gaps_.push_back(stop);
+            return;
+        }
+        const bool moves =
+            may_move(job, m.host) && world().active_move(volume_of(job.file)) != nullptr;
+        (moves || has_run_at(replica, restored_, job.file.name) ? gaps_ : stops_).push_back(stop);
     }
 
-    // The commands are those of docs/reference/releases.md#how-an-update-runs and
-    // docs/reference/backup.md#restore-a-volume.
-    [[nodiscard]] bool is_commanded(const DeclaredJob& job, const Replica& replica) const {
-        const auto has_run_at = [&](const auto& times, const auto& key) {
-            const auto found = times.find(key);
-            return found != times.end() &&
-                   replica.container->up_at <= found->second + kLicenceLingers;
-        };
+    // Whether the replica ran when the command with that key was given.
+    static bool has_run_at(const Replica& replica, const auto& times, const auto& key) {
+        const auto found = times.find(key);
+        return found != times.end() && replica.container->up_at <= found->second + kLicenceLingers;
+    }
+
+    // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
+    [[nodiscard]] bool is_removed(const DeclaredJob& job, const Replica& replica) const {
+        return !declared().is_known(job, replica.host) ||
+               replica.slot.index >= job.least_replicas() ||
+               has_run_at(replica, job.removed, replica.slot.index);
+    }
+
+    // An update or its rollback replaces it (docs/reference/releases.md#how-an-update-runs).
+    static bool is_released(const DeclaredJob& job, const Replica& replica) {
         const auto differs = [&](const Setting& other) {
             return other.version != job.wanted.version;
         };
-        const bool is_released = version_of(*replica.container) != job.wanted.version ||
-                                 (job.may_be_undone && std::ranges::any_of(job.earlier, differs));
-        // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
-        return !declared().is_known(job, replica.host) || is_released ||
-               replica.slot.index >= job.least_replicas() ||
-               has_run_at(job.removed, replica.slot.index) || has_run_at(restored_, job.file.name);
+        return version_of(*replica.container) != job.wanted.version ||
+               (job.may_be_undone && std::ranges::any_of(job.earlier, differs));
     }
 
     // Of two replicas of one slot, one stops (docs/reference/nodes.md#node-statuses). So does one
@@ -121,8 +136,8 @@ private:
             return other.slot == replica.slot && other.container != replica.container;
         };
         const auto ran_elsewhere = [&](const auto& seen) {
-            return seen.first != replica.host && now() <= seen.second + 2 * kLicenceLingers &&
-                   !world().machine(seen.first).runs();
+            return seen.first != replica.host && seen.second >= replica.container->up_at &&
+                   now() <= seen.second + 2 * kLicenceLingers;
         };
         const auto has_directory = [&](Host host) {
             return host != replica.host &&
@@ -150,7 +165,7 @@ private:
     // The replicas wait for a lost node (docs/reference/standbys.md#move-a-volume).
     [[nodiscard]] bool is_gap_excused(const Stop& gap) const {
         const auto& nodes = world().sequence().nodes;
-        return disturbed_ + 10s >= gap.at || gap.job->changed + 10s >= gap.at ||
+        return disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
                gap.job->least_replicas() == 0 || declared().is_broken(*gap.job) ||
                std::ranges::any_of(nodes, &Node::is_older);
     }
@@ -162,7 +177,7 @@ private:
     }
 
     std::vector<Stop> stops_;  // Only a preemption can still justify them.
-    std::vector<Stop> gaps_;   // The replica has stopped for a move, and has not started again.
+    std::vector<Stop> gaps_;   // The replica has stopped for a moment, and has not started again.
     std::map<std::string, Instant> restored_;   // by job
     std::map<std::string, Instant> requested_;  // the last move, by job
     std::map<placement::SlotId, std::map<Host, Instant>> last_ran_;

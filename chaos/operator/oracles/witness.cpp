@@ -123,9 +123,19 @@ std::int64_t Witnesses::kept_for_others(const DeclaredJob& job, Host host) const
 }
 
 bool Witnesses::fits(const DeclaredJob& job, Host host, Reclaim reclaim) const {
-    return may_run_on(world_, job, host) &&
-           room_for(world_, declared_, job, host, reclaim) - kept_for_others(job, host) >=
-               job.most_cpus();
+    if (!may_run_on(world_, job, host)) return false;
+    auto room = room_for(world_, declared_, job, host, reclaim) - kept_for_others(job, host);
+    const auto usurpers = usurpers_.find(job.file.name);
+    for (const auto& [id, container] : world_.machine(host).containers) {
+        if (usurpers != usurpers_.end() && usurpers->second.contains({host, id}))
+            room += cpus_of(container);
+    }
+    return room >= job.most_cpus();
+}
+
+bool Witnesses::has_free_room(const DeclaredJob& job, Host host) const {
+    const auto holder = job.file.volume.empty() ? std::nullopt : world_.holder(volume_of(job.file));
+    return (holder ? holder == host : declared_.is_open(host)) && fits(job, host, {});
 }
 
 bool Witnesses::fits(const DeclaredJob& job, Host host) const {

@@ -3,16 +3,24 @@
 
 #include "chaos/operator/oracles/room.h"
 
+#include <map>
 #include <optional>
+#include <set>
 
 namespace shoal::chaos::ops {
 
 class Witnesses {
 public:
-    Witnesses(const World& world, const Declared& declared, const Side& side)
-        : world_(world), declared_(declared), side_(side) {}
+    // For each service, the tasks that have started in room which it should have got.
+    using Usurpers = std::map<std::string, std::set<std::pair<Host, placement::ContainerId>>>;
+
+    Witnesses(const World& world, const Declared& declared, const Side& side,
+              const Usurpers& usurpers)
+        : world_(world), declared_(declared), side_(side), usurpers_(usurpers) {}
 
     [[nodiscard]] std::optional<Host> of_service(const DeclaredJob& job) const;
+    // Whether a replica could start on that node at once.
+    [[nodiscard]] bool has_free_room(const DeclaredJob& job, Host host) const;
     [[nodiscard]] std::optional<Host> of_task(const DeclaredJob& job) const;
     // Whether the wanted version could take the place of that replica on its node.
     [[nodiscard]] bool can_replace(const DeclaredJob& job, const Replica& replica) const;
@@ -29,6 +37,7 @@ private:
     const World& world_;
     const Declared& declared_;
     const Side& side_;
+    const Usurpers& usurpers_;
 };
 
 }  // namespace shoal::chaos::ops
