@@ -133,7 +133,7 @@ const Move* World::active_move(const job::VolumeId& volume) const {
 }
 
 void World::begin_outage(Verb cause, Host host) {
-    outages_.push_back({cause, host, now()});
+    outages_.push_back({cause, host, now(), departure(host).has_value()});
 }
 
 void World::end_absence(Host host) {

@@ -46,6 +46,7 @@ struct Outage {
     Verb cause = Verb::PowerOff;  // or Shutdown, or Cut
     Host host = 0;
     Instant began{};
+    bool was_announced = false;  // The machine had begun to shut down or to leave.
     Instant ended = kNever;
 };
 

@@ -324,6 +324,11 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
         }
         auto no = refusal(award, wanted);
         if (no) line_.withdraw(id.slot.job, from);
+        // The coordinator learns the epoch and asks again, so the room stays with the job.
+        if (no && no->why == Refusal::LowerEpoch) {
+            (void)line_.admit(
+                now, {.job = id.slot.job, .need = reserved(award.spec), .keeps_room = true});
+        }
         auto victims = no ? std::nullopt : Admission{*this, now}.of_award(award, from, wanted);
         if (!no && (!victims || !good_ticket || misses_predecessor(view_, id.slot, wanted))) {
             no = RefusedSlot{.index = wanted.index,

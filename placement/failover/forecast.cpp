@@ -10,6 +10,7 @@
 #include "placement/rules/occupancy.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/release_rules.h"
+#include "placement/rules/room/group_room.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
@@ -322,7 +323,7 @@ private:
                                       "shoal volume sync " + to_string(volumes.front())});
         }
         Occupancy occupancy = occupancy_;
-        for (const auto& [spec, index] : replicas_mounting(before_, volumes)) {
+        for (const auto& [spec, index] : replicas_needing_room(before_, volumes)) {
             if (const auto reason = occupancy.objection(standby, *spec, Headroom::Eventual))
                 return add_weakness(job, declined_by(before_, standby, *spec, *reason));
             occupancy.add(standby, spec->name, reserved(*spec));

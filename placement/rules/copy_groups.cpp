@@ -3,6 +3,7 @@
 #include "placement/model/copy_records.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/room/group_room.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -181,7 +182,7 @@ std::string obstacle_for_group(const View& view, const NodeId& node,
                                const std::vector<VolumeId>& volumes, Headroom room) {
     if (auto other = obstacle_besides_room(view, node, volumes); !other.empty()) return other;
     Occupancy occupancy{view};
-    for (const GroupReplica& replica : replicas_mounting(view, volumes)) {
+    for (const GroupReplica& replica : replicas_needing_room(view, volumes)) {
         auto obstacle = occupancy.obstacle(node, *replica.spec, room);
         if (!obstacle.empty()) return obstacle;
         occupancy.add(node, replica.spec->name, reserved(*replica.spec));

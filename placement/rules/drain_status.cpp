@@ -5,6 +5,7 @@
 #include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/release_report.h"
+#include "placement/rules/room/group_room.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/standby_choice.h"
 #include "placement/rules/upkeep.h"
@@ -127,7 +128,7 @@ private:
     [[nodiscard]] std::set<std::string> victims_of_move(const GroupRecord& group) const {
         std::set<std::string> out;
         if (view_.prioritized.empty() || !view_.facts.contains(group.move.to)) return out;
-        for (const GroupReplica& replica : replicas_mounting(view_, ids_of(group.volumes))) {
+        for (const GroupReplica& replica : replicas_needing_room(view_, ids_of(group.volumes))) {
             if (occupancy_.replicas(group.move.to, replica.spec->name) != 0) continue;
             for (const Occupant& victim :
                  occupancy_.victims(group.move.to, *replica.spec).victims) {

@@ -210,7 +210,14 @@ bool may_have_missed_takeover(const View& view, const GroupRecord& group, Instan
     const bool has_heard_standbys = std::ranges::all_of(group.standbys, [&](const NodeId& node) {
         return has_departed(view, node) || is_in_sync_with(view, node);
     });
-    return is_automatic && !has_heard_standbys && !is_in_sync_with_majority(view, now);
+    // A takeover that has begun will outrank this node, even if its own node is down now.
+    const bool has_begun = std::ranges::any_of(
+        copy_index(view).copies_of(group.volumes.front().id), [&](const auto& copy) {
+            return copy->state == CopyState::Installing && copy.node != view.self &&
+                   !has_departed(view, copy.node);
+        });
+    return has_begun ||
+           (is_automatic && !has_heard_standbys && !is_in_sync_with_majority(view, now));
 }
 
 }  // namespace shoal::placement

@@ -38,12 +38,7 @@ public:
         }
         for (const DeclaredJob& job : declared().jobs()) {
             if (!job.earlier.empty() && is_hindered(job)) ++hindered_[job.file.project()];
-            if (is_waiting(job)) {
-                waiting_since_.try_emplace(job.file.name, now());
-            } else {
-                waiting_since_.erase(job.file.name);
-                usurpers_.erase(job.file.name);
-            }
+            follow_wait(job);
         }
     }
 
@@ -58,9 +53,7 @@ public:
         const Side side = world().members();
         for (const auto& [name, since] : waiting_since_) {
             const DeclaredJob& job = declared().job(name);
-            if (now() < since + kLossIsNoticedIn || job.file.priority != task.priority ||
-                std::ranges::contains(world().replicas(name), m.host, &Replica::host))
-                continue;
+            if (now() < since + kLossIsNoticedIn || job.file.priority != task.priority) continue;
             usurpers_[name].emplace(m.host, id);
             if (!world().is_whole() ||
                 !Witnesses{world(), declared(), side, usurpers_}.has_free_room(job, m.host))
@@ -90,6 +83,20 @@ private:
         return other.least_replicas() != 0 && !declared().is_broken(other) &&
                missing_slots(world(), other, side, other.most_replicas()).empty() &&
                !is_outdated(other);
+    }
+
+    void follow_wait(const DeclaredJob& job) {
+        if (is_waiting(job)) {
+            waiting_since_.try_emplace(job.file.name, now());
+        } else {
+            waiting_since_.erase(job.file.name);
+            usurpers_.erase(job.file.name);
+        }
+        // A node keeps room for only one replica (docs/reference/priorities.md#the-waiting-line).
+        const auto running = world().replicas(job.file.name);
+        std::erase_if(usurpers_[job.file.name], [&](const auto& task) {
+            return std::ranges::contains(running, task.first, &Replica::host);
+        });
     }
 
     [[nodiscard]] bool is_waiting(const DeclaredJob& job) const {
@@ -144,10 +151,10 @@ private:
         if (!world().is_whole() || !declared().is_all_known(side)) return true;
         const Witnesses witnesses{world(), declared(), side, usurpers_};
         const bool is_short = !missing_slots(world(), job, side, job.wanted.replicas).empty();
-        const bool needs_hook = job.file.hook_seconds != 0 && is_outdated(job);
-        if ((is_short || needs_hook) && (!witnesses.of_service(job) || !has_dependency(job, side)))
+        if (!is_short && !is_outdated(job)) return false;
+        if (!has_dependency(job, side) || (is_short && !witnesses.of_service(job)) ||
+            (job.file.hook_seconds != 0 && !witnesses.can_run_hook(job)))
             return true;
-        if (is_outdated(job) && !has_dependency(job, side)) return true;
         return std::ranges::any_of(world().replicas(job.file.name), [&](const Replica& replica) {
             return !witnesses.can_replace(job, replica);
         });

@@ -115,7 +115,9 @@ private:
 
     // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
     [[nodiscard]] bool is_removed(const DeclaredJob& job, const Replica& replica) const {
-        return !declared().is_known(job, replica.host) ||
+        const bool may_preempt_in_vain =
+            has_higher_priority(job) && !declared().is_all_known({replica.host});
+        return may_preempt_in_vain || !declared().is_known(job, replica.host) ||
                replica.slot.index >= job.least_replicas() ||
                has_run_at(replica, job.removed, replica.slot.index);
     }

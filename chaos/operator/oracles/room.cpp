@@ -27,11 +27,12 @@ std::int64_t room_for(const World& world, const Declared& declared, const Declar
     std::int64_t out = world.sequence().nodes.at(host).cpus;
     for (const auto& [id, container] : world.machine(host).containers) {
         const DeclaredJob& other = declared.job(id.slot.job);
+        // The next task of a higher priority gets the room of the one that ends.
+        const bool ends = other.file.task_seconds != 0 && other.file.priority <= job.file.priority;
         // A hook is never a victim (docs/reference/priorities.md#preemption).
-        const bool is_available =
-            is_hook(id.slot.job)
-                ? reclaim.ending_tasks
-                : yields(other) || (reclaim.ending_tasks && other.file.task_seconds != 0);
+        const bool is_available = is_hook(id.slot.job)
+                                      ? reclaim.ending_tasks
+                                      : yields(other) || (reclaim.ending_tasks && ends);
         if (!is_available) out -= cpus_of(container);
     }
     for (const DeclaredJob& other : declared.jobs()) {

@@ -25,6 +25,13 @@ std::optional<Host> Witnesses::of_service(const DeclaredJob& job) const {
     return first_host(side_, [&](Host host) { return declared_.is_open(host) && fits(job, host); });
 }
 
+// A hook runs beside the old replica, on the node of its volume
+// (docs/reference/hooks.md#run-a-migration-before-a-release).
+bool Witnesses::can_run_hook(const DeclaredJob& job) const {
+    const auto holder = job.file.volume.empty() ? std::nullopt : world_.holder(volume_of(job.file));
+    return holder ? fits(job, *holder) : of_service(job).has_value();
+}
+
 // A larger task may be ahead in the line (docs/reference/priorities.md#the-waiting-line).
 std::optional<Host> Witnesses::of_task(const DeclaredJob& job) const {
     std::int64_t largest = 0;
@@ -81,7 +88,7 @@ bool Witnesses::takes_over(const DeclaredJob& job, const Round& round) const {
     return is_confirmed && absence->began - round.began <= kFreshEnough &&
            world_.machine(round.host).instance == round.instance &&
            !world_.was_cut_since(round.began) &&
-           (absence->cause == Verb::PowerOff || world_.now() >= absence->began + kRebootTime);
+           (!absence->was_announced || world_.now() >= absence->began + kRebootTime);
 }
 
 // A job that has crashed may have to pause
@@ -113,8 +120,7 @@ std::int64_t Witnesses::kept_for_others(const DeclaredJob& job, Host host) const
             other.file.volume.empty() ? nullptr : world_.active_move(volume_of(other.file));
         if (move != nullptr && move->to == host) {
             out += other.most_cpus();
-        } else if (endless != 0 &&
-                   (!other.file.is_batch() || other.file.priority > job.file.priority)) {
+        } else if (other.file.is_batch() ? other.file.priority > job.file.priority : endless != 0) {
             const auto missing = missing_slots(world_, other, side_, other.most_replicas());
             out += other.most_cpus() * std::ssize(missing);
         }

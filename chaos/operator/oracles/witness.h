@@ -22,6 +22,7 @@ public:
     // Whether a replica could start on that node at once.
     [[nodiscard]] bool has_free_room(const DeclaredJob& job, Host host) const;
     [[nodiscard]] std::optional<Host> of_task(const DeclaredJob& job) const;
+    [[nodiscard]] bool can_run_hook(const DeclaredJob& job) const;
     // Whether the wanted version could take the place of that replica on its node.
     [[nodiscard]] bool can_replace(const DeclaredJob& job, const Replica& replica) const;
 

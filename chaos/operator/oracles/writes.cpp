@@ -21,6 +21,13 @@ public:
             restored_[volume_of(declared().job(action.subject).file)] = now() + 1min;
     }
 
+    void every_second() override {
+        if (!world().is_whole(30s)) return;
+        for (const Outage& outage : world().outages()) {
+            met_.try_emplace(outage.began, now());
+        }
+    }
+
     void container_runs(Instant /*now*/, const Machine& m,
                         const placement::ContainerId& id) override {
         for (const job::VolumeId& volume : m.containers.at(id).volumes) {
@@ -58,18 +65,19 @@ private:
 
     [[nodiscard]] bool explains(const Outage& outage, const job::VolumeId& volume,
                                 const WriteOrigin& write) const {
-        const Instant ended = std::min(outage.ended, now());
         if (outage.cause == Verb::Cut) {
             // Both sides may write until they meet (docs/reference/standbys.md#kept-copies).
-            return write.at >= outage.began - kMaxLoss && write.at <= ended + 30s &&
-                   exists(volume, write);
+            const auto met = met_.find(outage.began);
+            return write.at >= outage.began - kMaxLoss &&
+                   (met == met_.end() || write.at <= met->second) && exists(volume, write);
         }
         if (outage.host != write.host || write.at > outage.began ||
             write.at < outage.began - kMaxLoss)
             return false;
         // A standby waits for a node that has shut down
         // (docs/reference/standbys.md#automatic-takeover).
-        return outage.cause == Verb::PowerOff || ended >= outage.began + 10min;
+        return outage.cause == Verb::PowerOff ||
+               std::min(outage.ended, now()) >= outage.began + 10min;
     }
 
     [[nodiscard]] bool exists(const job::VolumeId& volume, const WriteOrigin& write) const {
@@ -87,6 +95,7 @@ private:
 
     const VolumeOracle& contents_;
     std::map<job::VolumeId, Instant> restored_;
+    std::map<Instant, Instant> met_;  // when all members were together again, by an outage's start
 };
 
 }  // namespace
