@@ -57,7 +57,8 @@ bool has_never_served(const Machine& m, const ContainerId& id) {
     const auto& view = m.agent->placement().view();
     const auto* promise = m.agent->placement().ledger().find(id);
     if (promise == nullptr) return false;
-    return (promise->after != 0 && !m.containers.contains(id)) ||
+    const bool may_wait = promise->after != 0 || job::is_hook(promise->spec);
+    return (may_wait && !m.containers.contains(id)) ||
            (placement::is_being_drained(view, m.id) &&
             placement::is_after_last_good(view, id.slot.job, promise->spec.template_gen));
 }

@@ -13,6 +13,8 @@ using std::chrono::seconds;
 constexpr Duration kVoteTime = seconds{3};
 // Up to so many members only a majority of them certifies a death.
 constexpr std::size_t kMajorityUpTo = 11;
+// A member that has been dead for longer is left out of that majority.
+constexpr Duration kDeadCountFor = std::chrono::minutes{10};
 
 }  // namespace
 
@@ -79,8 +81,10 @@ void Oracles::check_verdict(const Machine& m, const agent::MemberChanged& e) {
     const auto members = m.agent->membership().members();
     const auto count = static_cast<std::size_t>(
         std::count_if(members.begin(), members.end(), [&](const membership::Member& one) {
-            return one.standing != Standing::Left && one.exclusion == Exclusion::None &&
-                   one.since + kVoteTime < cluster_.now();
+            const bool is_long_dead =
+                one.standing == Standing::Dead && cluster_.now() - one.since > kDeadCountFor;
+            return !is_long_dead && one.standing != Standing::Left &&
+                   one.exclusion == Exclusion::None && one.since + kVoteTime < cluster_.now();
         }));
     if (fresh && count <= kMajorityUpTo && against.size() * 2 <= count) {
         wrong("only " + std::to_string(against.size()) + " of " + std::to_string(count) +

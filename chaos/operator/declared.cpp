@@ -99,16 +99,18 @@ bool Declared::may_be_drained(Host host) const {
     return mode(host) == placement::NodeMode::Drained || nodes_.at(host).was_drained;
 }
 
-bool Declared::is_resting() const {
+bool Declared::is_resting(bool allows_migrations) const {
     const auto is_quiet = [&](const DeclaredJob& job) {
-        return world_.now() >= job.changed + 30s && !is_broken(job) &&
-               world_.replicas(hook_of(job.file.name)).empty();
+        const bool has_hook = !world_.replicas(hook_of(job.file.name)).empty();
+        return !is_broken(job) && (has_hook ? allows_migrations && !job.file.volume.empty()
+                                            : world_.now() >= job.changed + 30s);
     };
     const auto members = world_.members();
-    return world_.is_whole(60s) && is_all_known(members) && !world_.rounds_fail() &&
-           world_.now() >= world_.last_change() + 20s && std::ranges::all_of(jobs_, is_quiet) &&
-           std::ranges::none_of(members,
-                                [&](Host host) { return world_.departure(host).has_value(); });
+    return world_.is_whole(60s) && (allows_migrations || is_all_known(members)) &&
+           !world_.rounds_fail() && world_.now() >= world_.last_change() + 20s &&
+           std::ranges::all_of(jobs_, is_quiet) && std::ranges::none_of(members, [&](Host host) {
+               return world_.departure(host).has_value();
+           });
 }
 
 void Declared::set_replicas(DeclaredJob& job, std::uint32_t replicas) {

@@ -75,8 +75,9 @@ public:
     // Whether it is drained, or may not have heard that its drain has ended.
     [[nodiscard]] bool may_be_drained(Host host) const;
 
-    // All members have run for a minute, and nothing has happened to a service for a while.
-    [[nodiscard]] bool is_resting() const;
+    // All members have run for a minute, and nothing has happened to a service for a while. The
+    // hooks of services with a volume may run if `allows_migrations` is set.
+    [[nodiscard]] bool is_resting(bool allows_migrations = false) const;
 
     // ---- commands
 

@@ -48,7 +48,7 @@ private:
     }
 
     std::uint32_t draw_hook(std::uint32_t percent) {
-        return features_.hooks && dice_.percent(percent) ? dice_.between(3, 20) : 0;
+        return features_.hooks && dice_.percent(percent) ? dice_.one_of({3U, 10U, 20U, 60U}) : 0;
     }
 
     Standby draw_standby() {
@@ -66,7 +66,7 @@ private:
                 Service{.name = project + "/db", .priority = priority, .volume = "data"});
             database.cpus = dice_.one_of({1U, 1U, 2U});
             database.standby = draw_standby();
-            database.hook_seconds = draw_hook(15);
+            database.hook_seconds = draw_hook(40);
         }
         if (has_database && dice_.percent(35)) return;
         Service& web =

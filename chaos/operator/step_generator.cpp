@@ -62,7 +62,9 @@ private:
         const Verb last = steps_.back().verb;
         const bool is_moving = last == Verb::Move || (last == Verb::Drain && features_.standbys);
         const bool has_returned = last == Verb::Uncordon || last == Verb::Boot;
-        const std::uint32_t boost = is_moving ? 4 : 1;
+        const bool migrates =
+            last == Verb::Up && features_.hooks && !steps_.back().argument.empty();
+        const std::uint32_t boost = is_moving || migrates ? 4 : 1;
         const std::uint32_t moves = features_.standbys ? 2 : 1;
         return dice_.weighted<Verb>({
             {Verb::Up, removed_.empty() ? 12 : 24},
@@ -143,6 +145,7 @@ private:
             edit = "cpus=" + std::to_string(service.cpus % 3 + 1);
         step.argument = service.short_name() + ":" + edit;
         edited_.insert(service.project());
+        last_node_ = "holder(" + service.name + ")";
     }
 
     bool draw_job_step(Step& step) {

@@ -180,7 +180,7 @@ void World::container_runs(Instant /*now*/, const Machine& /*m*/,
 
 void World::note_change(const std::string& job) {
     const Service* service = sequence_.find(job);
-    if (service == nullptr || (!service->is_batch() && !crashes(job))) last_change_ = now();
+    if (service != nullptr && !service->is_batch() && !crashes(job)) last_change_ = now();
 }
 
 void World::note_task(const Machine& m, const agent::CopyTask& task) {

@@ -12,6 +12,7 @@
 #include "placement/rules/release_rules.h"
 #include "placement/rules/room/group_room.h"
 #include "placement/rules/room/precedence.h"
+#include "placement/rules/room/queued_work.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/takeover.h"
@@ -140,7 +141,11 @@ public:
     }
 
     [[nodiscard]] std::map<std::string, JobForecast> forecast() {
+        auto waiting = waiting_replicas();
         for (const auto& [turn, slot] : count_replicas()) {
+            while (!waiting.empty() && waiting.begin()->first <= turn) {
+                keep_room(waiting.extract(waiting.begin()).value().second);
+            }
             JobForecast& job = jobs_[slot.job];
             ++job.lost;
             if (!replace(replacement_of(before_, slot), slot.index, job)) job.fate = Fate::Waits;
@@ -197,6 +202,30 @@ private:
             }
         }
         return lost;
+    }
+
+    // Returns the slots of services that have no replica now, in the order in which they get room.
+    [[nodiscard]] std::set<std::pair<TurnAfterLoss, SlotId>> waiting_replicas() const {
+        std::set<std::pair<TurnAfterLoss, SlotId>> out;
+        for (const auto& [name, known] : before_.jobs) {
+            if (!known.spec || known.spec->global || is_plain_batch(*known.spec)) continue;
+            for (const WantedSlot& slot : unplaced_slots(before_, *known.spec, loss_.now)) {
+                out.emplace(turn_after_loss(before_, *known.spec, slot.index),
+                            SlotId{name, slot.index});
+            }
+        }
+        return out;
+    }
+
+    // A node keeps its free room for a replica that is queued behind its tasks.
+    void keep_room(const SlotId& slot) {
+        const job::Spec& spec = *before_.spec(slot.job);
+        auto nodes = survivors_;
+        std::erase_if(nodes, [&](const NodeId& node) {
+            return is_bound_elsewhere(before_, spec, {.index = slot.index}, node);
+        });
+        const auto room = occupancy_.find_room(nodes, spec, Preemption::None);
+        if (room && !room->awaited.empty()) occupancy_.take(*room, spec);
     }
 
     // Returns false if the replica waits. All that holds it back is reported, not only the first.

@@ -17,7 +17,11 @@ public:
         event_ = action;
         const bool empties_node = action.verb == Verb::Drain || action.verb == Verb::PowerOff ||
                                   action.verb == Verb::Shutdown || action.verb == Verb::Leave;
-        planned_ = empties_node && declared().is_resting() ? list_demands() : std::vector<Demand>{};
+        // A shutdown does not wait for a hook to end
+        // (docs/reference/maintenance.md#shut-down-or-reboot).
+        planned_ = empties_node && declared().is_resting(action.verb == Verb::Shutdown)
+                       ? list_demands()
+                       : std::vector<Demand>{};
     }
 
     void accepted(const Action& /*action*/) override {
@@ -97,6 +101,7 @@ private:
         std::int64_t out =
             room_for(world(), declared(), job, standby, {.lower_priorities = !job.has_crashed});
         for (const DeclaredJob& other : declared().jobs()) {
+            out -= other.most_cpus() * std::ssize(world().replicas(hook_of(other.file.name)));
             const bool is_group_ahead = must_go(other) && other.file.priority >= job.file.priority;
             const bool is_higher = other.file.priority > job.file.priority;
             if (&other == &job || (!is_group_ahead && !is_higher)) continue;

@@ -83,8 +83,11 @@ bool Witnesses::takes_over(const DeclaredJob& job, const Round& round) const {
     const Outage* absence = world_.absence(round.source);
     if (absence == nullptr || !job.file.takes_over()) return false;
     const auto members = world_.members().size();
-    const bool is_confirmed =
-        members == 2 ? job.file.standby == Standby::Unwitnessed : 2 * side_.size() > members;
+    // The time in which the standby has not reached most nodes counts towards the copy's age.
+    const auto steady = std::ranges::count_if(
+        side_, [&](Host host) { return world_.machine(host).steady_since <= round.began; });
+    const bool is_confirmed = members == 2 ? job.file.standby == Standby::Unwitnessed
+                                           : std::cmp_greater(2 * steady, members);
     return is_confirmed && absence->began - round.began <= kFreshEnough &&
            world_.machine(round.host).instance == round.instance &&
            !world_.was_cut_since(round.began) &&
@@ -102,6 +105,17 @@ bool Witnesses::may_preempt(const DeclaredJob& job) const {
                                 std::ranges::none_of(world_.replicas(job.file.name), is_here));
 }
 
+bool Witnesses::is_coming(const DeclaredJob& job, Host host) const {
+    if (job.file.volume.empty()) return false;
+    const Move* move = world_.active_move(volume_of(job.file));
+    const auto may_take_over = [&](const Round& round) {
+        return round.host == host && job.file.takes_over() &&
+               !std::ranges::contains(side_, round.source);
+    };
+    return (move != nullptr && move->to == host) ||
+           std::ranges::any_of(world_.standbys(volume_of(job.file)), may_take_over);
+}
+
 // A node keeps room for replicas that wait behind its tasks
 // (docs/reference/priorities.md#the-waiting-line), and for those whose volumes are coming
 // (docs/reference/priorities.md#room-for-takeovers-and-moves).
@@ -116,9 +130,7 @@ std::int64_t Witnesses::kept_for_others(const DeclaredJob& job, Host host) const
         if (&other == &job || other.file.priority < job.file.priority ||
             !may_run_on(world_, other, host))
             continue;
-        const Move* move =
-            other.file.volume.empty() ? nullptr : world_.active_move(volume_of(other.file));
-        if (move != nullptr && move->to == host) {
+        if (is_coming(other, host)) {
             out += other.most_cpus();
         } else if (other.file.is_batch() ? other.file.priority > job.file.priority : endless != 0) {
             const auto missing = missing_slots(world_, other, side_, other.most_replicas());

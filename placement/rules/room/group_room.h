@@ -8,14 +8,15 @@
 
 namespace shoal::placement {
 
-// A hook or another job that has ended does not follow its volumes.
+// A job that has ended does not follow its volumes, and a hook runs in the room of its service.
 [[nodiscard]] inline std::vector<GroupReplica> replicas_needing_room(
     const View& view, const std::vector<VolumeId>& volumes) {
     auto out = replicas_mounting(view, volumes);
     std::erase_if(out, [&](const GroupReplica& replica) {
-        return std::ranges::any_of(
-            view.claims_at({replica.spec->name, replica.index}),
-            [&](const auto& item) { return is_over(item.second, *replica.spec); });
+        return job::is_hook(*replica.spec) ||
+               std::ranges::any_of(
+                   view.claims_at({replica.spec->name, replica.index}),
+                   [&](const auto& item) { return is_over(item.second, *replica.spec); });
     });
     return out;
 }
