@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <print>
@@ -22,6 +23,7 @@ using namespace shoal::chaos::ops;
 constexpr int kViolation = 1;
 constexpr int kBadUsage = 2;
 constexpr const char* kCases = "chaos/operator/cases";
+constexpr const char* kKnownFaults = "chaos/operator/known";
 
 struct Options {
     std::uint64_t first_seed = 1;
@@ -34,6 +36,7 @@ struct Options {
     bool plays_cases = false;
     bool keeps_going = false;
     bool shrinks = false;
+    bool excepts_known = false;
     bool is_json = false;
     PlayOptions play{};
 };
@@ -56,6 +59,42 @@ double cpu_seconds_of_runs() {
            static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
+struct File {
+    std::string path{};
+    Sequence sequence{};
+};
+
+File read_file(const std::string& path) {
+    constexpr std::size_t kBytesMax = 1U << 20U;
+    std::ifstream file{path, std::ios::binary};
+    std::string text(kBytesMax, '\0');
+    file.read(text.data(), kBytesMax);
+    if (!file.eof())
+        throw std::runtime_error{path + ": it is not a readable file of less than 1 MiB"};
+    text.resize(static_cast<std::size_t>(file.gcount()));
+    auto sequence = parse_sequence(text);
+    if (!sequence) throw std::runtime_error{path + ": " + sequence.error().detail};
+    return {path, std::move(*sequence)};
+}
+
+std::vector<File> read_directory(const char* path) {
+    std::vector<File> out;
+    for (const auto& entry : std::filesystem::directory_iterator{path}) {
+        out.push_back(read_file(entry.path().string()));
+    }
+    std::ranges::sort(out, {}, &File::path);
+    return out;
+}
+
+// Returns the known fault that the same oracle reports, and whose steps the sequence has too.
+std::optional<std::string> known_fault(const Sequence& shrunk, const PlayResult& result) {
+    for (const auto& [path, known] : read_directory(kKnownFaults)) {
+        if (has_steps_of(shrunk, known) && play_apart(known, Mutant::None).oracle == result.oracle)
+            return path;
+    }
+    return std::nullopt;
+}
+
 class Sweep {
 public:
     explicit Sweep(const Options& options) : options_(options) {}
@@ -73,8 +112,7 @@ public:
         if (options_.play.hashes && !options_.is_json)
             std::println("seed {} trace {:016x}", sequence.seed, result.trace);
         if (!result.has_failed() || !is_due_to_bug(sequence)) return true;
-        report(sequence, result, source);
-        return options_.keeps_going;
+        return !report(sequence, result, source) || options_.keeps_going;
     }
 
     [[nodiscard]] int finish() const {
@@ -84,8 +122,8 @@ public:
             std::println(
                 "operator: {} of {} sequences pass in {:.1f} CPU seconds, with {} of {} steps "
                 "skipped and {} pairs of phase and step",
-                sequences_ - failures_.size(), sequences_, cpu_seconds_, skipped_steps_, steps_,
-                pairs_.count());
+                sequences_ - failures_.size() - known_.size(), sequences_, cpu_seconds_,
+                skipped_steps_, steps_, pairs_.count());
         }
         return failures_.empty() ? 0 : kViolation;
     }
@@ -105,26 +143,35 @@ private:
         return options_.bug == Mutant::None || !play_apart(sequence, Mutant::None).has_failed();
     }
 
-    void report(const Sequence& sequence, const PlayResult& result, const std::string& source) {
-        auto& failure = failures_.emplace_back(nlohmann::json{{"seed", sequence.seed},
-                                                              {"oracle", result.oracle.data()},
-                                                              {"text", result.text.data()},
-                                                              {"shrunk_steps", nullptr}});
-        if (!options_.is_json) {
-            std::println("# {}: {}\n# replay: ./dev sim operator {}{} --log", result.oracle.data(),
-                         result.text.data(), source,
-                         options_.bug_name.empty() ? "" : " --bug " + options_.bug_name);
+    // Returns false if the failure is a known fault that does not count.
+    bool report(const Sequence& sequence, const PlayResult& result, const std::string& source) {
+        say(std::format("# {}: {}\n# replay: ./dev sim operator {}{} --log", result.oracle.data(),
+                        result.text.data(), source,
+                        options_.bug_name.empty() ? "" : " --bug " + options_.bug_name));
+        nlohmann::json failure{{"seed", sequence.seed},
+                               {"oracle", result.oracle.data()},
+                               {"text", result.text.data()},
+                               {"shrunk_steps", nullptr}};
+        std::optional<std::string> known;
+        if (options_.shrinks || options_.excepts_known) {
+            PlayResult last = result;
+            const Sequence shrunk = shrink(sequence, [&](const Sequence& candidate) {
+                const PlayResult tried = play_apart(candidate, options_.bug);
+                const bool fails = tried.oracle == result.oracle && is_due_to_bug(candidate);
+                if (fails) last = tried;
+                return fails;
+            });
+            failure["shrunk_steps"] = shrunk.steps.size();
+            say(std::format("# shrunk: {}\n{}", last.text.data(), print(shrunk)));
+            if (options_.excepts_known) known = known_fault(shrunk, result);
         }
-        if (!options_.shrinks) return;
-        PlayResult last = result;
-        const Sequence shrunk = shrink(sequence, [&](const Sequence& candidate) {
-            const PlayResult tried = play_apart(candidate, options_.bug);
-            const bool fails = tried.oracle == result.oracle && is_due_to_bug(candidate);
-            if (fails) last = tried;
-            return fails;
-        });
-        failure["shrunk_steps"] = shrunk.steps.size();
-        if (!options_.is_json) std::println("# shrunk: {}\n{}", last.text.data(), print(shrunk));
+        if (known) say("# This failure does not count, because it is like " + *known);
+        (known ? known_ : failures_).push_back(std::move(failure));
+        return !known;
+    }
+
+    void say(const std::string& text) const {
+        if (!options_.is_json) std::println("{}", text);
     }
 
     [[nodiscard]] nlohmann::json summary() const {
@@ -135,7 +182,7 @@ private:
         return {{"sequences", sequences_}, {"cpu_seconds", cpu_seconds_},
                 {"steps", steps_},         {"skipped_steps", skipped_steps_},
                 {"judged", judged},        {"pairs", pairs_.count()},
-                {"failures", failures_}};
+                {"failures", failures_},   {"known", known_}};
     }
 
     const Options& options_;
@@ -146,36 +193,15 @@ private:
     std::array<std::uint64_t, kOracleNames.size()> judged_{};
     decltype(PlayResult::pairs) pairs_;
     std::vector<nlohmann::json> failures_;
+    std::vector<nlohmann::json> known_;
 };
 
-Result<Sequence> read_sequence(const std::string& path) {
-    constexpr std::size_t kBytesMax = 1U << 20U;
-    std::ifstream file{path, std::ios::binary};
-    std::string text(kBytesMax, '\0');
-    file.read(text.data(), kBytesMax);
-    if (!file.eof()) return fail(Errc::Io, "it is not a readable file of less than 1 MiB");
-    text.resize(static_cast<std::size_t>(file.gcount()));
-    return parse_sequence(text);
-}
-
 int play_files(const Options& options) {
-    auto paths = options.files;
-    if (options.plays_cases) {
-        std::error_code error;
-        for (const auto& entry : std::filesystem::directory_iterator{kCases, error}) {
-            paths.push_back(entry.path().string());
-        }
-        if (error) paths.emplace_back(kCases);
-        std::ranges::sort(paths);
-    }
+    auto files = options.plays_cases ? read_directory(kCases) : std::vector<File>{};
+    std::ranges::transform(options.files, std::back_inserter(files), read_file);
     Sweep sweep{options};
-    for (const auto& path : paths) {
-        const auto sequence = read_sequence(path);
-        if (!sequence) {
-            std::println(stderr, "{}: {}", path, sequence.error().detail);
-            return kBadUsage;
-        }
-        if (!sweep.play(*sequence, "--play " + path)) break;
+    for (const auto& [path, sequence] : files) {
+        if (!sweep.play(sequence, "--play " + path)) break;
     }
     return sweep.finish();
 }
@@ -212,12 +238,16 @@ void add_options(CLI::App& app, Options& options) {
     auto* keeps_going = app.add_flag("--keep-going", options.keeps_going, "go on after a failure");
     auto* shrinks =
         app.add_flag("--shrink", options.shrinks, "shrink each sequence that fails, and print it");
+    auto* excepts_known = app.add_flag(
+        "--except-known", options.excepts_known,
+        std::string{"shrink each failure, and do not count it if it is like a file in "} +
+            kKnownFaults);
     auto* log = app.add_flag("--log", options.play.narrates, "print what happens");
     auto* hash = app.add_flag("--hash", options.play.hashes, "print the hash of each trace");
     auto* json = app.add_flag("--json", options.is_json, "print the result as one JSON object")
                      ->excludes(log, hash);
     app.add_flag("--print", options.prints, "print the sequences instead of playing them")
-        ->excludes(bug, keeps_going, shrinks, log, hash, json);
+        ->excludes(bug, keeps_going, shrinks, excepts_known, log, hash, json);
     app.callback([&options, seed] {
         if (seed->count() != 0) options.seeds = 1;
         if (options.bug_name.empty()) return;

@@ -89,4 +89,13 @@ Sequence shrink(Sequence sequence, const std::function<bool(const Sequence&)>& f
     return Shrinker{std::move(sequence), fails}.shrink();
 }
 
+bool has_steps_of(const Sequence& sequence, const Sequence& other) {
+    const auto kind = [](const Step& step) {
+        return std::pair{step.verb, step.verb == Verb::Up && !step.argument.empty()};
+    };
+    return std::ranges::all_of(other.steps, [&](const Step& step) {
+        return std::ranges::contains(sequence.steps, kind(step), kind);
+    });
+}
+
 }  // namespace shoal::chaos::ops

@@ -5,7 +5,7 @@
 # Parts with real agents alternate with the others.
 deep_parts=(cli data mutants databases threads demo traces soak faces package simulator daemon1 scale daemon2 fuzz
     chaos host daemon3 scenarios operations sim containers seeds stacks year certificates callers features daemon4
-    import install vpn night etcd sentinel rabbitmq zookeeper postgres git)
+    import install operator vpn night etcd sentinel rabbitmq zookeeper postgres git)
 asked_parts=(tidy consul docker compose openapi s3 java hadoop monitoring arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -82,8 +82,8 @@ deep_cli() { under_sanitizers "$(fuzz_targets | grep -E "$cli_fuzzers")" api com
 # The scenarios take most of the time, so they run beside the other tests.
 deep_simulator() {
     local tests="$root/build/sanitized/tests/chaos/chaos_tests --gtest_brief=1"
-    compile sanitized crowd_tests chaos_tests
-    run_tests sanitized unit -R '^crowd\.unit$'
+    compile sanitized crowd_tests chaos_tests operator_tests
+    run_tests sanitized unit -R '^(crowd|operator)\.unit$'
     both "$tests --gtest_filter=ScenarioRuns.*" "$tests --gtest_filter=-ScenarioRuns.*"
 }
 
@@ -120,6 +120,9 @@ deep_scenarios() {
     compile release shoal-sim >&2
     both 'sim --scenario all --keep-going --seeds 10' 'sim --scenario all --keep-going --first-seed 11 --seeds 10'
 }
+
+# Generated commands and faults on full nodes, from seeds that nobody has tried.
+deep_operator() { operator_sweep "${first_seed:-$(date +%s)000}" 1600; }
 
 # Large clusters: how fast changes spread, idle traffic, the loss of a tenth of the nodes, and packing.
 deep_scale() {

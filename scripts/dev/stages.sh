@@ -51,7 +51,18 @@ same_traces() {
     say "release and $1 have the same traces"
 }
 
-stage_sim() { sweep 3 20; }
+stage_sim() {
+    sweep 3 20
+    sim operator --cases --keep-going
+    operator_sweep 1 400
+}
+
+# operator_sweep FIRST SEEDS
+operator_sweep() {
+    local half=$(($2 / 2)) command='sim operator --keep-going --except-known'
+    compile release shoal-operator >&2
+    both "$command --first-seed $1 --seeds $half" "$command --first-seed $(($1 + half)) --seeds $half"
+}
 
 # sweep LARGE SMALL: so many seeds of 100 and of 20 nodes. A run uses one core, so two go side by side.
 sweep() {
