@@ -59,7 +59,10 @@ private:
     }
 
     void add_project(const std::string& project) {
-        const auto priority = draw_priority();
+        // Most users raise the priority of one project, and leave the others alone.
+        const bool is_first = out_.services.empty();
+        const auto usual = features_.priorities && is_first ? 100 : 0;
+        const auto priority = dice_.percent(60) ? usual : draw_priority();
         const bool has_database = dice_.percent(85);
         if (has_database) {
             Service& database = out_.services.emplace_back(
@@ -98,11 +101,11 @@ private:
 
     void add_backlog() {
         Service batch{.name = "night/tasks", .cpus = dice_.one_of({1U, 1U, 1U, 2U})};
-        if (features_.priorities) batch.priority = dice_.one_of({-10, 0, 0, 0, 10, 10});
-        if (dice_.percent(45)) batch.task_seconds = dice_.between(20, 90);
+        if (features_.priorities) batch.priority = dice_.one_of({-10, 0, 0, 0, 0, 10, 10, 10});
+        if (dice_.percent(40)) batch.task_seconds = dice_.between(20, 90);
         const auto wanted = capacity_ * dice_.between(100, 140) / 100;
         batch.tasks = std::max(1U, (wanted - std::min(wanted, demand_)) / batch.cpus);
-        if (batch.task_seconds != 0) batch.tasks *= dice_.between(2, 16);
+        if (batch.task_seconds != 0) batch.tasks *= dice_.between(4, 12);
         if (dice_.percent(10)) batch.node = out_.nodes.at(any_node()).name;
         out_.services.push_back(std::move(batch));
     }

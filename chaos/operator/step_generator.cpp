@@ -39,8 +39,7 @@ private:
         }
         if (dice_.percent(25)) dice_.shuffle(projects);
         if (dice_.percent(20)) {
-            removed_.insert(projects.back());
-            projects.pop_back();
+            std::erase(projects, *removed_.insert(dice_.one_of(projects)).first);
         }
         std::string late_node = members_ > 1 && dice_.percent(50) ? any_node() : "";
         if (!late_node.empty()) steps_.push_back({.verb = Verb::Cordon, .subject = late_node});
@@ -65,6 +64,9 @@ private:
         const bool migrates =
             last == Verb::Up && features_.hooks && !steps_.back().argument.empty();
         const std::uint32_t boost = is_moving || migrates ? 4 : 1;
+        // A move waits, and so overlaps with later steps, only while a backlog still fills the
+        // nodes.
+        const bool may_wait = features_.backlog && !has_acted_;
         const std::uint32_t moves = features_.standbys ? 2 : 1;
         return dice_.weighted<Verb>({
             {Verb::Up, removed_.empty() ? 12 : 24},
@@ -76,7 +78,7 @@ private:
             {Verb::Cordon, when(has_target, 2)},
             {Verb::Drain, when(has_target, 8 * moves * boost)},
             {Verb::Uncordon, when(closed_ != 0, is_moving ? 60 : 40)},
-            {Verb::Move, when(has_target, 12 * moves)},
+            {Verb::Move, when(has_target, 12 * moves * (may_wait ? 12 : 1))},
             {Verb::Restore, 4},
             {Verb::Leave, when(has_target && features_.standbys, 6)},
             {Verb::Forget, when(absent_ != 0 && features_.standbys, 5)},
@@ -152,6 +154,8 @@ private:
         const Service service = dice_.one_of(sequence_.services);
         step.subject = service.name;
         if (!is_running(service) || service.is_batch()) return false;
+        // A move that can preempt never waits, so it overlaps with little.
+        if (step.verb == Verb::Move && service.priority > 0 && dice_.percent(70)) return false;
         if (step.verb == Verb::Crash) return has_fault_ = true;
         if (step.verb == Verb::Scale) {
             step.argument = std::to_string(dice_.between(0, service.replicas + 3));
