@@ -234,7 +234,7 @@ Completion DirectDriver::move(const Action& action) {
 Completion DirectDriver::restore(const Action& action) {
     const auto volume = volume_of(*world_.sequence().find(action.subject));
     const auto holder = world_.holder(volume);
-    if (!holder) return {};
+    if (!holder || !world_.files(*holder).volumes.contains(volume)) return {};
     Writes writes = world_.files(*holder).volumes.at(volume);
     writes.resize((writes.size() + 1) / 2);
     const Host host = world_.linked_for(action.via, *holder) ? *holder : action.via;

@@ -106,7 +106,9 @@ std::optional<Host> World::holder(const job::VolumeId& volume) const {
         latest = found->second.back();
         out = m->host;
     }
-    return out;
+    const auto install = installs_.find(volume);
+    return install != installs_.end() && install->second.second >= latest ? install->second.first
+                                                                          : out;
 }
 
 std::vector<Round> World::standbys(const job::VolumeId& volume) const {
@@ -189,7 +191,10 @@ void World::note_task(const Machine& m, const agent::CopyTask& task) {
     if (task.volumes.empty()) return;
     // Each service has at most one volume, so a group has exactly one.
     const job::VolumeId& volume = task.volumes.front();
-    if (task.kind == placement::CopyTaskKind::Install) rounds_.erase(volume);
+    if (task.kind == placement::CopyTaskKind::Install) {
+        rounds_.erase(volume);
+        installs_[volume] = {m.host, contents_.last_write()};
+    }
     const auto source = host_of(task.holder);
     if (task.kind == placement::CopyTaskKind::Fetch && source)
         fetches_[task.copy] = {volume, {m.host, *source, now(), m.instance}};

@@ -96,7 +96,8 @@ public:
     // The last start or stop of a service's container that does not crash.
     [[nodiscard]] Instant last_change() const { return last_change_; }
 
-    // Of the machines that have the volume's directory, the one with the latest write.
+    // Of the machines that have the volume's directory, the one that has last written to it or
+    // begun to install it.
     [[nodiscard]] std::optional<Host> holder(const job::VolumeId& volume) const;
     // The members with a complete copy that they have fetched from the present holder.
     [[nodiscard]] std::vector<Round> standbys(const job::VolumeId& volume) const;
@@ -137,6 +138,7 @@ private:
     std::map<job::VolumeId, Move> moves_;
     std::map<placement::CopyId, std::pair<job::VolumeId, Round>> fetches_;  // under way
     std::map<job::VolumeId, std::map<placement::CopyId, Round>> rounds_;
+    std::map<job::VolumeId, std::pair<Host, std::uint32_t>> installs_;  // with the last write then
     std::set<std::string> crashing_;
     Instant last_change_{};
     bool rounds_fail_ = false;

@@ -94,8 +94,10 @@ private:
         }
         // A node keeps room for only one replica (docs/reference/priorities.md#the-waiting-line).
         const auto running = world().replicas(job.file.name);
+        const auto holder = world().holder(volume_of(job.file));
         std::erase_if(usurpers_[job.file.name], [&](const auto& task) {
-            return std::ranges::contains(running, task.first, &Replica::host);
+            return std::ranges::contains(running, task.first, &Replica::host) ||
+                   holder.value_or(task.first) != task.first;
         });
     }
 

@@ -57,12 +57,23 @@ std::optional<Host> Witnesses::with_volume(const DeclaredJob& job, Host holder) 
         if (!std::ranges::contains(side_, move->to)) return std::nullopt;
         holder = move->to;
     }
+    if (may_be_isolated(job)) return std::nullopt;
     if (!world_.departure(holder) && fits(job, holder)) return holder;
     // Only such a service moves by itself (docs/reference/maintenance.md#automatic-rebalancing).
     if (!job.file.takes_over() || !world_.sequence().rebalances || world_.rounds_fail())
         return std::nullopt;
     return first_host(side_,
                       [&](Host host) { return declared_.is_open(host) && fits(job, host, {}); });
+}
+
+// A holder that has started must first rule out a takeover
+// (docs/reference/volumes.md#when-a-volumes-directory-is-missing).
+bool Witnesses::may_be_isolated(const DeclaredJob& job) const {
+    const auto members = world_.members().size();
+    const auto holder = world_.holder(volume_of(job.file));
+    const auto has_restarted = holder && world_.machine(*holder).instance > 1;
+    return has_restarted && 2 * side_.size() <= members &&
+           (members == 2 ? job.file.standby == Standby::Unwitnessed : job.file.takes_over());
 }
 
 std::optional<Host> Witnesses::after_loss(const DeclaredJob& job, Host holder) const {

@@ -28,6 +28,7 @@ public:
 
 private:
     [[nodiscard]] std::optional<Host> with_volume(const DeclaredJob& job, Host holder) const;
+    [[nodiscard]] bool may_be_isolated(const DeclaredJob& job) const;
     [[nodiscard]] std::optional<Host> after_loss(const DeclaredJob& job, Host holder) const;
     [[nodiscard]] bool takes_over(const DeclaredJob& job, const Round& round) const;
     [[nodiscard]] bool may_preempt(const DeclaredJob& job) const;
