@@ -258,9 +258,7 @@ void add_options(CLI::App& app, Options& options) {
     });
 }
 
-}  // namespace
-
-int main(int argc, char** argv) try {
+int run_operator(int argc, char** argv) {
     CLI::App app{
         "Plays an operator's commands and faults on simulated clusters, and judges the results.",
         "./dev sim operator"};
@@ -273,7 +271,15 @@ int main(int argc, char** argv) try {
     }
     return options.plays_cases || !options.files.empty() ? play_files(options)
                                                          : play_seeds(options);
-} catch (const std::exception& error) {
-    std::fprintf(stderr, "%s\n", error.what());
-    return kBadUsage;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    try {
+        return run_operator(argc, argv);
+    } catch (const std::exception& error) {
+        std::fprintf(stderr, "%s\n", error.what());
+        return kBadUsage;
+    }
 }
