@@ -16,6 +16,7 @@ PlantedBug in_scenario(const char* scenario, Mutant mutant, const char* name,
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-function-size): It is one table.
 const std::vector<PlantedBug>& planted_bugs() {
     static const std::vector<PlantedBug> kAll{
         {Mutant::AcceptStaleAlive, "AcceptStaleAlive", {"S8", "L1"}},

@@ -14,11 +14,8 @@
 #include <print>
 #include <sys/resource.h>
 
+namespace shoal::chaos::ops {
 namespace {
-
-using namespace shoal;
-using namespace shoal::chaos;
-using namespace shoal::chaos::ops;
 
 constexpr int kViolation = 1;
 constexpr int kBadUsage = 2;
@@ -274,12 +271,13 @@ int run_operator(int argc, char** argv) {
 }
 
 }  // namespace
+}  // namespace shoal::chaos::ops
 
 int main(int argc, char** argv) {
     try {
-        return run_operator(argc, argv);
+        return shoal::chaos::ops::run_operator(argc, argv);
     } catch (const std::exception& error) {
         std::fprintf(stderr, "%s\n", error.what());
-        return kBadUsage;
+        return shoal::chaos::ops::kBadUsage;
     }
 }

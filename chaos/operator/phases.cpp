@@ -27,13 +27,16 @@ void Phases::stepped(Instant /*now*/, const Machine& m, const agent::Input& /*in
         if (stop != nullptr && stop->reason == placement::StopReason::Preempted)
             note(Phase::VictimStops);
         const auto* fact = std::get_if<agent::FactChanged>(&effect);
-        if (fact == nullptr || fact->origin != m.id) continue;
-        if (has_move(GroupPhase::Sealed, {})) note(Phase::MoveSealed);
-        if (has_move(GroupPhase::Transferred, {})) note(Phase::MoveTransferred);
-        if (world_.departure(m.host) &&
-            m.agent->placement().view().facts.at(m.id).availability.is_drained())
-            note(Phase::Departure);
+        if (fact != nullptr && fact->origin == m.id) note_publication(m);
     }
+}
+
+void Phases::note_publication(const Machine& m) {
+    if (has_move(GroupPhase::Sealed, {})) note(Phase::MoveSealed);
+    if (has_move(GroupPhase::Transferred, {})) note(Phase::MoveTransferred);
+    if (world_.departure(m.host) &&
+        m.agent->placement().view().facts.at(m.id).availability.is_drained())
+        note(Phase::Departure);
 }
 
 void Phases::note_task(const agent::CopyTask& task) {

@@ -24,6 +24,7 @@ public:
 private:
     void note(Phase phase) { seen_.set(static_cast<std::size_t>(phase)); }
 
+    void note_publication(const Machine& m);
     void note_task(const agent::CopyTask& task);
     [[nodiscard]] bool has_move(placement::GroupPhase phase, Duration age) const;
 

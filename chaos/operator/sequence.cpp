@@ -48,6 +48,25 @@ Result<void> check_operand(const Sequence& sequence, const Step& step, Operand o
                    "SERVICE:new, SERVICE:bad or SERVICE:cpus=N");
 }
 
+std::unexpected<Error> refuse(std::string text) {
+    return fail(Errc::Malformed, std::move(text));
+}
+
+Result<void> check_options(const Sequence& sequence, const Service& service) {
+    if (service.cpus == 0 || std::max({service.cpus, service.replicas, service.tasks}) > kCountMax)
+        return refuse("cpus must be at least 1, and cpus, replicas and batch at most 1000");
+    if (!service.node.empty() && !has_node(sequence, service.node))
+        return refuse("there is no node '" + service.node + "'");
+    const bool has_volume = !service.volume.empty();
+    if (has_volume ? service.replicas != 1 : service.standby != Standby::None)
+        return refuse("a standby needs a volume, and a service with a volume has one replica");
+    if (service.is_batch() ? has_volume || service.hook_seconds != 0 || service.replicas != 1 ||
+                                 !service.after.empty()
+                           : service.task_seconds != 0)
+        return refuse("duration needs batch, which excludes volume, hook, after and replicas");
+    return {};
+}
+
 std::string print_service(const Service& service) {
     std::string out = "  " + service.short_name() + " cpus=" + std::to_string(service.cpus);
     const auto add = [&](bool is_set, const char* key, std::string_view value) {
@@ -95,25 +114,14 @@ std::optional<std::string> job_in_name(std::string_view name, std::string_view f
 }
 
 Result<void> check_service(const Sequence& sequence, const Service& service) {
-    const auto refuse = [](std::string text) { return fail(Errc::Malformed, std::move(text)); };
-    if (service.cpus == 0 || std::max({service.cpus, service.replicas, service.tasks}) > kCountMax)
-        return refuse("cpus must be at least 1, and cpus, replicas and batch at most 1000");
-    if (!service.node.empty() && !has_node(sequence, service.node))
-        return refuse("there is no node '" + service.node + "'");
-    const bool has_volume = !service.volume.empty();
-    if (has_volume ? service.replicas != 1 : service.standby != Standby::None)
-        return refuse("a standby needs a volume, and a service with a volume has one replica");
-    if (service.is_batch() ? has_volume || service.hook_seconds != 0 || service.replicas != 1 ||
-                                 !service.after.empty()
-                           : service.task_seconds != 0)
-        return refuse("duration needs batch, which excludes volume, hook, after and replicas");
+    if (auto good = check_options(sequence, service); !good) return good;
     bool has_dependency = service.after.empty();
     for (const Service& other : sequence.services) {
         if (other.name == service.name) break;
         if (other.project() != service.project()) continue;
         if (other.is_batch() != service.is_batch())
             return refuse("a project has either batches or services");
-        if (has_volume && other.volume == service.volume)
+        if (!service.volume.empty() && other.volume == service.volume)
             return refuse("another service mounts the volume '" + service.volume + "'");
         has_dependency = has_dependency || other.short_name() == service.after;
     }

@@ -9,6 +9,10 @@ namespace {
 
 constexpr std::uint32_t kRestSeconds = 70;  // The oracles then take the cluster for resting.
 
+std::uint32_t when(bool holds, std::uint32_t weight, std::uint32_t otherwise = 0) {
+    return holds ? weight : otherwise;
+}
+
 // The generator only estimates the state of the cluster, so that few steps are impossible.
 class StepGenerator {
 public:
@@ -53,7 +57,6 @@ private:
     }
 
     Verb draw_verb() {
-        const auto when = [](bool holds, std::uint32_t weight) { return holds ? weight : 0; };
         const bool runs = members_ > absent_;
         const bool has_spare = members_ > absent_ + 1;
         const bool has_target = members_ > absent_ + closed_ + 1;
@@ -63,28 +66,28 @@ private:
         const bool has_returned = last == Verb::Uncordon || last == Verb::Boot;
         const bool migrates =
             last == Verb::Up && features_.hooks && !steps_.back().argument.empty();
-        const std::uint32_t boost = is_moving || migrates ? 4 : 1;
+        const std::uint32_t boost = when(is_moving || migrates, 4, 1);
         // A move waits, and so overlaps with later steps, only while a backlog still fills the
         // nodes.
         const bool may_wait = features_.backlog && !has_acted_;
-        const std::uint32_t moves = features_.standbys ? 2 : 1;
+        const std::uint32_t moves = when(features_.standbys, 2, 1);
         return dice_.weighted<Verb>({
-            {Verb::Up, removed_.empty() ? 12 : 24},
-            {Verb::Down, has_returned && has_acted_ && features_.backlog ? 24 : 5},
+            {Verb::Up, when(removed_.empty(), 12, 24)},
+            {Verb::Down, when(has_returned && has_acted_ && features_.backlog, 24, 5)},
             {Verb::Stop, 3},
             {Verb::Start, when(!stopped_.empty(), 20)},
             {Verb::Scale, 10},
             {Verb::Rollback, when(!edited_.empty(), 8)},
             {Verb::Cordon, when(has_target, 2)},
             {Verb::Drain, when(has_target, 8 * moves * boost)},
-            {Verb::Uncordon, when(closed_ != 0, is_moving ? 60 : 40)},
-            {Verb::Move, when(has_target, 12 * moves * (may_wait ? 12 : 1))},
+            {Verb::Uncordon, when(closed_ != 0, when(is_moving, 60, 40))},
+            {Verb::Move, when(has_target, 12 * moves * when(may_wait, 12, 1))},
             {Verb::Restore, 4},
             {Verb::Leave, when(has_target && features_.standbys, 6)},
             {Verb::Forget, when(absent_ != 0 && features_.standbys, 5)},
-            {Verb::PowerOff, has_spare ? 16 : when(runs, 4)},
-            {Verb::Shutdown, has_spare ? 7 * moves * boost : when(runs, 2)},
-            {Verb::Boot, when(absent_ != 0, has_spare ? 40 : 70)},
+            {Verb::PowerOff, when(has_spare, 16, when(runs, 4))},
+            {Verb::Shutdown, when(has_spare, 7 * moves * boost, when(runs, 2))},
+            {Verb::Boot, when(absent_ != 0, when(has_spare, 40, 70))},
             {Verb::RestartAgent, when(runs, 7 * boost)},
             {Verb::Crash, when(features_.bad_releases, 3)},
             {Verb::Cut, when(features_.partitions && has_spare, 12)},

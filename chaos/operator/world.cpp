@@ -159,11 +159,7 @@ void World::heal() {
 
 void World::stepped(Instant /*now*/, const Machine& m, const agent::Input& input,
                     const agent::Effects& effects) {
-    if (const auto* done = std::get_if<agent::CopyTaskDone>(&input)) {
-        const auto fetch = fetches_.extract(done->copy);
-        if (fetch && done->error.empty())
-            rounds_[fetch.mapped().first][done->copy] = fetch.mapped().second;
-    }
+    if (const auto* done = std::get_if<agent::CopyTaskDone>(&input)) note_result(*done);
     for (const auto& effect : effects) {
         if (const auto* task = std::get_if<agent::CopyTask>(&effect)) note_task(m, *task);
         const auto* stop = std::get_if<agent::StopContainer>(&effect);
@@ -198,6 +194,12 @@ void World::note_task(const Machine& m, const agent::CopyTask& task) {
     const auto source = host_of(task.holder);
     if (task.kind == placement::CopyTaskKind::Fetch && source)
         fetches_[task.copy] = {volume, {m.host, *source, now(), m.instance}};
+}
+
+void World::note_result(const agent::CopyTaskDone& done) {
+    const auto fetch = fetches_.extract(done.copy);
+    if (fetch && done.error.empty())
+        rounds_[fetch.mapped().first][done.copy] = fetch.mapped().second;
 }
 
 void World::note_group(const Machine& m, const placement::GroupRecord& group) {

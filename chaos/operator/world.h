@@ -127,6 +127,7 @@ public:
 private:
     void note_change(const std::string& job);
     void note_task(const Machine& m, const agent::CopyTask& task);
+    void note_result(const agent::CopyTaskDone& done);
     void note_group(const Machine& m, const placement::GroupRecord& group);
     [[nodiscard]] std::optional<Host> host_of(const NodeId& node) const;
 
