@@ -79,12 +79,12 @@ cli_fuzzers='^(api|compose|copier|job|manifests)_'
 
 deep_cli() { under_sanitizers "$(fuzz_targets | grep -E "$cli_fuzzers")" api compose manifests cli; }
 
-# The scenarios take most of the time, so they run beside the other tests.
+# Two processes share the tests.
 deep_simulator() {
     local tests="$root/build/sanitized/tests/chaos/chaos_tests --gtest_brief=1"
     compile sanitized crowd_tests chaos_tests operator_tests
     run_tests sanitized unit -R '^(crowd|operator)\.unit$'
-    both "$tests --gtest_filter=ScenarioRuns.*" "$tests --gtest_filter=-ScenarioRuns.*"
+    GTEST_TOTAL_SHARDS=2 both "env GTEST_SHARD_INDEX=0 $tests" "env GTEST_SHARD_INDEX=1 $tests"
 }
 
 # The fuzz targets that no other part has. The gate runs them for 5 seconds only.

@@ -20,7 +20,7 @@ test_quickly() {
     times+=", build $((SECONDS - began)) s" began=$SECONDS
     rm -f "$results"
     # Unoptimised, the scenarios take longer than all other tests. The gate runs them.
-    GTEST_FILTER=-ScenarioRuns.KeepAllInvariants run_and_record dev $((2 * $(jobs_count))) -L '^(unit|house|quick)$' \
+    GTEST_FILTER='-All/ScenarioSeeds.*' run_and_record dev $((2 * $(jobs_count))) -L '^(unit|house|quick)$' \
         "${unreached[@]}" || status=1
     say
     say "$times, tests $((SECONDS - began)) s"

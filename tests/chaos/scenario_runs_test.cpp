@@ -6,16 +6,21 @@
 namespace shoal::chaos {
 namespace {
 
-TEST(ScenarioRuns, KeepAllInvariants) {
-    for (const NamedScenario& scenario : all_scenarios()) {
-        for (std::uint64_t seed = 1; seed <= scenario.test_seeds; ++seed) {
-            const auto violation = scenario.run({.seed = seed});
-            EXPECT_FALSE(violation)
-                << violation->invariant << ": " << violation->what
-                << "\nreplay: ./dev sim --scenario " << scenario.name << " --seed " << seed;
-        }
+// Each scenario is a test of its own, so that several processes can share them.
+using ScenarioSeeds = testing::TestWithParam<std::size_t>;
+
+TEST_P(ScenarioSeeds, KeepAllInvariants) {
+    const NamedScenario& scenario = all_scenarios().at(GetParam());
+    for (std::uint64_t seed = 1; seed <= scenario.test_seeds; ++seed) {
+        const auto violation = scenario.run({.seed = seed});
+        EXPECT_FALSE(violation) << violation->invariant << ": " << violation->what
+                                << "\nreplay: ./dev sim --scenario " << scenario.name << " --seed "
+                                << seed;
     }
 }
+
+INSTANTIATE_TEST_SUITE_P(All, ScenarioSeeds,
+                         testing::Range(std::size_t{0}, all_scenarios().size()));
 
 TEST(ScenarioRuns, AnAgentThatCrashesWhileItStartsANewVersionDoesNotOverbookItsNode) {
     const auto violation = find_scenario("callers")->run({.seed = 33});
