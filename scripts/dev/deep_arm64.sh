@@ -43,7 +43,7 @@ arm64_unit_tests() {
     # The tests of cli and os share a program, and ctest would replace the filter with their own.
     GTEST_FILTER=$filter qemu-aarch64 -L "$sysroot" "$root/build/arm64/tests/cli/cli_tests" --gtest_brief=1
     # Under emulation, the simulator's tests can exceed ctest's time limit, which is set for native programs.
-    both 'arm64_simulator_tests ScenarioRuns.*' 'arm64_simulator_tests -ScenarioRuns.*'
+    both 'arm64_simulator_tests All/ScenarioSeeds.*' 'arm64_simulator_tests -All/ScenarioSeeds.*'
 }
 
 # arm64_simulator_tests FILTER
