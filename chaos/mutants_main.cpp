@@ -123,6 +123,7 @@ int main(int argc, char** argv) {
     for (std::size_t i = 0; i < planted_bugs().size(); ++i) {
         const PlantedBug& one = planted_bugs()[i];
         if (only.empty() ? i % share.of + 1 != share.first : only != one.name) continue;
+        if (one.operator_case != nullptr) continue;
         ++tried;
         if (is_caught(one)) {
             ++caught;
@@ -131,7 +132,9 @@ int main(int argc, char** argv) {
         }
     }
     if (tried == 0) {
-        std::fprintf(stderr, "no seeded bug is called '%s'\n", only.c_str());
+        std::fprintf(stderr,
+                     "no seeded bug is called '%s', or './dev sim operator --cases' checks it\n",
+                     only.c_str());
         return 2;
     }
     std::printf("mutants: %zu of %zu caught\n", caught, tried);

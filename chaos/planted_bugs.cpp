@@ -14,6 +14,10 @@ PlantedBug in_scenario(const char* scenario, Mutant mutant, const char* name,
     return {.mutant = mutant, .name = name, .caught_by = std::move(caught_by), .scenario = found};
 }
 
+PlantedBug in_case(const char* file, Mutant mutant, const char* name, const char* oracle) {
+    return {.mutant = mutant, .name = name, .caught_by = {oracle}, .operator_case = file};
+}
+
 }  // namespace
 
 // NOLINTNEXTLINE(readability-function-size): It is one table.
@@ -112,10 +116,26 @@ const std::vector<PlantedBug>& planted_bugs() {
         in_scenario("full-failover", Mutant::ReplaceAllAtOnce, "ReplaceAllAtOnce", {"L65"}),
         in_scenario("full-failover", Mutant::StandbyKeepsNoRoom, "StandbyKeepsNoRoom", {"L64"}),
         in_scenario("volume-room", Mutant::StayStranded, "StayStranded", {"L74"}),
-        in_scenario("volume-room", Mutant::FinishNeedlessMove, "FinishNeedlessMove", {"S198"}),
-        in_scenario("volume-room", Mutant::MoveInAnyOrder, "MoveInAnyOrder", {"L75"}),
-        in_scenario("volume-room", Mutant::KeepRoomOnlyInMove, "KeepRoomOnlyInMove", {"L76"}),
-        in_scenario("volume-room", Mutant::LeaveWithData, "LeaveWithData", {"L77"}),
+        in_case("stranded-move-loses-its-reason", Mutant::FinishNeedlessMove, "FinishNeedlessMove",
+                "no-needless-harm"),
+        in_case("priority-passes-a-waiting-move", Mutant::MoveInAnyOrder, "MoveInAnyOrder",
+                "volumes-first"),
+        in_case("drain-keeps-room", Mutant::KeepRoomOnlyInMove, "KeepRoomOnlyInMove",
+                "volumes-first"),
+        in_case("leave-without-room", Mutant::LeaveWithData, "LeaveWithData", "volumes-first"),
+        in_case("restart-keeps-the-reason", Mutant::ForgetMoveReason, "ForgetMoveReason",
+                "no-needless-harm"),
+        in_case("two-moves-for-one-room", Mutant::SealWithoutGrant, "SealWithoutGrant",
+                "no-needless-harm"),
+        in_case("failed-move-keeps-its-room", Mutant::HolderKeepsNoRoom, "HolderKeepsNoRoom",
+                "no-needless-harm"),
+        in_case("shutdown-cancels-its-move", Mutant::FinishShutdownMove, "FinishShutdownMove",
+                "no-needless-harm"),
+        in_case("takeover-before-preemption", Mutant::PreemptKeptRoom, "PreemptKeptRoom",
+                "volumes-first"),
+        in_case("tasks-and-victims", Mutant::AwaitOnlyTasks, "AwaitOnlyTasks", "model"),
+        in_case("tasks-before-a-starting-service", Mutant::PreemptStarting, "PreemptStarting",
+                "no-needless-harm"),
         in_scenario("spreading", Mutant::NeverSpread, "NeverSpread", {"L72"}),
         in_scenario("spreading", Mutant::SpreadAtOnce, "SpreadAtOnce", {"S192"}),
         in_scenario("spreading", Mutant::SpreadWithoutGain, "SpreadWithoutGain", {"S193"}),

@@ -19,6 +19,8 @@ struct PlantedBug {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     const NamedScenario* scenario = nullptr;  // replaces the general run
+    // `./dev sim operator --cases` checks the bug instead, with this file of chaos/operator/cases.
+    const char* operator_case = nullptr;
 
     [[nodiscard]] bool expects(const std::string& invariant) const {
         return std::find(caught_by.begin(), caught_by.end(), invariant) != caught_by.end();

@@ -4,6 +4,7 @@
 #include "placement/model/state_backup.h"
 #include "placement/placement.h"
 #include "placement/rules/copy_groups.h"
+#include "placement/rules/hooks/dependencies.h"
 #include "placement/rules/hooks/hook_data.h"
 
 #include <set>
@@ -77,6 +78,9 @@ void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
         for (const auto& hook : reopen_hooks(view_, {})) {
             coordinator_.wake(hook);
         }
+        for (const job::Spec* spec : with_dependents(view_, jobs_mounting(view_, {seen.volume}))) {
+            if (job::has_trigger(*spec)) changes_.jobs.insert(spec->name);
+        }
     }
     const auto users = view_.users.find(seen.volume.name);
     if (users == view_.users.end()) return;
@@ -133,9 +137,8 @@ void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
     if (same) return;
     view_.see(seen);
     coordinator_.facts_changed(now, seen.node);
-    const auto departure = seen.facts ? seen.facts->availability.departure : Departure::None;
-    if (departure != Departure::None) executor_.line().review_holds(now);
-    if (departure == Departure::Finished && seen.node == view_.self) copies_->departed(now);
+    executor_.line().review_holds(now);
+    if (seen.node == view_.self) copies_->own_facts_changed(now);
     changes_.nodes = true;
 }
 

@@ -224,6 +224,7 @@ void Placement::restart_alone(Instant now, Effects& out) {
 void Placement::on(Instant now, const RuntimeListed& listed, Effects& out) {
     executor_.listed(now, listed.containers, out);
     reloader_.listed(out);
+    copies_->containers_listed();
 }
 
 void Placement::on(Instant now, const RuntimeReported& reported, Effects& out) {

@@ -17,6 +17,7 @@ struct Action {
     Host node = 0;                // if the subject is a node
     std::optional<Host> other{};  // if the argument is a node
     Host via = 0;
+    bool with_volumes = false;
 
     [[nodiscard]] bool is_fault() const { return verb >= Verb::PowerOff && verb != Verb::Settle; }
 };

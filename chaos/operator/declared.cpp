@@ -99,6 +99,10 @@ bool Declared::may_be_drained(Host host) const {
     return mode(host) == placement::NodeMode::Drained || nodes_.at(host).was_drained;
 }
 
+bool Declared::may_move_all_volumes(Host host) const {
+    return moves_all_volumes(host) || nodes_.at(host).has_moved_all_volumes;
+}
+
 bool Declared::is_resting(bool allows_migrations) const {
     const auto is_quiet = [&](const DeclaredJob& job) {
         const bool has_hook = !world_.replicas(hook_of(job.file.name)).empty();
@@ -164,9 +168,9 @@ void Declared::scale(const std::string& job, std::uint32_t replicas, Host via) {
     knowledge_.write(scaled.file.project(), via, false);
 }
 
-void Declared::set_mode(Host host, placement::NodeMode mode, Host via) {
+void Declared::set_mode(Host host, const placement::ModeSetting& mode, Host via) {
     DeclaredNode& node = nodes_.at(host);
-    node = {mode, may_be_drained(host)};
+    node = {mode.value, may_be_drained(host), mode.moves_all_volumes, may_move_all_volumes(host)};
     knowledge_.write("node " + world_.name(host), via, true);
 }
 
@@ -209,7 +213,7 @@ void Declared::tick() {
     knowledge_.spread();
     for (const Host host : world_.members()) {
         if (knowledge_.is_known("node " + world_.name(host), host))
-            nodes_[host].was_drained = false;
+            nodes_[host].was_drained = nodes_[host].has_moved_all_volumes = false;
     }
     for (DeclaredJob& job : jobs_) {
         if (job.file.is_batch()) continue;

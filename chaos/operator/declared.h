@@ -4,7 +4,7 @@
 
 #include "chaos/operator/knowledge.h"
 #include "chaos/operator/world.h"
-#include "placement/model/availability.h"
+#include "placement/model/node_settings.h"
 
 #include <map>
 #include <set>
@@ -75,6 +75,13 @@ public:
     // Whether it is drained, or may not have heard that its drain has ended.
     [[nodiscard]] bool may_be_drained(Host host) const;
 
+    // These two are about `drain --volumes`.
+    [[nodiscard]] bool moves_all_volumes(Host host) const {
+        return nodes_.at(host).moves_all_volumes;
+    }
+
+    [[nodiscard]] bool may_move_all_volumes(Host host) const;
+
     // All members have run for a minute, and nothing has happened to a service for a while. The
     // hooks of services with a volume may run if `allows_migrations` is set.
     [[nodiscard]] bool is_resting(bool allows_migrations = false) const;
@@ -86,7 +93,7 @@ public:
     void remove(const std::string& project, Host via);
     // `stop` and `start` are changes of scale too.
     void scale(const std::string& job, std::uint32_t replicas, Host via);
-    void set_mode(Host host, placement::NodeMode mode, Host via);
+    void set_mode(Host host, const placement::ModeSetting& mode, Host via);
 
     // The last command about that project or node was not acknowledged.
     void dispute(const std::string& subject) { knowledge_.dispute(subject); }
@@ -103,6 +110,8 @@ private:
     struct DeclaredNode {
         placement::NodeMode mode = placement::NodeMode::Open;
         bool was_drained = false;  // since the last mode that it must know
+        bool moves_all_volumes = false;
+        bool has_moved_all_volumes = false;  // since then too
     };
 
     DeclaredJob& edit(const std::string& name);

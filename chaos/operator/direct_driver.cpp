@@ -205,14 +205,19 @@ Completion DirectDriver::change_scale(const Action& action) {
 }
 
 Completion DirectDriver::set_mode(const Action& action, NodeMode mode) {
-    declared_.set_mode(action.node, mode, action.via);
+    const auto& nodes = world_.sequence().nodes;
+    if (action.with_volumes && std::ranges::any_of(nodes, &Node::is_older)) return {};
+    const bool moves_all = mode == NodeMode::Drained &&
+                           (action.with_volumes || declared_.moves_all_volumes(action.node));
+    const placement::ModeSetting setting{.value = mode, .moves_all_volumes = moves_all};
+    declared_.set_mode(action.node, setting, action.via);
     write(action.via, agent::mode_key(world_.machine(action.node).id),
-          Blob{placement::encode_settings({.mode = {.value = mode}})});
+          Blob{placement::encode_settings({.mode = setting})});
     await_writes("node " + world_.name(action.node));
-    return [this, mode, host = action.node] {
+    return [this, mode, moves_all, host = action.node] {
         const auto stays = [&](const auto& item) {
             const Service& service = declared_.job(item.first.slot.job).file;
-            return !service.volume.empty() && service.standby == Standby::None;
+            return !service.volume.empty() && service.standby == Standby::None && !moves_all;
         };
         return mode != NodeMode::Drained ||
                std::ranges::all_of(world_.machine(host).containers, stays);
@@ -273,7 +278,7 @@ Completion DirectDriver::forget(const Action& action) {
         !placement::only_copies(view(action.via), gone.id).empty())
         return {};
     gone.lost = true;
-    declared_.set_mode(action.node, NodeMode::Cordoned, action.via);
+    declared_.set_mode(action.node, {.value = NodeMode::Cordoned}, action.via);
     dig_grave(cluster_, action.via, *member, ++requests_);
     cluster_.run_for(100ms);
     return has_returned;

@@ -11,9 +11,9 @@ namespace {
 class Generator {
 public:
     explicit Generator(std::uint64_t seed) : dice_(seed), out_{.seed = seed} {
-        for (bool* feature :
-             {&features_.standbys, &features_.priorities, &features_.backlog, &features_.hooks,
-              &features_.bad_releases, &features_.partitions, &features_.older_node}) {
+        for (bool* feature : {&features_.standbys, &features_.priorities, &features_.backlog,
+                              &features_.hooks, &features_.bad_releases, &features_.partitions,
+                              &features_.older_node, &features_.slow_starts, &features_.overlaps}) {
             *feature = dice_.percent(50);
         }
     }
@@ -51,6 +51,10 @@ private:
         return features_.hooks && dice_.percent(percent) ? dice_.one_of({3U, 10U, 20U, 60U}) : 0;
     }
 
+    std::uint32_t draw_start() {
+        return features_.slow_starts && dice_.percent(60) ? dice_.one_of({3U, 10U, 20U}) : 0;
+    }
+
     Standby draw_standby() {
         if (!features_.standbys) return Standby::None;
         const Standby automatic = count_nodes() == 2 ? Standby::Unwitnessed : Standby::Automatic;
@@ -70,6 +74,7 @@ private:
             database.cpus = dice_.one_of({1U, 1U, 2U});
             database.standby = draw_standby();
             database.hook_seconds = draw_hook(40);
+            database.start_seconds = draw_start();
         }
         if (has_database && dice_.percent(35)) return;
         Service& web =
@@ -77,6 +82,7 @@ private:
         web.cpus = dice_.one_of({1U, 1U, 1U, 2U, 2U, 3U});
         web.replicas = dice_.between(1, web.cpus == 1 ? 3 : 2);
         web.hook_seconds = draw_hook(60);
+        web.start_seconds = draw_start();
         if (has_database && dice_.percent(50)) {
             web.after = "db";
         } else {

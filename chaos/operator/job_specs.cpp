@@ -38,6 +38,13 @@ std::vector<job::Spec> specs_of(const Service& service, const Setting& setting,
     if (service.is_batch()) make_batch(spec);
     job::Spec hook = spec;
     spec.priority = service.priority;
+    if (service.start_seconds != 0) {
+        spec.container.health = {.kind = job::HealthCheck::Kind::Program,
+                                 .test = {"check"},
+                                 .interval_ms = 60'000,
+                                 .start_period_ms = 2'000 * service.start_seconds,
+                                 .start_interval_ms = 1'000 * service.start_seconds};
+    }
     if (service.standby != Standby::None)
         spec.standby = {.copies = 1, .unwitnessed = service.standby == Standby::Unwitnessed};
     if (service.takes_over()) spec.on_volume_loss = job::OnVolumeLoss::Standby;

@@ -20,7 +20,6 @@ namespace {
 constexpr int kViolation = 1;
 constexpr int kBadUsage = 2;
 constexpr const char* kCases = "chaos/operator/cases";
-constexpr const char* kKnownFaults = "chaos/operator/known";
 
 struct Options {
     std::uint64_t first_seed = 1;
@@ -33,7 +32,6 @@ struct Options {
     bool plays_cases = false;
     bool keeps_going = false;
     bool shrinks = false;
-    bool excepts_known = false;
     bool is_json = false;
     PlayOptions play{};
 };
@@ -83,15 +81,6 @@ std::vector<File> read_directory(const char* path) {
     return out;
 }
 
-// Returns the known fault that the same oracle reports, and whose steps the sequence has too.
-std::optional<std::string> known_fault(const Sequence& shrunk, const PlayResult& result) {
-    for (const auto& [path, known] : read_directory(kKnownFaults)) {
-        if (has_steps_of(shrunk, known) && play_apart(known, Mutant::None).oracle == result.oracle)
-            return path;
-    }
-    return std::nullopt;
-}
-
 class Sweep {
 public:
     explicit Sweep(const Options& options) : options_(options) {}
@@ -109,7 +98,23 @@ public:
         if (options_.play.hashes && !options_.is_json)
             std::println("seed {} trace {:016x}", sequence.seed, result.trace);
         if (!result.has_failed() || !is_due_to_bug(sequence)) return true;
-        return !report(sequence, result, source) || options_.keeps_going;
+        report(sequence, result, source);
+        return options_.keeps_going;
+    }
+
+    // A case that passes with its bug no longer tests what it is kept for.
+    void expect_caught(const PlantedBug& bug) {
+        const auto [path, sequence] =
+            read_file(std::format("{}/{}.txt", kCases, bug.operator_case));
+        const std::string oracle = play_apart(sequence, bug.mutant).oracle.data();
+        if (bug.expects(oracle)) return;
+        const auto text = std::format("{} does not catch {} by the oracle {}", path, bug.name,
+                                      bug.caught_by.front());
+        say("# " + text);
+        failures_.push_back({{"seed", sequence.seed},
+                             {"oracle", oracle},
+                             {"text", text},
+                             {"shrunk_steps", nullptr}});
     }
 
     [[nodiscard]] int finish() const {
@@ -119,7 +124,7 @@ public:
             std::println(
                 "operator: {} of {} sequences pass in {:.1f} CPU seconds, with {} of {} steps "
                 "skipped and {} pairs of phase and step",
-                sequences_ - failures_.size() - known_.size(), sequences_, cpu_seconds_,
+                sequences_ - std::min(sequences_, failures_.size()), sequences_, cpu_seconds_,
                 skipped_steps_, steps_, pairs_.count());
         }
         return failures_.empty() ? 0 : kViolation;
@@ -140,8 +145,7 @@ private:
         return options_.bug == Mutant::None || !play_apart(sequence, Mutant::None).has_failed();
     }
 
-    // Returns false if the failure is a known fault that does not count.
-    bool report(const Sequence& sequence, const PlayResult& result, const std::string& source) {
+    void report(const Sequence& sequence, const PlayResult& result, const std::string& source) {
         say(std::format("# {}: {}\n# replay: ./dev sim operator {}{} --log", result.oracle.data(),
                         result.text.data(), source,
                         options_.bug_name.empty() ? "" : " --bug " + options_.bug_name));
@@ -149,8 +153,7 @@ private:
                                {"oracle", result.oracle.data()},
                                {"text", result.text.data()},
                                {"shrunk_steps", nullptr}};
-        std::optional<std::string> known;
-        if (options_.shrinks || options_.excepts_known) {
+        if (options_.shrinks) {
             PlayResult last = result;
             const Sequence shrunk = shrink(sequence, [&](const Sequence& candidate) {
                 const PlayResult tried = play_apart(candidate, options_.bug);
@@ -160,11 +163,8 @@ private:
             });
             failure["shrunk_steps"] = shrunk.steps.size();
             say(std::format("# shrunk: {}\n{}", last.text.data(), print(shrunk)));
-            if (options_.excepts_known) known = known_fault(shrunk, result);
         }
-        if (known) say("# This failure does not count, because it is like " + *known);
-        (known ? known_ : failures_).push_back(std::move(failure));
-        return !known;
+        failures_.push_back(std::move(failure));
     }
 
     void say(const std::string& text) const {
@@ -179,7 +179,7 @@ private:
         return {{"sequences", sequences_}, {"cpu_seconds", cpu_seconds_},
                 {"steps", steps_},         {"skipped_steps", skipped_steps_},
                 {"judged", judged},        {"pairs", pairs_.count()},
-                {"failures", failures_},   {"known", known_}};
+                {"failures", failures_}};
     }
 
     const Options& options_;
@@ -190,7 +190,6 @@ private:
     std::array<std::uint64_t, kOracleNames.size()> judged_{};
     decltype(PlayResult::pairs) pairs_;
     std::vector<nlohmann::json> failures_;
-    std::vector<nlohmann::json> known_;
 };
 
 int play_files(const Options& options) {
@@ -199,6 +198,11 @@ int play_files(const Options& options) {
     Sweep sweep{options};
     for (const auto& [path, sequence] : files) {
         if (!sweep.play(sequence, "--play " + path)) break;
+    }
+    for (const PlantedBug& bug : planted_bugs()) {
+        const bool is_checked =
+            options.plays_cases && !options.prints && options.bug == Mutant::None;
+        if (is_checked && bug.operator_case != nullptr) sweep.expect_caught(bug);
     }
     return sweep.finish();
 }
@@ -224,7 +228,8 @@ void add_options(CLI::App& app, Options& options) {
                      ->excludes(first, seeds);
     auto* files =
         app.add_option("--play", options.files, "play these files")->excludes(first, seeds, seed);
-    app.add_flag("--cases", options.plays_cases, std::string{"play the files in "} + kCases)
+    app.add_flag("--cases", options.plays_cases,
+                 std::format("play the files in {}, also with their planted bugs", kCases))
         ->excludes(first, seeds, seed, files);
     app.add_option("--driver", options.driver, "what carries out the commands")
         ->check(CLI::IsMember({"direct"}))
@@ -235,16 +240,12 @@ void add_options(CLI::App& app, Options& options) {
     auto* keeps_going = app.add_flag("--keep-going", options.keeps_going, "go on after a failure");
     auto* shrinks =
         app.add_flag("--shrink", options.shrinks, "shrink each sequence that fails, and print it");
-    auto* excepts_known = app.add_flag(
-        "--except-known", options.excepts_known,
-        std::string{"shrink each failure, and do not count it if it is like a file in "} +
-            kKnownFaults);
     auto* log = app.add_flag("--log", options.play.narrates, "print what happens");
     auto* hash = app.add_flag("--hash", options.play.hashes, "print the hash of each trace");
     auto* json = app.add_flag("--json", options.is_json, "print the result as one JSON object")
                      ->excludes(log, hash);
     app.add_flag("--print", options.prints, "print the sequences instead of playing them")
-        ->excludes(bug, keeps_going, shrinks, excepts_known, log, hash, json);
+        ->excludes(bug, keeps_going, shrinks, log, hash, json);
     app.callback([&options, seed] {
         if (seed->count() != 0) options.seeds = 1;
         if (options.bug_name.empty()) return;

@@ -12,6 +12,15 @@ std::optional<Host> first_member(const World& world, Predicate matches) {
     return found == members.end() ? std::nullopt : std::optional{*found};
 }
 
+std::optional<Host> target_of_latest_move(const World& world) {
+    const Move* latest = nullptr;
+    for (const Service& service : world.sequence().services) {
+        const Move* move = world.last_move(volume_of(service));
+        if (move != nullptr && (latest == nullptr || move->began > latest->began)) latest = move;
+    }
+    return latest == nullptr ? std::nullopt : std::optional{latest->to};
+}
+
 std::optional<Host> find_node(const World& world, const Declared& declared,
                               const std::string& name) {
     std::optional<Host> wanted;
@@ -22,6 +31,8 @@ std::optional<Host> find_node(const World& world, const Declared& declared,
     } else if (const auto copied = job_in_name(name, "standby")) {
         const auto rounds = world.standbys(volume_of(declared.job(*copied).file));
         if (!rounds.empty()) wanted = rounds.front().host;
+    } else if (name == "target") {
+        wanted = target_of_latest_move(world);
     }
     return first_member(world, [&](Host host) {
         return host == wanted || name == world.name(host) ||
@@ -34,6 +45,7 @@ std::optional<Host> find_node(const World& world, const Declared& declared,
 
 std::optional<Action> resolve(const World& world, const Declared& declared, const Step& step) {
     Action out{step.verb, step.subject, step.argument};
+    out.with_volumes = step.with_volumes;
     const VerbSyntax& syntax = syntax_of(step.verb);
     if (syntax.subject == Operand::Node) {
         const auto node = find_node(world, declared, step.subject);

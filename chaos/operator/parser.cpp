@@ -68,13 +68,14 @@ Result<void> read_option(std::string_view word, Service& service) {
     if (key == "standby") return read_choice(value, kStandbyNames, service.standby);
     if (key == "after") return read_name(value, service.after);
     if (key == "hook") return read_seconds(value, service.hook_seconds);
+    if (key == "start") return read_seconds(value, service.start_seconds);
     if (key == "batch") return read_number(value, service.tasks);
     if (key == "node") return read_name(value, service.node);
     if (key == "duration")
         return read_seconds(value == "never" ? "0s" : value, service.task_seconds);
-    return unexpected_word(
-        key,
-        "one of cpus, replicas, priority, volume, standby, after, hook, batch, duration, node");
+    return unexpected_word(key,
+                           "one of cpus, replicas, priority, volume, standby, after, hook, start, "
+                           "batch, duration, node");
 }
 
 // The words are those before the colon.
@@ -169,6 +170,8 @@ private:
         for (const auto word : Words{words}.subspan(1)) {
             if (word == "-d") {
                 step.is_detached = true;
+            } else if (word == "--volumes") {
+                step.with_volumes = true;
             } else if (word.starts_with("via=")) {
                 step.via = word.substr(word.find('=') + 1);
             } else if (step.argument.empty()) {

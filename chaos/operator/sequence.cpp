@@ -17,7 +17,7 @@ bool names_node(const Sequence& sequence, std::string_view name) {
     const auto job =
         job_in_name(name, "holder").or_else([&] { return job_in_name(name, "standby"); });
     if (job) return sequence.find(*job) != nullptr;
-    return name == "absent" || name == "closed" || has_node(sequence, name);
+    return name == "absent" || name == "closed" || name == "target" || has_node(sequence, name);
 }
 
 Result<void> check_operand(const Sequence& sequence, const Step& step, Operand operand,
@@ -36,7 +36,7 @@ Result<void> check_operand(const Sequence& sequence, const Step& step, Operand o
             return require(sequence.find(text) != nullptr, "a job, as PROJECT/SERVICE");
         case Operand::Node:
             return require(names_node(sequence, text),
-                           "a node, holder(JOB), standby(JOB), absent or closed");
+                           "a node, holder(JOB), standby(JOB), absent, closed or target");
         case Operand::Count:
             return require(parse_number(text).value_or(kCountMax + 1) <= kCountMax,
                            "a number up to 1000");
@@ -60,10 +60,12 @@ Result<void> check_options(const Sequence& sequence, const Service& service) {
     const bool has_volume = !service.volume.empty();
     if (has_volume ? service.replicas != 1 : service.standby != Standby::None)
         return refuse("a standby needs a volume, and a service with a volume has one replica");
-    if (service.is_batch() ? has_volume || service.hook_seconds != 0 || service.replicas != 1 ||
-                                 !service.after.empty()
-                           : service.task_seconds != 0)
-        return refuse("duration needs batch, which excludes volume, hook, after and replicas");
+    if (service.is_batch()
+            ? has_volume || service.hook_seconds != 0 || service.start_seconds != 0 ||
+                  service.replicas != 1 || !service.after.empty()
+            : service.task_seconds != 0)
+        return refuse(
+            "duration needs batch, which excludes volume, hook, start, after and replicas");
     return {};
 }
 
@@ -79,6 +81,7 @@ std::string print_service(const Service& service) {
         kStandbyNames.at(static_cast<std::size_t>(service.standby)));
     add(!service.after.empty(), "after", service.after);
     add(service.hook_seconds != 0, "hook", std::to_string(service.hook_seconds) + "s");
+    add(service.start_seconds != 0, "start", std::to_string(service.start_seconds) + "s");
     add(service.is_batch(), "batch", std::to_string(service.tasks));
     add(service.is_batch(), "duration",
         service.task_seconds == 0 ? "never" : std::to_string(service.task_seconds) + "s");
@@ -131,6 +134,7 @@ Result<void> check_service(const Sequence& sequence, const Service& service) {
 
 Result<void> check_step(const Sequence& sequence, const Step& step) {
     const VerbSyntax& syntax = syntax_of(step.verb);
+    if (step.with_volumes && step.verb != Verb::Drain) return refuse("only drain takes --volumes");
     auto out = check_operand(sequence, step, syntax.subject, step.subject);
     if (out && (!step.argument.empty() || syntax.argument == Operand::Count))
         out = check_operand(sequence, step, syntax.argument, step.argument);
@@ -148,8 +152,9 @@ std::string print(const Step& step) {
         out = "after " + delay + ": ";
     }
     out.append(syntax_of(step.verb).name);
-    for (const auto& word : {step.subject, step.argument, std::string{step.is_detached ? "-d" : ""},
-                             step.via.empty() ? "" : "via=" + step.via}) {
+    for (const auto& word :
+         {step.subject, step.argument, std::string{step.with_volumes ? "--volumes" : ""},
+          std::string{step.is_detached ? "-d" : ""}, step.via.empty() ? "" : "via=" + step.via}) {
         if (!word.empty()) out.append(" ").append(word);
     }
     return out;

@@ -36,6 +36,7 @@ struct Service {
     Standby standby = Standby::None;
     std::string after{};  // a service of the same project, without the project's name
     std::uint32_t hook_seconds = 0;
+    std::uint32_t start_seconds = 0;  // until its health check passes; 0: it has none
     std::uint32_t tasks = 0;
     std::uint32_t task_seconds = 0;  // at most; 0: the tasks never end
     std::string node{};              // the only one on which it may run
@@ -137,7 +138,8 @@ struct Step {
     std::optional<Phase> phase{};
     std::optional<std::uint32_t> delay_seconds{};  // from the phase, or the previous step's start
     bool is_detached = false;
-    std::string via{};  // the node that gets the command; empty: the first one that runs
+    bool with_volumes = false;  // of a drain
+    std::string via{};          // the node that gets the command; empty: the first one that runs
     friend bool operator==(const Step&, const Step&) = default;
 };
 

@@ -50,10 +50,12 @@ public:
         // Options only distract the reader, so they are not worth further seeds.
         apply(best_.nodes, reset_fields<kNodes, &Node::is_older>, 1);
         apply(best_.services, reset_fields<kServices, &Service::hook_seconds>, 1);
+        apply(best_.services, reset_fields<kServices, &Service::start_seconds>, 1);
         apply(best_.services, reset_fields<kServices, &Service::after>, 1);
         apply(best_.services, reset_fields<kServices, &Service::priority>, 1);
         apply(best_.services, reset_fields<kServices, &Service::standby>, 1);
         apply(best_.steps, reset_fields<kSteps, &Step::is_detached, &Step::via>, 1);
+        apply(best_.steps, reset_fields<kSteps, &Step::with_volumes>, 1);
         apply(best_.steps, reset_fields<kSteps, &Step::phase, &Step::delay_seconds>, 1);
         return std::move(best_);
     }
@@ -87,15 +89,6 @@ private:
 
 Sequence shrink(Sequence sequence, const std::function<bool(const Sequence&)>& fails) {
     return Shrinker{std::move(sequence), fails}.shrink();
-}
-
-bool has_steps_of(const Sequence& sequence, const Sequence& other) {
-    const auto kind = [](const Step& step) {
-        return std::pair{step.verb, step.verb == Verb::Up && !step.argument.empty()};
-    };
-    return std::ranges::all_of(other.steps, [&](const Step& step) {
-        return std::ranges::contains(sequence.steps, kind(step), kind);
-    });
 }
 
 }  // namespace shoal::chaos::ops

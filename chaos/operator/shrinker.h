@@ -10,7 +10,4 @@ namespace shoal::chaos::ops {
 // Removes steps, services, nodes and options while `fails` holds with one of three seeds.
 [[nodiscard]] Sequence shrink(Sequence sequence, const std::function<bool(const Sequence&)>& fails);
 
-// Whether the sequence has a step of each kind that `other` has. An edit makes `up` another kind.
-[[nodiscard]] bool has_steps_of(const Sequence& sequence, const Sequence& other);
-
 }  // namespace shoal::chaos::ops

@@ -16,6 +16,8 @@ struct Features {
     bool bad_releases = false;
     bool partitions = false;
     bool older_node = false;
+    bool slow_starts = false;
+    bool overlaps = false;  // Most steps follow up on the one before, instead of waiting for it.
 };
 
 [[nodiscard]] std::vector<Step> draw_steps(const Sequence& sequence, const Features& features,

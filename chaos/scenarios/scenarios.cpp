@@ -27,7 +27,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"alerts", run_alerts, 6},
         {"backlog", run_backlog, 15},
         {"full-failover", run_full_failover, 8},
-        {"volume-room", run_volume_room, 10},
+        {"volume-room", run_volume_room, 3},
         {"spreading", run_spreading, 10},
         {"priorities", run_priorities, 8},
         {"batches", run_batches, 16},

@@ -348,14 +348,16 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
             warn_of_stale_copy(context, volume, "its node cannot be reached");
             continue;
         }
-        const auto done = remove_volume(context, volume, options);
+        const auto settled = stale ? Outcome<Volume>{volume} : end_move(context, volume);
+        if (!settled) return failed(settled.error());
+        const auto done = remove_volume(context, *settled, options);
         if (!done && stale) {
             warn_of_stale_copy(context, volume, done.error().happened);
             continue;
         }
         if (!done) return failed(done.error());
         text += fmt::format("volume '{}' on {} removed{}\n", printable(volume.name),
-                            printable(volume.node), *done);
+                            printable(settled->node), *done);
     }
     return text;
 }

@@ -58,6 +58,33 @@ std::string await_originals(Context& context, const std::vector<Volume>& before,
     return out;
 }
 
+// `begun` has the group, the first round and the target of the move.
+Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
+                                  const std::string& name, const api::VolumeMove& begun) {
+    const auto& target = begun.to_id;
+    CopyTaskWatch tasks{context, wanted};
+    auto last_seen = context.world.now();
+    auto arrived = await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
+        if (volume.node_id == target) return true;
+        if (volume.move.group == begun.group && volume.move.round == begun.round) {
+            last_seen = context.world.now();
+            return check_volume_move(wanted, volume, tasks).transform([] { return false; });
+        }
+        if (context.world.now() - last_seen < kGroupRecordPatience) return false;
+        return failed(
+            {Exit::Conflict, wanted, "another change has ended the move", "shoal volume ls"});
+    });
+    if (!arrived) return arrived;
+    auto running = await_installed(context, wanted, name, target, {});
+    if (running && running->move.group != begun.group) {
+        return failed(
+            {Exit::Conflict, wanted,
+             "the target has taken over from a copy instead, which may lack the last writes",
+             "shoal volume inspect " + name});
+    }
+    return running;
+}
+
 struct VolumeMoveArguments {
     std::string volume{};
     std::string node{};
@@ -182,32 +209,16 @@ Outcome<View> run_volume_sync(Context& context, const std::string& name) {
 
 }  // namespace
 
-Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
-                                  const std::string& name, const api::VolumeMove& begun,
-                                  const std::function<void(const Volume&)>& while_moving) {
-    const auto& target = begun.to_id;
+Outcome<Volume> end_move(Context& context, const Volume& volume) {
+    if (!volume.move.active) return volume;
+    const auto wanted = "end the move of volume " + volume.name;
+    // A token may lack the permission for this, and then waits too.
+    (void)ask_volume_holder(context, wanted, volume, api::kCancelVolumeMove);
     CopyTaskWatch tasks{context, wanted};
-    auto last_seen = context.world.now();
-    auto arrived = await_volume(context, wanted, name, [&](const Volume& volume) -> Outcome<bool> {
-        if (volume.node_id == target) return true;
-        if (volume.move.group == begun.group && volume.move.round == begun.round) {
-            last_seen = context.world.now();
-            if (while_moving && volume.move.active) while_moving(volume);
-            return check_volume_move(wanted, volume, tasks).transform([] { return false; });
-        }
-        if (context.world.now() - last_seen < kGroupRecordPatience) return false;
-        return failed(
-            {Exit::Conflict, wanted, "another change has ended the move", "shoal volume ls"});
+    return await_volume(context, wanted, volume.name, [&](const Volume& now) -> Outcome<bool> {
+        if (!now.move.active) return true;
+        return check_volume_move(wanted, now, tasks).transform([] { return false; });
     });
-    if (!arrived) return arrived;
-    auto running = await_installed(context, wanted, name, target, {});
-    if (running && running->move.group != begun.group) {
-        return failed(
-            {Exit::Conflict, wanted,
-             "the target has taken over from a copy instead, which may lack the last writes",
-             "shoal volume inspect " + name});
-    }
-    return running;
 }
 
 std::string move_report(const Volume& volume) {

@@ -3,16 +3,12 @@
 
 #include "cli/frame/program.h"
 
-#include <functional>
 #include <string>
 
 namespace shoal::cli {
 
-// `begun` has the group, the first round and the target of the move. `while_moving` is called with
-// each row that shows the move in progress.
-Outcome<Volume> await_volume_move(Context& context, const std::string& wanted,
-                                  const std::string& name, const api::VolumeMove& begun,
-                                  const std::function<void(const Volume&)>& while_moving = {});
+// Cancels the volume's move, or waits for its end if it is too late for that. Returns its new row.
+Outcome<Volume> end_move(Context& context, const Volume& volume);
 
 // The line that reports a finished move.
 [[nodiscard]] std::string move_report(const Volume& volume);

@@ -196,22 +196,6 @@ void warn_of_failed_stop_hooks(Context& context, const api::Node& node,
     }
 }
 
-// The volume of a batch or a hook cannot move while that runs, so it moves afterwards.
-Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
-                                      const api::Node& node, DrainLog& log) {
-    auto moved = move_volumes_away(context, wanted, node);
-    if (moved || moved.error().cause != Cause::RunInProgress) {
-        return moved;
-    }
-    const auto idle =
-        await_node(context, wanted, node.id, context.flags.timeout, [&](const Drain& now) {
-            print_drain_changes(context, log, now);
-            return now.mode != "drained" || !api::any_in_state(now.replicas, {"running"});
-        });
-    if (!idle) return failed(idle.error());
-    return idle->mode == "drained" ? move_volumes_away(context, wanted, node) : moved;
-}
-
 struct DrainArguments {
     std::string name{};
     std::string deadline{};
@@ -219,29 +203,9 @@ struct DrainArguments {
     bool volumes = false;
 };
 
-// Returns the volumes as they were before. A drained node at once moves those with a standby, so a
-// project that also has others moves first, while the node is only cordoned.
-Outcome<std::vector<Volume>> prepare_drain(Context& context, const std::string& wanted,
-                                           const api::Node& node, const DrainArguments& arguments) {
-    if (arguments.detach) return {};
-    auto volumes = main_volume_rows(context, wanted);
-    if (!volumes || !arguments.volumes || !arguments.deadline.empty()) return volumes;
-    const auto projects = partly_protected_projects(node, *volumes);
-    if (projects.empty() || node.mode == "drained" || !api::is_present(node.standing))
-        return volumes;
-    const auto cordoned = change_node(context, api::kCordonNode, {wanted, node.id});
-    if (!cordoned) return failed(cordoned.error());
-    const auto moved = move_volumes_away(context, wanted, node, projects);
-    // The drain tries a failed move again, and reports it.
-    const auto exit = moved ? Exit::Ok : moved.error().exit;
-    if (exit != Exit::TimedOut && exit != Exit::Interrupted) return volumes;
-    return failed({exit, wanted, moved.error().happened,
-                   "the node is only cordoned so far; run the command again"});
-}
-
 Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) {
     const auto wanted = "drain node '" + arguments.name + "'";
-    api::NewDrain body;
+    api::NewDrain body{.volumes = arguments.volumes};
     if (!arguments.deadline.empty()) {
         const auto deadline = api::parse_duration(arguments.deadline);
         if (!deadline) {
@@ -255,7 +219,8 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
     if (!node) return failed(node.error());
     const auto events =
         arguments.detach ? std::vector<api::NodeEvent>{} : events_of_node(context, *node, 0);
-    const auto volumes = prepare_drain(context, wanted, *node, arguments);
+    const auto volumes =
+        arguments.detach ? Outcome<std::vector<Volume>>{} : main_volume_rows(context, wanted);
     if (!volumes) return failed(volumes.error());
     const auto answer = change_node(context, api::kDrainNode,
                                     {.wanted = wanted, .name = arguments.name, .body = body});
@@ -269,15 +234,10 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
     for (const api::NodeReplica& replica : node->slots) {
         log.last.replicas.push_back({replica});
     }
-    if (arguments.volumes) {
-        if (auto moved = move_volumes_after_runs(context, wanted, *node, log); !moved)
-            return failed(moved.error());
-    }
     const auto status = await_drain(context, wanted, *node, log);
     warn_of_failed_stop_hooks(context, *node, events);
     if (!status) return failed(status.error());
-    const auto running =
-        await_moved_volumes(context, wanted, node->id, *volumes, !arguments.volumes);
+    const auto running = await_moved_volumes(context, wanted, node->id, *volumes);
     if (!running) return failed(running.error());
     return conclude_drain(context, wanted, *status);
 }
@@ -390,12 +350,9 @@ void add_drain_command(Program& program, CLI::App& group) {
         [arguments](Context& context) { return run_node_drain(context, *arguments); },
         {.acks = true, .objects = Objects::Nodes});
     command.add_option("NAME", arguments->name, "node name, ID or ID prefix").required();
-    const auto detach =
-        command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas to move");
-    command
-        .add_flag("--volumes", arguments->volumes,
-                  "move all volumes too, not only those with a standby")
-        .not_with(detach);
+    command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas to move");
+    command.add_flag("--volumes", arguments->volumes,
+                     "move all volumes too, not only those with a standby");
     command
         .add_option("--deadline", arguments->deadline,
                     "stop the replicas that remain after this time, except those of global jobs")

@@ -271,8 +271,15 @@ enum class Mutant : std::uint16_t {
     StayStranded,        // a service without room waits on its volume's node
     FinishNeedlessMove,  // its move goes on although it has got room there
     MoveInAnyOrder,      // a move that waits for room holds up one with a higher priority
-    KeepRoomOnlyInMove,  // other replicas of a departing node take the room of its volumes
+    KeepRoomOnlyInMove,  // other replicas of a drained node take the room of its volumes
     LeaveWithData,       // a node leaves with a volume whose target has no room
+    ForgetMoveReason,    // an agent that restarts takes its own moves for requested ones
+    SealWithoutGrant,    // a holder stops its replicas on its own estimate of the target's room
+    FinishShutdownMove,  // a move that a shutdown could not finish goes on after the boot
+    PreemptKeptRoom,     // a job that preempts counts the free room that is kept for others
+    AwaitOnlyTasks,      // no room is kept for a job that needs both ended tasks and victims
+    PreemptStarting,     // the only replica of a service that starts is a victim before tasks
+    HolderKeepsNoRoom,   // a node keeps no room for the stopped replicas of its own volumes
     // resumed runs
     ResumeRepeatsSteps,    // a step that has completed runs again
     ResumeRepeatsIndexes,  // the completed indexes of a failed step run again

@@ -1,5 +1,6 @@
 #include "node/images/unkept.h"
 
+#include "node/job/hooks.h"
 #include "node/job/image_volumes.h"
 #include "node/job/words.h"
 
@@ -45,16 +46,18 @@ std::vector<std::string> folders_to_keep(const std::optional<ImageRecord>& image
     return unkept(std::move(had), container);
 }
 
-void choose_implied_kinds(job::Template& container, const job::Spec* before) {
+void choose_implied_kinds(job::Spec& spec, const job::Spec* before) {
+    job::Template& container = spec.container;
     const auto label = container.labels.find(job::kImageVolumesLabel);
-    const bool wants_scratch =
-        label != container.labels.end() && label->second == job::kScratchImageVolumes;
+    const bool wants_scratch = job::is_hook(spec) || (label != container.labels.end() &&
+                                                      label->second == job::kScratchImageVolumes);
+    const bool is_new_hook = before != nullptr && job::is_hook(spec) && before->hooks != spec.hooks;
     for (auto& mount : container.mounts) {
         if (!mount.implied) continue;
         mount.kind = job::MountKind::Volume;
         const bool is_stored =
             before != nullptr && std::ranges::count(before->container.mounts, mount) != 0;
-        if (wants_scratch && !is_stored) mount.kind = job::MountKind::Scratch;
+        if (wants_scratch && (!is_stored || is_new_hook)) mount.kind = job::MountKind::Scratch;
     }
 }
 

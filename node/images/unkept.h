@@ -24,8 +24,9 @@ namespace shoal::host::images {
                                                        const job::Spec* before,
                                                        const job::Template& container);
 
-// Makes the implied volumes scratch volumes if the job has job::kImageVolumesLabel, and anonymous
-// volumes otherwise. An anonymous volume of the stored job always stays, because it has data.
-void choose_implied_kinds(job::Template& container, const job::Spec* before);
+// Makes the implied volumes scratch volumes if the job is a hook or has job::kImageVolumesLabel,
+// and anonymous volumes otherwise. An anonymous volume of the stored job stays, because it has
+// data, unless a hook runs anew.
+void choose_implied_kinds(job::Spec& spec, const job::Spec* before);
 
 }  // namespace shoal::host::images

@@ -75,6 +75,7 @@ void NodeMaintenance::apply(Instant now, WallTime wall, NodeSettings settings) {
         const Instant deadline =
             evicts ? now + time_until(*mode.deadline, wall, kDrainDeadlineMaxMs) : kNever;
         state_.mode = mode.value;
+        state_.moves_all_volumes = mode.value == NodeMode::Drained && mode.moves_all_volumes;
         state_.evicting = deadline <= now;
         evict_at_ = state_.evicting ? kNever : deadline;
     }
@@ -92,25 +93,20 @@ void NodeMaintenance::depart(Instant now, Duration limit) {
     state_.departure = Departure::Announced;
     check_at_ = now;
     moves_from_ = now + kAnnounceFor;
-    stalled_at_ = moves_from_ + kStalledAfter;
     depart_by_ = now + limit;
 }
 
-Departure NodeMaintenance::next_phase(Instant now, const View& view) {
+Departure NodeMaintenance::next_phase(Instant now, const View& view) const {
     const bool hands_over = has_address_to_hand_over(view, view.self);
     const bool moves_replicas = has_open_peer(view);
     if (now >= depart_by_ || (!moves_replicas && !hands_over)) return Departure::Finished;
     if (now < moves_from_) return Departure::Announced;
     if (hands_over) return Departure::Moving;
-    bool pending = false;
-    for (const RemainingReplica& replica : drain_status(view, view.self)) {
-        if (is_in_progress(replica.state) || !replica.awaited.empty()) {
-            stalled_at_ = now + kStalledAfter;
-            return Departure::Moving;
-        }
-        pending = pending || replica.state == DrainState::Pending;
-    }
-    return pending && now < stalled_at_ ? Departure::Moving : Departure::Finished;
+    const auto may_still_move = [](const RemainingReplica& replica) {
+        return replica.state <= DrainState::Pending;
+    };
+    return std::ranges::any_of(drain_status(view, view.self), may_still_move) ? Departure::Moving
+                                                                              : Departure::Finished;
 }
 
 void NodeMaintenance::rebalance(Instant now, RebalanceContext context) {

@@ -17,8 +17,6 @@ class NodeMaintenance {
 public:
     // Nothing moves for this long, so that nodes which shut down together exchange no replicas.
     static constexpr Duration kAnnounceFor = std::chrono::seconds{1};
-    // A departure ends after this long if replicas could move but no node takes one.
-    static constexpr Duration kStalledAfter = std::chrono::seconds{5};
     // A move that has not begun by then is dropped, so it cannot surprise anyone later.
     static constexpr Duration kMoveExpiresAfter = std::chrono::seconds{15};
 
@@ -51,7 +49,7 @@ public:
     [[nodiscard]] Instant runs_end_at() const;
 
 private:
-    [[nodiscard]] Departure next_phase(Instant now, const View& view);
+    [[nodiscard]] Departure next_phase(Instant now, const View& view) const;
 
     NodeSettings settings_{};
     Availability state_{};
@@ -59,9 +57,8 @@ private:
     bool changed_ = false;
     Instant evict_at_ = kNever;
     Instant move_expires_at_ = kNever;
-    Instant check_at_ = kNever;  // set while a departure is in progress, like the next three
+    Instant check_at_ = kNever;  // set while a departure is in progress, like the next two
     Instant moves_from_{};
-    Instant stalled_at_{};
     Instant depart_by_{};
 };
 

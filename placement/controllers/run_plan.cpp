@@ -37,11 +37,12 @@ std::int64_t newest_run_time(const std::vector<RunRecord>& runs) {
 
 // Each replica's share of the work depends on the count, so a run that skips indexes keeps it. The
 // last attempt can have succeeded since the user asked to resume it.
-void continue_last_attempt(RunRecord& run, const std::vector<RunRecord>& runs,
+void continue_last_attempt(const View& view, RunRecord& run, const std::vector<RunRecord>& runs,
                            const job::Spec& spec) {
     const RunRecord* earlier = last_attempt(runs, run.for_ms);
     if (earlier == nullptr) return;
     run.utc_offset = earlier->utc_offset;
+    if (lost_writes(view, spec, *earlier)) return;
     if (spec.global || (has_succeeded(*earlier) && SHOAL_MUTANT(ResumeRepeatsSteps))) return;
     run.completed = earlier->completed;
     for (std::uint32_t index = 0; has_succeeded(*earlier) && index < earlier->count; ++index) {
@@ -172,7 +173,7 @@ private:
             const job::Spec* later = view_.spec(name);
             if (later == nullptr || !later->run.in_progress || later->run.no_deps) continue;
             const job::LatestRun& run = later->run;
-            if (run_of_step(runs_, run) != nullptr) continue;
+            if (run_of_step(view_, spec_, runs_, run) != nullptr) continue;
             if (lacks_record(runs_, run.for_ms, run.resume)) continue;
             if (out && out->time_ms <= run.time_ms) continue;
             out = RunRecord{.time_ms = run.time_ms,
@@ -203,7 +204,7 @@ private:
         run.count = spec_.replicas;
         run.first_epoch = next_first_epoch();
         run.started_ms = now_;
-        if (run.resume != job::Resume::No) continue_last_attempt(run, runs_, spec_);
+        if (run.resume != job::Resume::No) continue_last_attempt(view_, run, runs_, spec_);
         record(run);
     }
 

@@ -10,7 +10,6 @@
 #include "node/base/random.h"
 #include "node/base/time.h"
 #include "placement/coordinator/brake.h"
-#include "placement/coordinator/crash_loops.h"
 #include "placement/coordinator/flaps.h"
 #include "placement/coordinator/line_places.h"
 #include "placement/coordinator/room_news.h"
@@ -195,7 +194,6 @@ private:
         Rank rank{};
         std::optional<Rest> rest{};
         LinePlaces places{};
-        CrashLoops crash_loops{};
         std::shared_ptr<const job::Spec> known{};  // the job in force when it was last woken
         Request status_request = 0;
         Instant status_deadline = kNever;

@@ -374,9 +374,7 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
         add_canaries(view_, spec, survey.canaries, survey.missing);
         allow_preemption(view_, spec, job.failures, !open.empty() || !job.accepted.empty(),
                          survey.missing);
-        const Instant pause_ends =
-            job.crash_loops.pause_preemption(now, view_, spec, survey.missing, job.staying);
-        again = std::min({again, survey.again, pause_ends});
+        again = std::min(again, survey.again);
         if (const Instant until = job.places.awaits_room_until(config_.room_wait); until > now)
             again = std::min(again, until);
         return of_one_template(std::move(survey.missing), job.failures);

@@ -118,8 +118,6 @@ std::set<NodeId> Coordinator::places_for(const std::string& name, Job& job) {
 }
 
 void Coordinator::claim_changed(Instant now, const ClaimSeen& seen) {
-    if (const job::Spec* spec = view_.spec(seen.slot.job); spec != nullptr && seen.claim)
-        jobs_.change(spec->name).crash_loops.see(now, view_, *spec, **seen.claim);
     const auto& of_slot = view_.claims_at(seen.slot);
     const auto before = of_slot.find({seen.node, seen.epoch});
     if (before == of_slot.end() || !holds_room(before->second.state)) return;

@@ -60,7 +60,13 @@ std::optional<NodeId> CopyMachine::awaited_peer() const {
 bool CopyMachine::is_active() const {
     return !ledger_.groups().empty() || !ledger_.copies().empty() || !queued_.requests.empty() ||
            !invitations_.empty() || !outranked_.empty() || !view_.unconfirmed_volumes.empty() ||
-           (!jobs_with_standby_.empty() && !executor_.volumes().all().empty());
+           may_need_groups();
+}
+
+bool CopyMachine::may_need_groups() const {
+    const auto own = view_.facts.find(view_.self);
+    const bool moves_all = own != view_.facts.end() && own->second.availability.moves_all_volumes;
+    return (moves_all || !jobs_with_standby_.empty()) && !executor_.volumes().all().empty();
 }
 
 void CopyMachine::wake(Instant now) {
@@ -78,12 +84,19 @@ void CopyMachine::confirm_volumes(Instant now) {
     std::erase_if(view_.unconfirmed_volumes, [&](const VolumeId& id) {
         if (is_outranked(view_, id)) return false;
         const GroupRecord* group = ledger_.group_with(id);
-        if (group == nullptr || !may_have_missed_takeover(view_, *group, now)) return true;
-        // No container starts with an unconfirmed volume. One that runs has outlived the previous
-        // agent, and shows that the group was confirmed since the machine booted.
-        return std::ranges::any_of(group->volumes, [&](const GroupVolume& volume) {
-            return executor_.has_running_container(volume.id);
-        });
+        return group == nullptr || !may_have_missed_takeover(view_, *group, now);
+    });
+}
+
+// No container starts with an unconfirmed volume. One that runs has outlived the previous agent,
+// and shows that its group was confirmed since the machine booted.
+void CopyMachine::containers_listed() {
+    std::erase_if(view_.unconfirmed_volumes, [&](const VolumeId& id) {
+        const GroupRecord* group = ledger_.group_with(id);
+        return group != nullptr && !is_outranked(view_, id) &&
+               std::ranges::any_of(group->volumes, [&](const GroupVolume& volume) {
+                   return executor_.has_running_container(volume.id);
+               });
     });
 }
 
@@ -180,11 +193,12 @@ void CopyMachine::decide(CopyStep& step) {
     for (; is_free() && !queued_.requests.empty(); queued_.requests.pop_front()) {
         handle(step, queued_.requests.front());
     }
+    // A drain needs the records of all groups to move a project together.
+    if (is_free() && may_need_groups()) form_wanted_group(step);
     if (is_free()) holder_.advance(step);
     if (is_free()) yield_outranked(step, outranked_);
     if (is_free()) follower_.advance(step);
     if (is_free()) create_wanted_copy(step, invitations_);
-    if (is_free() && !jobs_with_standby_.empty()) form_wanted_group(step);
 }
 
 void CopyMachine::handle(CopyStep& step, const CopyRequest& request) {

@@ -31,9 +31,11 @@ public:
     void job_changed(Instant now, const std::string& job);
     void examined(const VolumeExamined& seen);
 
-    // The agent stops soon, so the moves of the shutdown have to be cancelled at once.
-    void departed(Instant now) { wake(now); }
+    // The moves of a drain begin and end with it, and the agent may stop soon after a shutdown's.
+    void own_facts_changed(Instant now) { wake(now); }
 
+    // Call when the runtime has listed the containers that have outlived the previous agent.
+    void containers_listed();
     void container_changed(Instant now);
     void request(Instant now, const CopyRequest& request, Effects& out);
     void task_done(Instant now, const CopyTaskDone& done);
@@ -56,6 +58,7 @@ private:
     };
 
     [[nodiscard]] bool is_active() const;
+    [[nodiscard]] bool may_need_groups() const;
     void wake(Instant now);
     void confirm_volumes(Instant now);
     void decide(CopyStep& step);

@@ -148,6 +148,7 @@ void CopyFollower::advance_standby(CopyStep& step, CopyRecord copy, Progress& pr
         return step.put(copy);
     }
     if (take_over(step, copy, progress)) return;
+    copy.granted = step.executor.line().granted_move(copy.history);
     if (has_diverged(step.view, copy)) {
         copy.state = copy.round == 0 ? CopyState::Deleting : CopyState::Kept;
         copy.history = 0;
@@ -242,6 +243,7 @@ void CopyFollower::finish_task(CopyStep& step, const CopyTaskDone& done) {
         case CopyTaskKind::Fetch:
             progress.observed.fresh_at = progress.started;
             copy.round = copy.attempt;
+            copy.granted = step.executor.line().granted_move(copy.history);
             copy.as_of = progress.started_wall;
             copy.pause_ms = done.pause_ms;
             copy.took_ms = static_cast<std::uint32_t>((step.now - progress.started) /

@@ -8,6 +8,7 @@
 #include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/standby_choice.h"
 #include "placement/rules/volume_identity.h"
+#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 
@@ -118,7 +119,9 @@ Result<GroupRecord> new_group(const CopyStep& step, const VolumeId& volume) {
 
 void form_wanted_group(CopyStep& step) {
     for (const auto& [id, record] : step.executor.volumes().all()) {
-        if (!record.used || standby_options(step.view, {id}).copies == 0) continue;
+        const bool is_wanted = standby_options(step.view, {id}).copies != 0 ||
+                               is_evacuated(step.view, step.view.self, id);
+        if (!record.used || !is_wanted) continue;
         if (step.view.holder(id) != step.view.self || step.ledger.group_with(id) != nullptr)
             continue;
         if (const auto group = new_group(step, id)) return step.put(*group);
@@ -132,6 +135,12 @@ void GroupHolder::advance(CopyStep& step) {
         const GroupRecord& group = *next;
         const HistoryId history = group.history;
         if (!step.is_published(ids_of(group.volumes))) continue;
+        if (SHOAL_MUTANT(ForgetMoveReason) && !progress_.contains(history)) {
+            GroupRecord forgotten = group;
+            forgotten.move.reason = MoveReason::Requested;
+            progress_[history] = {};
+            return step.put(forgotten);
+        }
         Progress& progress = progress_[history];
         if (has_accepted_other_data(step, group)) {
             step.change.groups[history] = std::nullopt;  // The standbys keep their copies.
@@ -199,10 +208,9 @@ void GroupHolder::maintain(CopyStep& step, GroupRecord& group, Progress& progres
                                                         step.now, kFormerHolderKeeps);
     choose_standbys(view, step.now, is_on_trial ? std::optional{group.move.from} : std::nullopt,
                     group);
-    if (group.options.copies != 0) {
-        offer_round(step, group, progress);
-        move_if_drained(step, group, progress);
-        move_if_stranded(step, group, progress);
+    if (group.options.copies != 0) offer_round(step, group, progress);
+    if (group.options.copies != 0 || wanted_move(view, view.self, group)) {
+        begin_own_move(step, group, progress);
     } else if (group.standbys.empty()) {
         group.phase = GroupPhase::Ended;
     }

@@ -4,7 +4,6 @@
 #include "placement/copies/copy_ledger.h"
 #include "placement/copies/mover.h"
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -14,7 +13,7 @@ namespace shoal::placement {
 // A new history for the group around a volume that this node holds.
 [[nodiscard]] Result<GroupRecord> new_group(const CopyStep& step, const VolumeId& volume);
 
-// Records the first group that wants a standby and has no record yet.
+// Records the first group that wants a standby or has to move, and has no record yet.
 void form_wanted_group(CopyStep& step);
 
 class GroupHolder {
@@ -25,12 +24,11 @@ public:
     void handle(CopyStep& step, const CopyRequest& request);
 
 private:
-    enum class MoveReason : std::uint8_t { Other, Stranded, Drain, Shutdown };
-
     struct Progress {
         Mover mover{};
         std::optional<Instant> offered{};  // the last periodic round
-        Instant drain_at{};                // a move for a drain is not tried again before
+        std::optional<Instant> tried{};    // when a wanted move was last under way
+        Instant members_serve_at{};
         bool synced_for_shutdown = false;
         WallTime synced_hook{};  // the completion of the last hook that a round has followed
         ConditionTimer unwanted{};
@@ -38,7 +36,6 @@ private:
         ConditionTimer healthy{};
         ConditionTimer unneeded{};
         ConditionTimer stranded{};
-        MoveReason reason = MoveReason::Other;  // of the active move
     };
 
     void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
@@ -46,13 +43,14 @@ private:
     static void offer_round(const CopyStep& step, GroupRecord& group, Progress& progress);
     // On a drained node, the groups with a higher priority come first.
     [[nodiscard]] static std::vector<const GroupRecord*> groups_by_priority(const CopyStep& step);
-    void move_if_stranded(CopyStep& step, GroupRecord& group, Progress& progress);
     static void cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress);
-    void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
+    void begin_own_move(CopyStep& step, GroupRecord& group, Progress& progress);
+    [[nodiscard]] static bool is_turn_to_move(const CopyStep& step, const GroupRecord& group,
+                                              MoveReason reason, Progress& progress);
     void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
     // The groups of `others` move with `group`, as far as they can.
     void begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
-                     const std::vector<VolumeId>& others, MoveReason reason = MoveReason::Other);
+                     const std::vector<VolumeId>& others, MoveReason reason);
     [[nodiscard]] Companions companions_of(const CopyStep& step, const GroupRecord& group) const;
 
     std::map<HistoryId, Progress> progress_;

@@ -2,7 +2,7 @@
 #include "placement/copies/holder.h"
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/standby_choice.h"
+#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 
@@ -39,16 +39,17 @@ std::optional<GroupRecord> movable_group(const CopyStep& step, const VolumeId& i
 void GroupHolder::begin_moves(CopyStep& step, GroupRecord& group, const NodeId& target,
                               const std::vector<VolumeId>& others, MoveReason reason) {
     const Mover::Batch batch{group.history, group.round + 1};
-    progress_[group.history].mover.begin(step, group, target, batch);
-    progress_[group.history].reason = reason;
+    progress_[group.history].mover.begin(step, group, target, batch, reason);
+    if (others.empty()) return;
     std::vector<GroupRecord> moving{group};
+    MoveTargets targets{step.view};
+    targets.add(target, group);
     for (const VolumeId& id : others) {
         auto other = movable_group(step, id);
         if (!other || shares_job(step.view, *other, moving)) continue;
-        const auto node = choose_move_target(step.view, step.view.self, *other, moving);
+        const auto node = targets.choose(step.view.self, *other);
         if (!node) continue;
-        progress_[other->history].mover.begin(step, *other, *node, batch);
-        progress_[other->history].reason = reason;
+        progress_[other->history].mover.begin(step, *other, *node, batch, reason);
         step.put(*other);
         moving.push_back(std::move(*other));
     }

@@ -5,7 +5,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/dependencies.h"
-#include "placement/rules/standby_choice.h"
+#include "placement/rules/wanted_moves.h"
 
 namespace shoal::placement {
 namespace {
@@ -13,47 +13,45 @@ namespace {
 constexpr Duration kMoveStallMax = std::chrono::seconds{60};
 constexpr Duration kMoveStopMax = std::chrono::minutes{15};
 constexpr Duration kMoveRoomMax = std::chrono::minutes{10};
-// The room of a preempted task looks free until the claim of its preemptor has arrived.
-constexpr Duration kRoomSettlesIn = std::chrono::milliseconds{1'500};
 constexpr std::uint64_t kMoveRoundsMax = 5;
 constexpr std::uint32_t kQuickRoundMs = 2'000;
 // Files that are being written are read again in every round, so such a pause does not get shorter.
 constexpr std::uint32_t kLongPauseMs = 1'000;
 
-std::string target_obstacle(const View& view, const GroupRecord& group,
-                            const Companions& companions, Headroom room) {
-    const NodeId& target = group.move.to;
-    return obstacle_for_group(view, target, volumes_arriving(target, group, companions.groups),
-                              room);
-}
-
-// The target keeps the room of its batch tasks as they end (rules/room/room_holds.h).
-bool waits_for_room(const View& view, const GroupRecord& group, const Companions& companions) {
-    return !target_obstacle(view, group, companions, Headroom::Preemptible).empty() &&
-           target_obstacle(view, group, companions, Headroom::Eventual).empty();
-}
-
-// Why the replicas must not be stopped now; empty if they may.
-StatusText sealing_obstacle(const CopyStep& step, const GroupRecord& group,
-                            const Companions& companions) {
-    if (const Promise* run = run_in_group(step, group)) {
-        return own_words(run->slot.job + " is running, and would be interrupted",
-                         Cause::RunInProgress);
+// A batch or a hook that mounts a volume of the group, and so prevents its move; or null.
+const Promise* run_in_group(const CopyStep& step, const GroupRecord& group) {
+    if (step.now >= step.runs_end_at && !SHOAL_MUTANT(AwaitRunsAtShutdown)) return nullptr;
+    for (const GroupVolume& volume : group.volumes) {
+        for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
+            if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) return promise;
+        }
     }
-    const auto obstacle =
-        is_leaving(step.view, step.view.self)
-            ? obstacle_besides_room(step.view, group.move.to, ids_of(group.volumes))
-            : target_obstacle(step.view, group, companions, Headroom::Preemptible);
-    return own_words(obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle);
+    return nullptr;
 }
 
-// During maintenance a move waits for the runs that need its replicas. One that the drain makes by
-// itself also waits for those that mount its volumes, because no command is there to repeat it.
+// During maintenance a move waits for the runs that need its replicas. One that the maintenance
+// needs also waits for those that mount its volumes, because no command is there to repeat it.
 bool waits_for_run(const CopyStep& step, const GroupRecord& group) {
     const View& view = step.view;
-    if (!waits_for_runs(view, view.self)) return false;
-    return (moves_with_drain(view, view.self, group) && run_in_group(step, group) != nullptr) ||
-           running_dependent(view, jobs_mounting(view, ids_of(group.volumes)));
+    return (wanted_move(view, view.self, group) && run_in_group(step, group) != nullptr) ||
+           (waits_for_runs(view, view.self) &&
+            running_dependent(view, jobs_mounting(view, ids_of(group.volumes))));
+}
+
+// A node that leaves waits for room only while it has time, and while room can come.
+bool lacks_grant(const CopyStep& step, const GroupRecord& group, const CopyRecord& copy) {
+    const View& view = step.view;
+    if (is_room_granted(view, group, copy)) return false;
+    return !is_leaving(view, view.self) ||
+           (step.now < step.runs_end_at &&
+            obstacle_for_group(view, group.move.to, ids_of(group.volumes)).empty());
+}
+
+// Why the target cannot run the replicas, even after a wait; empty if it can.
+std::string target_obstacle(const View& view, const GroupRecord& group, bool needs_room) {
+    const auto volumes = ids_of(group.volumes);
+    return needs_room ? obstacle_for_group(view, group.move.to, volumes)
+                      : obstacle_besides_room(view, group.move.to, volumes);
 }
 
 bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups) {
@@ -65,21 +63,15 @@ bool have_latest_round(const View& view, const std::vector<GroupRecord>& groups)
 
 }  // namespace
 
-const Promise* run_in_group(const CopyStep& step, const GroupRecord& group) {
-    if (step.now >= step.runs_end_at && !SHOAL_MUTANT(AwaitRunsAtShutdown)) return nullptr;
-    for (const GroupVolume& volume : group.volumes) {
-        for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
-            if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) return promise;
-        }
-    }
-    return nullptr;
-}
-
-void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch) {
+void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch,
+                  MoveReason reason) {
     *this = {};
     batch_ = batch;
-    group.move = {
-        .from = step.view.self, .to = target, .first_round = ++group.round, .active = true};
+    group.move = {.from = step.view.self,
+                  .to = target,
+                  .first_round = ++group.round,
+                  .active = true,
+                  .reason = reason};
     step.log(ids_of(group.volumes), "a move to " + step.view.name_of(target) + " has begun");
 }
 
@@ -129,11 +121,13 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
         return;
     }
     caught_up_ = true;
-    const bool is_crowded = waits_for_room(step.view, group, companions);
-    const bool is_in_vain = crowded_.has_held(is_crowded, step.now, kMoveRoomMax) ||
-                            (is_leaving(step.view, step.view.self) && step.now >= step.runs_end_at);
-    if (is_crowded) room_trusted_at_ = step.now + kRoomSettlesIn;
-    const bool awaits_room = step.now < room_trusted_at_ && !is_in_vain;
+    const View& view = step.view;
+    const bool awaits_room = lacks_grant(step, group, *copy);
+    auto obstacle = target_obstacle(view, group, !is_leaving(view, view.self));
+    if (ungranted_.has_held(awaits_room, step.now, kMoveRoomMax))
+        obstacle = "has had no room for the replicas for 10 minutes";
+    if (!obstacle.empty())
+        return abandon(step, group, view.name_of(group.move.to) + " " + obstacle);
     if (!companions.have_caught_up || waits_for_run(step, group) || awaits_room) {
         // The wait can take hours, in which the target and the standbys must not fall behind.
         if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))
@@ -142,9 +136,11 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
         ++group.round;
         return;
     }
-    if (!have_latest_round(step.view, companions.groups)) return;
-    const auto obstacle = sealing_obstacle(step, group, companions);
-    if (!obstacle.empty()) return abandon(step, group, obstacle.text, obstacle.code.cause);
+    if (!have_latest_round(view, companions.groups)) return;
+    if (const Promise* run = run_in_group(step, group)) {
+        return abandon(step, group, run->slot.job + " is running, and would be interrupted",
+                       Cause::RunInProgress);
+    }
     group.phase = GroupPhase::Sealed;
     group.move.sealed = step.wall;
 }
@@ -164,6 +160,11 @@ void Mover::finish(CopyStep& step, GroupRecord& group, const CopyRecord* copy) {
         return;
     }
     if (copy != nullptr && copy->round == last_round_) {
+        if (!is_room_granted(step.view, group, *copy) && !is_leaving(step.view, step.view.self)) {
+            return abandon(
+                step, group,
+                step.view.name_of(group.move.to) + " needs its room for another service");
+        }
         group.phase = GroupPhase::Transferred;
         return;
     }

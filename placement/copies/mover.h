@@ -23,7 +23,8 @@ public:
     // Identifies the moves that began together, by the history and the first round of one of them.
     using Batch = std::pair<HistoryId, std::uint64_t>;
 
-    void begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch);
+    void begin(CopyStep& step, GroupRecord& group, const NodeId& target, const Batch& batch,
+               MoveReason reason);
     void advance(CopyStep& step, GroupRecord& group, const Companions& companions);
 
     [[nodiscard]] bool began_with(const Mover& other) const {
@@ -45,13 +46,9 @@ private:
     bool caught_up_ = false;      // Further rounds would not shorten the last one.
     ConditionTimer waiting_;
     ConditionTimer stalled_;
-    ConditionTimer crowded_;
-    Instant room_trusted_at_{};
+    ConditionTimer ungranted_;
     // The round that was offered after the replicas had stopped. A restarted agent offers another.
     std::uint64_t last_round_ = 0;
 };
-
-// A batch or a hook that mounts a volume of the group, and so prevents its move; or null.
-[[nodiscard]] const Promise* run_in_group(const CopyStep& step, const GroupRecord& group);
 
 }  // namespace shoal::placement

@@ -1,48 +1,66 @@
-// The moves that a holder begins without a request: for a drain, and for a stranded service.
-#include "node/base/cause.h"
+// The moves that a holder begins and cancels without a request: for its maintenance, and for a
+// stranded service.
 #include "node/base/mutant.h"
 #include "placement/copies/holder.h"
-#include "placement/copies/member_moves.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/room/precedence.h"
+#include "placement/rules/member_moves.h"
 #include "placement/rules/room/stranded.h"
-#include "placement/rules/standby_choice.h"
+#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <utility>
+#include <tuple>
 
 namespace shoal::placement {
 namespace {
 
 constexpr Duration kDrainMoveRetry = std::chrono::minutes{1};
+constexpr Duration kDepartureMoveRetry = std::chrono::seconds{3};
 // Room can be short for a moment, as during a release. This is also the pause after a failed move.
 constexpr Duration kMoveStrandedAfter = std::chrono::seconds{30};
-
-std::int32_t priority_of_group(const View& view, const GroupRecord& group) {
-    std::int32_t out = INT32_MIN;
-    for (const job::Spec* spec : jobs_mounting(view, ids_of(group.volumes))) {
-        out = std::max(out, effective_priority(view, *spec));
-    }
-    return out;
-}
 
 // A node moves one project at a time. But a move can wait for room for minutes, so it must not
 // hold up a group with a higher priority.
 bool waits_for_other_move(const CopyStep& step, const GroupRecord& group) {
     const View& view = step.view;
+    const std::int32_t own = priority_of_volumes(view, ids_of(group.volumes));
     return std::ranges::any_of(step.ledger.groups(), [&](const auto& item) {
         const GroupRecord& other = item.second;
         return other.move.active && view.is_present(other.move.to) &&
-               (priority_of_group(view, other) >= priority_of_group(view, group) ||
+               (priority_of_volumes(view, ids_of(other.volumes)) >= own ||
                 SHOAL_MUTANT(MoveInAnyOrder));
     });
 }
 
-bool may_move_for_room(const CopyStep& step, const GroupRecord& group) {
+std::optional<MoveReason> reason_to_move(const CopyStep& step, const GroupRecord& group) {
+    if (const auto wanted = wanted_move(step.view, step.view.self, group)) return wanted;
     const auto volumes = ids_of(group.volumes);
-    return step.may_rebalance && wants_takeover(step.view, volumes) &&
-           is_stranded(step.view, volumes, Headroom::Preemptible);
+    const bool lacks_room = step.may_rebalance && wants_takeover(step.view, volumes) &&
+                            is_stranded(step.view, volumes, Headroom::Preemptible);
+    return lacks_room ? std::optional{MoveReason::Stranded} : std::nullopt;
+}
+
+// A service that only waits for tasks here gains nothing by waiting for those of another node.
+bool gains_room(const View& view, const GroupRecord& group, const NodeId& target) {
+    const auto volumes = ids_of(group.volumes);
+    return is_stranded(view, volumes, Headroom::Eventual) ||
+           obstacle_for_group(view, target, volumes, Headroom::Preemptible).empty();
+}
+
+// The volumes of the group's project that have to leave too.
+std::vector<VolumeId> wanted_companions(const CopyStep& step, const GroupRecord& group) {
+    auto out = volumes_of_same_project(step.view, group.volumes.front().id);
+    std::erase_if(out, [&](const VolumeId& id) {
+        const GroupRecord* other = step.ledger.group_with(id);
+        return other == nullptr || !wanted_move(step.view, step.view.self, *other);
+    });
+    return out;
+}
+
+const char* cancellation_text(MoveReason reason) {
+    if (reason == MoveReason::Stranded) return "the automatic rebalance has cancelled it";
+    return reason == MoveReason::Shutdown ? "the shutdown could not wait for it"
+                                          : "the drain has ended";
 }
 
 }  // namespace
@@ -55,72 +73,60 @@ std::vector<const GroupRecord*> GroupHolder::groups_by_priority(const CopyStep& 
     const auto own = step.view.facts.find(step.view.self);
     if (own == step.view.facts.end() || !own->second.availability.is_drained()) return out;
     std::ranges::sort(out, {}, [&](const GroupRecord* group) {
-        return std::pair{-std::int64_t{priority_of_group(step.view, *group)}, group->history};
+        return std::tuple{-std::int64_t{priority_of_volumes(step.view, ids_of(group->volumes))},
+                          group->volumes.front().id, group->history};
     });
     return out;
 }
 
-void GroupHolder::move_if_stranded(CopyStep& step, GroupRecord& group, Progress& progress) {
-    if (!progress.stranded.has_held(may_move_for_room(step, group), step.now, kMoveStrandedAfter) ||
-        waits_for_other_move(step, group) || SHOAL_MUTANT(StayStranded)) {
+// A service must not be stopped for a move whose reason has passed. A node that leaves does not
+// return, so its moves stay necessary after its drain.
+void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress) {
+    const GroupMove& move = group.move;
+    if (!move.active || move.reason == MoveReason::Requested) return;
+    progress.tried = step.now;
+    progress.stranded = {};
+    if (group.phase != GroupPhase::Open || reason_to_move(step, group) ||
+        is_leaving(step.view, step.view.self) || SHOAL_MUTANT(FinishNeedlessMove)) {
+        return;
+    }
+    if (move.reason == MoveReason::Shutdown && SHOAL_MUTANT(FinishShutdownMove)) return;
+    Mover::abandon(step, group, cancellation_text(move.reason));
+}
+
+bool GroupHolder::is_turn_to_move(const CopyStep& step, const GroupRecord& group, MoveReason reason,
+                                  Progress& progress) {
+    const View& view = step.view;
+    if (reason == MoveReason::Stranded)
+        return progress.stranded.has_held(!SHOAL_MUTANT(StayStranded), step.now,
+                                          kMoveStrandedAfter);
+    const Availability& availability = view.facts.at(view.self).availability;
+    // A shutdown has a deadline, and stops the member anyway.
+    const bool has_time = availability.departure == Departure::None;
+    if (has_time && starting_member(view, view.self, ids_of(group.volumes))) {
+        // Without a health check, that member is healthy before it serves.
+        progress.members_serve_at = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
+    }
+    const Duration pause = has_time ? kDrainMoveRetry : kDepartureMoveRetry;
+    return availability.is_drained() && (!has_time || step.now >= progress.members_serve_at) &&
+           (!progress.tried || step.now >= *progress.tried + pause);
+}
+
+void GroupHolder::begin_own_move(CopyStep& step, GroupRecord& group, Progress& progress) {
+    const auto reason = reason_to_move(step, group);
+    const bool is_stranded = reason == MoveReason::Stranded;
+    if (!is_stranded) progress.stranded = {};
+    if (!reason || is_stranded) progress.tried.reset();  // The next drain waits for no retry.
+    if (!reason || !is_turn_to_move(step, group, *reason, progress) ||
+        waits_for_other_move(step, group)) {
         return;
     }
     progress.stranded = {};
-    const auto target = choose_move_target(step.view, step.view.self, group);
-    if (!target) return;
-    // A service that only waits for tasks here gains nothing by waiting for those of another node.
-    const auto volumes = ids_of(group.volumes);
-    if (!is_stranded(step.view, volumes, Headroom::Eventual) &&
-        !obstacle_for_group(step.view, *target, volumes, Headroom::Preemptible).empty()) {
-        return;
-    }
-    step.log(volumes, "its service has no room on this node");
-    begin_moves(step, group, *target, {}, MoveReason::Stranded);
-}
-
-// A service must not be stopped for a move whose reason has passed: it has got room meanwhile, its
-// node is no longer drained, or it will start again after the boot.
-void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progress& progress) {
-    if (group.phase != GroupPhase::Open || SHOAL_MUTANT(FinishNeedlessMove)) return;
-    if (progress.reason == MoveReason::Stranded && !may_move_for_room(step, group))
-        Mover::abandon(step, group, "the automatic rebalance has cancelled it");
-    if (moves_with_drain(step.view, step.view.self, group)) return;
-    progress.drain_at = {};  // The next drain does not wait for a retry.
-    if (progress.reason == MoveReason::Drain) Mover::abandon(step, group, "the drain has ended");
-    if (progress.reason == MoveReason::Shutdown)
-        Mover::abandon(step, group, "the shutdown could not wait for it");
-}
-
-void GroupHolder::move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress) {
-    const View& view = step.view;
-    if (!moves_with_drain(view, view.self, group)) return;
-    // A shutdown has a deadline, and stops the member anyway.
-    const bool has_time = view.facts.at(view.self).availability.departure == Departure::None;
-    if (has_time && is_other_member_starting(view, ids_of(group.volumes))) {
-        // Without a health check, that member is healthy before it serves.
-        const auto serving = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
-        progress.drain_at = std::max(progress.drain_at, serving);
-    }
-    const bool has_run_ended =
-        group.move.cause == Cause::RunInProgress && run_in_group(step, group) == nullptr;
-    if (step.now < progress.drain_at && (has_time || !has_run_ended)) return;
-    if (waits_for_other_move(step, group) || !view.facts.at(view.self).availability.is_drained())
-        return;
-    const auto target = choose_move_target(view, view.self, group);
-    if (!target) return;
-    auto others = volumes_of_same_project(view, group.volumes.front().id);
-    std::erase_if(others, [&](const VolumeId& id) {
-        const GroupRecord* other = step.ledger.group_with(id);
-        return other == nullptr || !moves_with_drain(view, view.self, *other);
-    });
-    // A node that leaves does not return, so its moves stay necessary.
-    const auto departure =
-        view.facts.at(view.self).draining ? MoveReason::Other : MoveReason::Shutdown;
-    begin_moves(step, group, *target, others, has_time ? MoveReason::Drain : departure);
-    progress.drain_at = step.now + kDrainMoveRetry;
-    for (const auto& [history, companion] : step.change.groups) {
-        progress_[history].drain_at = progress.drain_at;
-    }
+    const auto target = MoveTargets{step.view}.choose(step.view.self, group);
+    if (!target || (is_stranded && !gains_room(step.view, group, *target))) return;
+    if (is_stranded) step.log(ids_of(group.volumes), "its service has no room on this node");
+    begin_moves(step, group, *target,
+                is_stranded ? std::vector<VolumeId>{} : wanted_companions(step, group), *reason);
 }
 
 }  // namespace shoal::placement

@@ -4,6 +4,7 @@
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/standby_choice.h"
+#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 
@@ -178,7 +179,7 @@ void GroupHolder::handle_move(CopyStep& step, const CopyRequest& request, GroupR
         return step.respond(request, CopyStatus::Conflict,
                             "the group of " + name + " is changing; try again in 10 seconds");
     }
-    const auto target = request.node.is_zero() ? choose_move_target(view, view.self, group)
+    const auto target = request.node.is_zero() ? MoveTargets{view}.choose(view.self, group)
                                                : Result<NodeId>{request.node};
     if (!target) {
         return step.respond(request, CopyStatus::NoPlace,
@@ -189,7 +190,8 @@ void GroupHolder::handle_move(CopyStep& step, const CopyRequest& request, GroupR
         return step.respond(request, CopyStatus::NoPlace,
                             name + " cannot move: " + view.name_of(*target) + " " + obstacle);
     }
-    begin_moves(step, group, *target, {request.volumes.begin() + 1, request.volumes.end()});
+    begin_moves(step, group, *target, {request.volumes.begin() + 1, request.volumes.end()},
+                MoveReason::Requested);
     step.accept(request, group);
 }
 

@@ -93,7 +93,8 @@ VictimChoice Executor::Admission::victims_for(const RoomRequest& request, const 
     // The room of a replica that has ended is free as soon as that is on disk.
     const bool frees_room = !executor_.endings_.empty() || !executor_.unsaved_ends_.empty();
     if (request.preempts == Preemption::None || spec == nullptr || frees_room) return {};
-    const auto ahead = line_.kept_before(now_, request.job);
+    auto ahead = line_.kept_before(now_, request.job);
+    if (SHOAL_MUTANT(PreemptKeptRoom)) ahead.clear();
     const Resources kept = total_need(ahead);
     // The jobs before this one may need the same victims.
     if (!ahead.empty() && !line_.will_have_room(now_, request.job, kept)) return {};

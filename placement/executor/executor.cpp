@@ -14,6 +14,7 @@
 #include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/reload_rules.h"
+#include "placement/rules/room/victims.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/waiting.h"
@@ -387,7 +388,9 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     const bool stable = run.well_since != Instant{} && now - run.well_since >= config_.stable_after;
     run.fast_failures = stable ? 1 : run.fast_failures + 1;
     const bool has_own_limit = job::is_batch(ledger_.find(id)->spec);
-    if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit)) {
+    const bool has_never_been_stable = run.fast_failures > run.restarts;
+    const bool stays = has_never_been_stable && would_preempt_again(view_, *ledger_.find(id));
+    if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit && !stays)) {
         give_up(now, id, ClaimState::Failed, hopeless, out);
         return;
     }
@@ -399,7 +402,9 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     for (std::uint32_t i = 1; i < run.fast_failures && wait < config_.backoff_max; ++i) {
         wait *= 2;
     }
-    wait = std::min(wait, config_.backoff_max);
+    // Its victims are down meanwhile, so it should return soon after its cause is repaired.
+    constexpr Duration kLongestWaitBesideVictims = std::chrono::seconds{30};
+    wait = std::min({wait, config_.backoff_max, stays ? kLongestWaitBesideVictims : wait});
     const auto jitter = random_.below(static_cast<std::uint64_t>(wait.count()) / 4 + 1);
     run.act_at = now + wait + Duration{static_cast<Duration::rep>(jitter)};
     set_state(now, id, ClaimState::Backoff, run.detail, out);

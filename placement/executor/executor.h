@@ -132,6 +132,8 @@ public:
 
     [[nodiscard]] WaitingLine& line() { return line_; }
 
+    [[nodiscard]] const WaitingLine& line() const { return line_; }
+
     [[nodiscard]] Instant wakeup() const;
 
     [[nodiscard]] const Ledger& ledger() const { return ledger_; }
@@ -267,8 +269,8 @@ private:
     ExecutorConfig config_;
     Random random_;
     Ledger ledger_;
-    WaitingLine line_{view_, ledger_};
     VolumeBook volumes_;
+    WaitingLine line_{view_, ledger_, volumes_};
     NodeFacts facts_{};
     WallTime wall_{};
     Agenda<ContainerId, Run> runs_;

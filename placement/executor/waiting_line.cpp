@@ -3,7 +3,6 @@
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
 #include "placement/model/room.h"
-#include "placement/rules/room/room_holds.h"
 #include "placement/rules/room/victims.h"
 
 #include <algorithm>
@@ -15,12 +14,12 @@ namespace {
 
 // For how long free room is kept for a job that does not take it.
 constexpr Duration kAnswerTime = std::chrono::seconds{10};
-// After a takeover, the coordinator needs a moment to ask. So does a framework for its next task.
+// A framework needs a moment to ask for its next task.
 constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
 constexpr Duration kNextOfferTime = std::chrono::seconds{1};
 // A coordinator asks again every few minutes, unless it has lost track of the job.
 constexpr Duration kAbandonedAfter = std::chrono::minutes{15};
-// A restore, a failed move or a rollback stops a service, and starts it again within this time.
+// A service that is stopped or removed, and started again at once, returns within this time.
 constexpr Duration kReturnTime = std::chrono::minutes{1};
 constexpr Duration kHoldReview = std::chrono::seconds{1};
 constexpr Duration kPatienceMax = std::chrono::hours{24 * 7};
@@ -30,14 +29,16 @@ bool may_wait(const Ledger& ledger, const job::Spec* spec, const RoomRequest& re
     return spec != nullptr && fits_into(request.need, ledger.capacity());
 }
 
-// A takeover and a task from an offer have only this node.
+// A service with a volume and a task from an offer have only this node.
 bool keeps_room(const RoomRequest& request, const job::Spec& spec, const Waiter& waiter) {
-    return request.keeps_room || waiter.precedence.is_takeover || spec.from_offer;
+    return request.keeps_room || waiter.precedence.hold != kNoHold || spec.from_offer;
 }
 
-// A service with a volume can start again only on this node, and cannot preempt tasks of its own
-// priority. This place ranks just ahead of those, so it delays no service of that priority.
+// A stopped service with a volume can start again only on this node, and cannot preempt tasks of
+// its own priority. This place ranks just ahead of those, so it delays no service of that priority.
 std::optional<Waiter> place_for_return(const View& view, const job::Spec& spec) {
+    const job::Spec* wanted = view.spec(spec.name);
+    if (wanted != nullptr && wanted->replicas != 0) return std::nullopt;
     if (work_class(spec) != WorkClass::Service || job::is_hook(spec) ||
         job::is_one_off(spec.name) || job::volumes_of(spec.container.mounts, 0).empty()) {
         return std::nullopt;
@@ -45,7 +46,7 @@ std::optional<Waiter> place_for_return(const View& view, const job::Spec& spec) 
     return Waiter{.job = spec.name + " to return",
                   .precedence = {.priority = effective_priority(view, spec),
                                  .work = WorkClass::Batch,
-                                 .is_takeover = true},
+                                 .hold = 0},
                   .need = reserved(spec)};
 }
 
@@ -55,6 +56,7 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
     if (request.need == Resources{} || SHOAL_MUTANT(OverCommit)) return request.slots;
     const bool fits = fits_into(request.need, ledger_.free());
     const bool is_asked = !request.asker.is_zero();
+    if (is_asked) review_holds(now);
     const bool is_known = contains(request.job);
     if (fits && is_asked && !is_known &&
         (entries_.empty() || kept_before(now, request.job).empty())) {
@@ -72,7 +74,7 @@ std::uint32_t WaitingLine::admit(Instant now, const RoomRequest& request) {
         is_outdated_ |= std::exchange(entry.wants_room_kept, keeps) != keeps;
     }
     update(entry, waiter);
-    entry.expires = now + kAnswerTime;
+    if (!entry.is_held) entry.expires = now + kAnswerTime;
     if (!is_asked) return 0;
     entry.asker = request.asker;
     entry.answer_by = kNever;
@@ -109,14 +111,14 @@ WaitingLine::Entry& WaitingLine::enter(Instant now, const job::Spec& spec) {
         entries_.erase(place);
     }
     Precedence precedence = precedence_of(view_, spec);
-    precedence.is_takeover = entry.waiter.precedence.is_takeover;
+    precedence.hold = entry.waiter.precedence.hold;
     is_outdated_ |= std::exchange(entry.waiter.precedence, precedence) != precedence;
     return entry;
 }
 
 void WaitingLine::update(Entry& entry, const Waiter& waiter) {
     const auto parts = [](const Waiter& one) {
-        return std::tie(one.precedence, one.need, one.slots, one.preemptible);
+        return std::tie(one.precedence, one.need, one.slots, one.preemptible, one.is_assured);
     };
     is_outdated_ |= parts(entry.waiter) != parts(waiter);
     entry.waiter = waiter;
@@ -124,6 +126,8 @@ void WaitingLine::update(Entry& entry, const Waiter& waiter) {
 
 void WaitingLine::served(Instant now, const std::string& job) {
     is_outdated_ = true;
+    holds_.forget(job);
+    if (holds_due_ != kNever) holds_due_ = now;
     const auto found = entries_.find(job);
     if (found == entries_.end()) return;
     Waiter& waiter = found->second.waiter;
@@ -157,8 +161,10 @@ void WaitingLine::asker_lost(const NodeId& node) {
 }
 
 void WaitingLine::job_changed(Instant now, const std::string& job) {
+    if (view_.spec(job) != nullptr) return;
+    holds_.forget(job);
     const auto found = entries_.find(job);
-    if (found == entries_.end() || view_.spec(job) != nullptr) return;
+    if (found == entries_.end()) return;
     Entry& entry = found->second;
     is_outdated_ = true;
     if (!entry.is_from_offer) {
@@ -170,6 +176,7 @@ void WaitingLine::job_changed(Instant now, const std::string& job) {
 }
 
 void WaitingLine::replica_ended(Instant now, const job::Spec& spec) {
+    holds_.replica_ended(now, spec);
     if (entries_.empty()) return;
     if (!spec.from_offer) {
         const auto place = place_for_return(view_, spec);
@@ -206,31 +213,53 @@ void WaitingLine::room_freed(Instant now) {
     }
 }
 
+Resources WaitingLine::kept_above(std::int32_t priority) const {
+    Resources out;
+    for (const KeptRoom& kept : kept_) {
+        if (kept.precedence.priority > priority && kept.precedence.hold == kNoHold)
+            out = sum_of(out, kept.need);
+    }
+    return out;
+}
+
+void WaitingLine::release_holds(Instant now, const std::map<std::string, Hold>& kept) {
+    for (auto at = entries_.begin(); at != entries_.end();) {
+        Entry& entry = at->second;
+        const bool ends = !kept.contains(at->first) && std::exchange(entry.is_held, false);
+        if (ends) {
+            is_outdated_ = true;
+            entry.waiter.precedence.hold = kNoHold;
+            entry.waiter.is_assured = false;
+            entry.expires = now + kAbandonedAfter;
+        }
+        at = ends && !entry.asker ? entries_.erase(at) : std::next(at);
+    }
+}
+
 void WaitingLine::review_holds(Instant now) {
-    std::map<std::string, std::uint32_t> held;
-    for (const auto& [spec, index] : expected_replicas(view_, view_.self, now)) {
-        const auto has_slot = [slot = index](const Promise* promise) {
-            return promise->slot.index == slot && !promise->draining;
-        };
-        if (std::ranges::none_of(ledger_.of_job(spec->name), has_slot)) ++held[spec->name];
-    }
-    if (held.empty() && holds_due_ == kNever) return;
-    holds_due_ = held.empty() ? kNever : now + kHoldReview;
-    for (auto& [job, entry] : entries_) {
-        if (held.contains(job) || !std::exchange(entry.is_held, false)) continue;
-        entry.expires = now + (entry.asker ? kAbandonedAfter : kPlaceOutlasts);
-        due_ = std::min(due_, entry.expires);
-    }
-    for (const auto& [job, slots] : held) {
+    const auto is_asked_for = [this](const std::string& job) {
+        const auto found = entries_.find(job);
+        return found != entries_.end() && found->second.asker.has_value();
+    };
+    const auto above = [&](std::int32_t priority) {
+        plan(now);
+        return kept_above(priority);
+    };
+    const auto held = holds_.review(now, {is_asked_for, above});
+    if (holds_due_ != kNever) release_holds(now, held);
+    holds_due_ = held.empty() && !holds_.has_moves() ? kNever : now + kHoldReview;
+    for (const auto& [job, hold] : held) {
         const job::Spec& spec = *view_.spec(job);
         Entry& entry = enter(now, spec);
-        entry.is_held = entry.wants_room_kept = true;
+        entry.is_held = true;
+        is_outdated_ |= !std::exchange(entry.wants_room_kept, true);
         entry.expires = kNever;
         Waiter waiter = entry.waiter;
-        waiter.precedence.is_takeover = true;
-        waiter.need = reserved(spec);
+        waiter.precedence.hold = hold.position;
+        waiter.is_assured = hold.is_assured;
         waiter.preemptible = preemptible_for(spec, Preemption::Any);
-        waiter.slots = std::max(waiter.slots, slots);
+        if (!entry.asker) waiter.need = hold.need;
+        waiter.slots = std::max(entry.asker ? waiter.slots : 0, hold.slots);
         update(entry, waiter);
     }
 }
@@ -257,7 +286,8 @@ NodeRoom WaitingLine::survey_room() const {
 // The eventual room has that of tasks and of stopping replicas already.
 Resources WaitingLine::preemptible_for(const job::Spec& spec, Preemption scope) const {
     Resources out;
-    if (scope != Preemption::Any || view_.prioritized.empty()) return out;
+    if (scope != Preemption::Any || view_.prioritized.empty() || SHOAL_MUTANT(AwaitOnlyTasks))
+        return out;
     for (const auto& [id, promise] : ledger_.all()) {
         if (!promise.draining && work_class(promise.spec) != WorkClass::Batch &&
             may_preempt(view_, spec, scope, id.slot.job)) {
@@ -322,6 +352,7 @@ void WaitingLine::run(Instant now, Effects& out) {
     if (due_ <= now) drop_overdue(now);
     if (entries_.empty()) {
         due_ = kNever;
+        kept_.clear();
         served_.clear();
         return;
     }

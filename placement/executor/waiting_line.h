@@ -2,6 +2,7 @@
 // gets free room, and invites that job's coordinator. It never stops a replica, and is not stored.
 #pragma once
 
+#include "placement/executor/volume_holds.h"
 #include "placement/model/ledger.h"
 #include "placement/model/view.h"
 #include "placement/rules/room/allotment.h"
@@ -28,7 +29,8 @@ struct RoomRequest {
 
 class WaitingLine {
 public:
-    WaitingLine(const View& view, const Ledger& ledger) : view_(view), ledger_(ledger) {}
+    WaitingLine(const View& view, const Ledger& ledger, const VolumeBook& volumes)
+        : view_(view), ledger_(ledger), holds_(view, ledger, volumes) {}
 
     // Returns how many of the replicas the line lets pass. The job enters the line unless there is
     // room that nobody waits for.
@@ -48,8 +50,12 @@ public:
 
     // The jobs that the node has asked for lose their places, because it cannot withdraw them.
     void asker_lost(const NodeId& node);
-    // Keeps room for the replicas of rules/room/room_holds.h.
+    // Keeps room for the replicas of volume_holds.h. The line also does that before it admits any.
     void review_holds(Instant now);
+
+    [[nodiscard]] std::uint64_t granted_move(HistoryId history) const {
+        return holds_.granted_move(history);
+    }
 
     // Does what is due. Call at the end of every step.
     void run(Instant now, Effects& out);
@@ -82,6 +88,8 @@ private:
 
     Entry& enter(Instant now, const job::Spec& spec);
     void update(Entry& entry, const Waiter& waiter);
+    void release_holds(Instant now, const std::map<std::string, Hold>& kept);
+    [[nodiscard]] Resources kept_above(std::int32_t priority) const;
     void plan(Instant now);
     void drop_overdue(Instant now);
     [[nodiscard]] NodeRoom survey_room() const;
@@ -90,6 +98,7 @@ private:
 
     const View& view_;
     const Ledger& ledger_;
+    VolumeHolds holds_;
     std::map<std::string, Entry> entries_;
     std::map<Tenant, std::uint64_t> served_;  // see TenantUse
     std::uint64_t last_turn_ = 0;

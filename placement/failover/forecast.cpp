@@ -85,8 +85,8 @@ using TurnAfterLoss = std::tuple<std::int64_t, decltype(Precedence{}.key())>;
 
 TurnAfterLoss turn_after_loss(const View& view, const job::Spec& spec, std::uint32_t index) {
     Precedence precedence = precedence_of(view, spec);
-    precedence.is_takeover =
-        standby_options(view, volumes_of(spec.container.mounts, index)).copies != 0;
+    if (standby_options(view, volumes_of(spec.container.mounts, index)).copies != 0)
+        precedence.hold = 0;
     return {-std::int64_t{precedence.priority}, precedence.key()};
 }
 

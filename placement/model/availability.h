@@ -6,6 +6,7 @@
 #include "node/base/time.h"
 #include "placement/model/claim.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -64,10 +65,12 @@ auto fields(Is<ReplicaMove> auto& v) {
 }
 
 struct Availability {
+    static constexpr std::size_t kReleasedFields = 4;  // see fields_in_use()
     NodeMode mode = NodeMode::Open;
     Departure departure = Departure::None;
     bool evicting = false;  // the deadline of the drain has passed: only global jobs may run here
     std::optional<ReplicaMove> move{};
+    bool moves_all_volumes = false;  // The drain also moves those without a standby.
     friend bool operator==(const Availability&, const Availability&) = default;
 
     [[nodiscard]] bool is_open() const {
@@ -80,7 +83,7 @@ struct Availability {
 };
 
 auto fields(Is<Availability> auto& v) {
-    return std::tie(v.mode, v.departure, v.evicting, v.move);
+    return std::tie(v.mode, v.departure, v.evicting, v.move, v.moves_all_volumes);
 }
 
 }  // namespace shoal::placement

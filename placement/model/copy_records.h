@@ -36,6 +36,23 @@ enum class GroupPhase : std::uint8_t {
     return phase <= GroupPhase::Ended;
 }
 
+// The holder cancels a move for which no reason remains, unless a user has requested it.
+enum class MoveReason : std::uint8_t {
+    Requested = 0,
+    Stranded = 1,  // Its service has no room on the holder.
+    Drain = 2,
+    Shutdown = 3,
+    Leave = 4,
+};
+
+[[nodiscard]] constexpr bool valid(MoveReason reason) {
+    return reason <= MoveReason::Leave;
+}
+
+[[nodiscard]] constexpr MoveReason if_unknown(MoveReason /*reason*/) {
+    return MoveReason::Requested;
+}
+
 // The current or the most recent move of a group.
 struct GroupMove {
     static constexpr std::size_t kReleasedFields = 6;  // see fields_in_use()
@@ -46,11 +63,12 @@ struct GroupMove {
     WallTime sealed{};    // when the replicas were told to stop
     std::string error{};  // why it failed
     Cause cause{};
+    MoveReason reason = MoveReason::Requested;
     friend bool operator==(const GroupMove&, const GroupMove&) = default;
 };
 
 auto fields(Is<GroupMove> auto& v) {
-    return std::tie(v.from, v.to, v.first_round, v.active, v.sealed, v.error, v.cause);
+    return std::tie(v.from, v.to, v.first_round, v.active, v.sealed, v.error, v.cause, v.reason);
 }
 
 // The holder's record of volumes that are copied together. It exists only while the group wants a
@@ -106,13 +124,14 @@ struct CopyRecord {
     std::optional<GroupRecord> successor{};  // Installing after a move: the group's next record
     bool damaged = false;      // It has failed its last verification, and no round has repaired it.
     bool lacks_space = false;  // Its last round has failed because this node's disk is too full.
+    std::uint64_t granted = 0;  // the first round of the move for whose replicas this node has room
     friend bool operator==(const CopyRecord&, const CopyRecord&) = default;
 };
 
 auto fields(Is<CopyRecord> auto& v) {
     return std::tie(v.id, v.state, v.volumes, v.history, v.holder, v.round, v.attempt, v.error,
                     v.as_of, v.pause_ms, v.took_ms, v.size, v.linked, v.takeover_obstacle,
-                    v.successor, v.damaged, v.lacks_space);
+                    v.successor, v.damaged, v.lacks_space, v.granted);
 }
 
 // The reserved secret with the backup target. Its project is the ID of the target, because

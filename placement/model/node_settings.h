@@ -18,13 +18,15 @@
 namespace shoal::placement {
 
 struct ModeSetting {
+    static constexpr std::size_t kReleasedFields = 2;  // see fields_in_use()
     NodeMode value = NodeMode::Open;
     std::optional<WallTime> deadline{};  // of a drain: the remaining replicas are stopped then
+    bool moves_all_volumes = false;      // The drain also moves those without a standby.
     friend bool operator==(const ModeSetting&, const ModeSetting&) = default;
 };
 
 auto fields(Is<ModeSetting> auto& v) {
-    return std::tie(v.value, v.deadline);
+    return std::tie(v.value, v.deadline, v.moves_all_volumes);
 }
 
 // These override the labels in the node's configuration.

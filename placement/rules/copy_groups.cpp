@@ -182,12 +182,23 @@ std::string obstacle_for_group(const View& view, const NodeId& node,
                                const std::vector<VolumeId>& volumes, Headroom room) {
     if (auto other = obstacle_besides_room(view, node, volumes); !other.empty()) return other;
     Occupancy occupancy{view};
-    for (const GroupReplica& replica : replicas_needing_room(view, volumes)) {
-        auto obstacle = occupancy.obstacle(node, *replica.spec, room);
-        if (!obstacle.empty()) return obstacle;
+    return room_obstacle(occupancy, node, replicas_needing_room(view, volumes), room);
+}
+
+std::string room_obstacle(Occupancy& occupancy, const NodeId& node,
+                          const std::vector<GroupReplica>& replicas, Headroom room) {
+    std::vector<const job::Spec*> added;
+    std::string obstacle;
+    for (const GroupReplica& replica : replicas) {
+        obstacle = occupancy.obstacle(node, *replica.spec, room);
+        if (!obstacle.empty()) break;
         occupancy.add(node, replica.spec->name, reserved(*replica.spec));
+        added.push_back(replica.spec);
     }
-    return {};
+    for (const job::Spec* spec : added) {
+        occupancy.remove(node, spec->name, reserved(*spec));
+    }
+    return obstacle;
 }
 
 }  // namespace shoal::placement

@@ -48,4 +48,8 @@ struct GroupReplica {
                                              const std::vector<VolumeId>& volumes,
                                              Headroom room = Headroom::Eventual);
 
+// Why the replicas do not fit on the node together. It leaves `occupancy` as it was.
+[[nodiscard]] std::string room_obstacle(Occupancy& occupancy, const NodeId& node,
+                                        const std::vector<GroupReplica>& replicas, Headroom room);
+
 }  // namespace shoal::placement

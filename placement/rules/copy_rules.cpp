@@ -194,6 +194,16 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
     return std::nullopt;
 }
 
+// An older node grants nothing, so the estimate stands in for it.
+bool is_room_granted(const View& view, const GroupRecord& group, const CopyRecord& copy) {
+    constexpr std::uint32_t kGrantLevel = 7;
+    const NodeId& target = group.move.to;
+    if (!view.is_below(target, kGrantLevel) && !SHOAL_MUTANT(SealWithoutGrant))
+        return copy.granted == group.move.first_round;
+    return group.phase != GroupPhase::Open ||
+           obstacle_for_group(view, target, ids_of(group.volumes), Headroom::Preemptible).empty();
+}
+
 Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {
     if (options.every_ms != 0) return std::chrono::milliseconds{options.every_ms};
     return std::chrono::milliseconds{std::max<std::int64_t>(

@@ -42,6 +42,10 @@ struct RoundPlan {
 // True if a move or a takeover is going to provide the volume without a user's help.
 [[nodiscard]] bool is_volume_arriving(const View& view, const VolumeId& volume);
 
+// True if the target of the group's move, which has this copy, keeps room for the replicas.
+[[nodiscard]] bool is_room_granted(const View& view, const GroupRecord& group,
+                                   const CopyRecord& copy);
+
 // The time between two rounds, given the pause of the last one.
 [[nodiscard]] Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms);
 

@@ -2,13 +2,15 @@
 
 #include "node/base/ascii.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/dependencies.h"
+#include "placement/rules/member_moves.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/room/group_room.h"
 #include "placement/rules/slots.h"
-#include "placement/rules/standby_choice.h"
 #include "placement/rules/upkeep.h"
+#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <array>
@@ -25,7 +27,11 @@ constexpr std::size_t kObstaclesShown = 8;
 class DrainSurvey {
 public:
     DrainSurvey(const View& view, const NodeId& node)
-        : view_(view), node_(node), others_(nodes_with_facts(view)), occupancy_(view) {
+        : view_(view),
+          node_(node),
+          others_(nodes_with_facts(view)),
+          occupancy_(view),
+          moves_(departing_groups(view, node)) {
         std::erase(others_, node);
     }
 
@@ -41,18 +47,18 @@ public:
 
     // A group that is on its way holds up the drain also while none of its replicas runs.
     void add_moving_groups(std::vector<RemainingReplica>& out) const {
-        for (const auto& [key, group] : copy_index(view_).groups()) {
-            if (key.second != node_ || group.phase > GroupPhase::Transferred) continue;
+        for (const DepartingGroup& move : moves_) {
+            const GroupRecord& group = move.group;
             const auto replicas = replicas_mounting(view_, ids_of(group.volumes));
             const VolumeId& volume = group.volumes.front().id;
             const SlotId slot = replicas.empty()
                                     ? SlotId{volume.name, volume.index}
                                     : SlotId{replicas.front().spec->name, replicas.front().index};
-            auto [state, detail, awaited] = of_group(&group);
+            auto [state, detail, awaited] = of_move(move);
             const bool is_listed =
                 std::any_of(out.begin(), out.end(),
                             [&](const RemainingReplica& one) { return one.slot == slot; });
-            if (state != DrainState::Volume && !is_listed)
+            if (!is_listed)
                 out.push_back({slot, 0, state, std::move(detail), false, std::move(awaited)});
         }
     }
@@ -107,7 +113,7 @@ private:
         }
         if (!is_movable(view_, spec)) return {DrainState::Running, "it runs to completion"};
         const auto volumes = job::volumes_of(spec.container.mounts, claim.slot.index);
-        if (!volumes.empty()) return of_group(copy_index(view_).group_at(node_, volumes.front()));
+        if (!volumes.empty()) return of_volumes(volumes);
         const auto [known, is_new] = jobs_.try_emplace(spec.name);
         if (is_new) known->second = of_job(spec);
         return known->second;
@@ -118,11 +124,14 @@ private:
         const auto volumes = ids_of(group.volumes);
         if (const auto run = awaited_run(jobs_mounting(view_, volumes)))
             return " once " + *run + " has finished";
-        const auto fits = [&](Headroom room) {
-            return obstacle_for_group(view_, group.move.to, volumes, room).empty();
-        };
-        const bool waits = !fits(Headroom::Preemptible) && fits(Headroom::Eventual);
-        return waits ? " once batch tasks there have ended" : "";
+        const CopyRecord* copy = copy_index(view_).standby_at(group.move.to, group);
+        if (copy == nullptr || copy->attempt < group.move.first_round ||
+            is_room_granted(view_, group, *copy)) {
+            return {};
+        }
+        const bool waits_for_tasks =
+            !obstacle_for_group(view_, group.move.to, volumes, Headroom::Preemptible).empty();
+        return waits_for_tasks ? " once batch tasks there have ended" : " once there is room";
     }
 
     [[nodiscard]] std::set<std::string> victims_of_move(const GroupRecord& group) const {
@@ -138,25 +147,36 @@ private:
         return out;
     }
 
-    [[nodiscard]] Finding of_group(const GroupRecord* group) const {
-        if (group != nullptr && group->move.active) {
+    [[nodiscard]] Finding of_volumes(const std::vector<VolumeId>& volumes) const {
+        const auto move = std::ranges::find_if(moves_, [&](const DepartingGroup& one) {
+            return overlaps(one.group.volumes, volumes);
+        });
+        if (move != moves_.end()) return of_move(*move);
+        return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
+    }
+
+    [[nodiscard]] Finding of_move(const DepartingGroup& planned) const {
+        const GroupRecord& group = planned.group;
+        if (group.move.active) {
             Finding out{
-                view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
-                "its volume is moving to " + view_.name_of(group->move.to) + move_condition(*group),
-                victims_of_move(*group)};
+                view_.is_present(group.move.to) ? DrainState::Moving : DrainState::Pending,
+                "its volume is moving to " + view_.name_of(group.move.to) + move_condition(group),
+                victims_of_move(group)};
             if (!out.awaited.empty())
                 out.detail += ", where it preempts replicas of a lower priority";
             return out;
         }
-        if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
-            return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
+        if (!planned.target) return {DrainState::NoPlace, planned.target.error().detail};
+        if (const auto member = starting_member(view_, node_, ids_of(group.volumes))) {
+            const bool is_placed =
+                std::ranges::any_of(view_.claims_at(*member),
+                                    [](const auto& item) { return is_live(item.second.state); });
+            return {is_placed ? DrainState::Moving : DrainState::Pending,
+                    "its volume moves once " + to_string(*member) + " has started"};
         }
-        const auto target = choose_move_target(view_, node_, *group);
-        if (!target) return {DrainState::NoPlace, target.error().detail};
-        if (group->move.error.empty())
+        if (group.move.error.empty())
             return {DrainState::Moving, "its volume waits for its turn to move"};
-        return {DrainState::Pending,
-                "the last move of its volume has failed: " + group->move.error};
+        return {DrainState::Pending, "the last move of its volume has failed: " + group.move.error};
     }
 
     [[nodiscard]] Finding of_job(const job::Spec& spec) const {
@@ -213,6 +233,7 @@ private:
     NodeId node_;
     std::vector<NodeId> others_;
     Occupancy occupancy_;
+    std::vector<DepartingGroup> moves_;
     std::map<std::string, Finding> jobs_;
 };
 

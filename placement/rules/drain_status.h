@@ -25,11 +25,6 @@ enum class DrainState : std::uint8_t {
 
 [[nodiscard]] std::string_view to_string(DrainState state);
 
-// Whether the replica will leave the node if nothing fails.
-[[nodiscard]] constexpr bool is_in_progress(DrainState state) {
-    return state <= DrainState::Running;
-}
-
 struct RemainingReplica {
     SlotId slot{};
     Epoch epoch = 0;

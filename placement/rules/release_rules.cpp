@@ -80,7 +80,9 @@ bool waits_with_fallback(const View& view, const job::Spec& spec) {
             if (is_live(claim.state) && view.is_outdated(claim)) return true;
         }
     }
-    return false;
+    return std::ranges::any_of(wanted_slots(view, spec), [&](const WantedSlot& slot) {
+        return has_stopped_for_volume(view, spec, slot.index);
+    });
 }
 
 const job::Spec& held_template(const View& view, const job::Spec& spec, std::uint32_t index) {

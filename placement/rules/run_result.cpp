@@ -28,7 +28,7 @@ StatusText dependency_fault(const View& view, const job::Spec& spec, const RunRe
     if (other == nullptr) return dependency_text(after.job, "does not exist");
     const bool is_step = job::has_trigger(*other);
     const auto& runs = view.notes.joined(after.job).runs;
-    if (const RunRecord* run = is_step ? run_of_step(runs, spec.run) : nullptr) {
+    if (const RunRecord* run = is_step ? run_of_step(view, *other, runs, spec.run) : nullptr) {
         if (!has_failed(*run)) return {};
         const StepRun first = first_failure(view, {spec.name, &own});
         // The reason of a step in another project may not be shown here.
@@ -43,8 +43,22 @@ StatusText dependency_fault(const View& view, const job::Spec& spec, const RunRe
     return dependency_text(after.job, "has no record of the failed run");
 }
 
+// A run that has started can have read the step's writes only in part, so it fails too.
+StatusText lost_input(const View& view, const job::Spec& spec, const RunRecord& own) {
+    for (const After& after : spec.after) {
+        const job::Spec* step = view.spec(after.job);
+        if (own.no_deps || !after.required || step == nullptr || !job::has_trigger(*step)) continue;
+        const RunRecord* run =
+            run_of_step(view, *step, view.notes.joined(after.job).runs, spec.run);
+        if (run != nullptr && lost_writes(view, *step, *run))
+            return dependency_text(after.job, "has lost its last writes in a takeover");
+    }
+    return {};
+}
+
 // Why the run cannot start, because of a job that it depends on. Empty if it still can.
 StatusText broken_dependency(const View& view, const job::Spec& spec, const RunRecord& run) {
+    if (auto lost = lost_input(view, spec, run); !lost.empty()) return lost;
     if (is_past_dependencies(view, spec)) return {};
     for (const After& after : spec.after) {
         if (!after.required) continue;

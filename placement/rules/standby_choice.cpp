@@ -2,7 +2,6 @@
 
 #include "node/base/ascii.h"
 #include "node/base/level.h"
-#include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
@@ -11,7 +10,6 @@
 #include "placement/rules/room/kept_copies.h"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 
 namespace shoal::placement {
@@ -34,7 +32,9 @@ std::map<NodeId, int> pods_by_node(const View& view, const std::string& job) {
     return out;
 }
 
-// The other nodes, best first. Some programs' files depend on the architecture. Members of a
+}  // namespace
+
+// Some programs' files depend on the architecture. Members of a
 // clustered application stay apart even at the price of a full copy, except during a shutdown,
 // which has a deadline. Then come nodes with a copy, those whose disks are not full of kept
 // copies, and those in another zone.
@@ -69,9 +69,8 @@ std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
     return out;
 }
 
-// The first of the nodes for which `obstacle` returns nothing.
 Result<NodeId> first_without(const View& view, const std::vector<NodeId>& nodes,
-                             const auto& obstacle) {
+                             const std::function<std::string(const NodeId&)>& obstacle) {
     std::vector<std::string> reasons;
     for (const NodeId& node : nodes) {
         const std::string reason = obstacle(node);
@@ -83,6 +82,8 @@ Result<NodeId> first_without(const View& view, const std::vector<NodeId>& nodes,
     return fail(Errc::Refused,
                 reasons.empty() ? "there is no other node" : shoal::join(reasons, "; "));
 }
+
+namespace {
 
 std::string standby_obstacle(const View& view, const GroupRecord& group, const NodeId& node) {
     auto unfit = unfit_for_group(view, node, ids_of(group.volumes));
@@ -161,68 +162,6 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
     std::erase_if(group.standbys, [&](const NodeId& node) {
         return node != retained && std::find(good.begin(), good.end(), node) == good.end();
     });
-}
-
-bool is_leaving(const View& view, const NodeId& node) {
-    const auto facts = view.facts.find(node);
-    return facts != view.facts.end() && facts->second.draining && !SHOAL_MUTANT(LeaveWithData);
-}
-
-Result<NodeId> choose_move_target(const View& view, const NodeId& holder, const GroupRecord& group,
-                                  const std::vector<GroupRecord>& companions) {
-    const auto first_with = [&](Headroom room) {
-        return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
-            return obstacle_for_group(view, node, volumes_arriving(node, group, companions), room);
-        });
-    };
-    auto with_free_room = first_with(Headroom::Free);
-    if (with_free_room) return with_free_room;
-    auto with_later_room = first_with(Headroom::Eventual);
-    if (with_later_room || !is_leaving(view, holder)) return with_later_room;
-    return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
-        return obstacle_besides_room(view, node, ids_of(group.volumes));
-    });
-}
-
-std::vector<VolumeId> volumes_arriving(const NodeId& node, const GroupRecord& group,
-                                       const std::vector<GroupRecord>& companions) {
-    auto out = ids_of(group.volumes);
-    for (const GroupRecord& other : companions) {
-        if (!is_move_target(other, node)) continue;
-        const auto more = ids_of(other.volumes);
-        out.insert(out.end(), more.begin(), more.end());
-    }
-    return out;
-}
-
-std::vector<VolumeId> volumes_of_same_project(const View& view, const VolumeId& volume) {
-    std::set<std::string_view> projects;
-    for (const job::Spec* spec : jobs_mounting(view, {volume})) {
-        projects.insert(job::project_of(spec->name));
-    }
-    projects.erase("");
-    const auto is_in_project = [&](const job::Spec* spec) {
-        return projects.contains(job::project_of(spec->name));
-    };
-    std::vector<VolumeId> out;
-    for (const auto& [id, records] : view.volumes) {
-        if (id == volume || view.holder(id) != view.self || !records.at(view.self).used) continue;
-        if (std::ranges::any_of(jobs_mounting(view, {id}), is_in_project)) out.push_back(id);
-    }
-    return out;
-}
-
-bool moves_with_drain(const View& view, const NodeId& holder, const GroupRecord& group) {
-    const auto facts = view.facts.find(holder);
-    if (facts == view.facts.end() || group.options.copies == 0) return false;
-    const Availability& availability = facts->second.availability;
-    if (availability.mode == NodeMode::Drained) return true;
-    if (availability.departure == Departure::None ||
-        availability.departure == Departure::Finished) {
-        return false;
-    }
-    // A takeover during a reboot would lose the writes since the last round.
-    return facts->second.draining || wants_takeover(view, ids_of(group.volumes));
 }
 
 }  // namespace shoal::placement

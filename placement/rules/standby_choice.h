@@ -1,10 +1,13 @@
-// Which nodes keep the standby copies of a group, and which node it moves to.
+// Which nodes keep the standby copies of a group.
 #pragma once
 
 #include "placement/model/copy_records.h"
 #include "placement/model/view.h"
 
+#include <functional>
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -13,25 +16,13 @@ namespace shoal::placement {
 void choose_standbys(const View& view, Instant now, const std::optional<NodeId>& retained,
                      GroupRecord& group);
 
-// The best node that can run the group's replicas now. The error says why none can.
-[[nodiscard]] Result<NodeId> choose_move_target(const View& view, const NodeId& holder,
-                                                const GroupRecord& group,
-                                                const std::vector<GroupRecord>& companions = {});
+// The other nodes, in the order in which they should get the group.
+[[nodiscard]] std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
+                                                  const GroupRecord& group);
 
-// The volumes for whose replicas the node needs room: the group's, and those that move there with
-// it.
-[[nodiscard]] std::vector<VolumeId> volumes_arriving(const NodeId& node, const GroupRecord& group,
-                                                     const std::vector<GroupRecord>& companions);
-
-// The other volumes of this node that the jobs of the volume's projects mount.
-[[nodiscard]] std::vector<VolumeId> volumes_of_same_project(const View& view,
-                                                            const VolumeId& volume);
-
-// True if the holder is drained, leaves or shuts down, and moves the group for that reason.
-[[nodiscard]] bool moves_with_drain(const View& view, const NodeId& holder,
-                                    const GroupRecord& group);
-
-// A node that leaves the cluster never returns, so its volumes move even to a node without room.
-[[nodiscard]] bool is_leaving(const View& view, const NodeId& node);
+// The first of the nodes for which `obstacle` returns nothing. The error names the obstacles.
+[[nodiscard]] Result<NodeId> first_without(
+    const View& view, const std::vector<NodeId>& nodes,
+    const std::function<std::string(const NodeId&)>& obstacle);
 
 }  // namespace shoal::placement

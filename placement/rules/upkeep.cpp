@@ -1,8 +1,10 @@
 #include "placement/rules/upkeep.h"
 
 #include "node/base/mutant.h"
+#include "placement/model/copy_index.h"
 #include "placement/rules/pace.h"
 #include "placement/rules/release_rules.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 
@@ -24,7 +26,24 @@ bool has_lost_predecessor(const View& view, const Claim& claim) {
     return !view.is_present(claim.replaces->node) || is_being_drained(view, claim.replaces->node);
 }
 
+bool was_displaced_since(const View& view, const VolumeId& id, WallTime time) {
+    const auto holder = view.holder(id);
+    if (!holder) return false;
+    const VolumeRecord& record = view.volumes.at(id).at(*holder);
+    const GroupRecord* group = copy_index(view).group_at(*holder, id);
+    return (record.promoted && record.since >= time) ||
+           (group != nullptr && group->move.sealed >= time);
+}
+
 }  // namespace
+
+bool has_stopped_for_volume(const View& view, const job::Spec& spec, std::uint32_t index) {
+    const WallTime released = spec.release.at;
+    return released != WallTime{} &&
+           std::ranges::any_of(job::volumes_of(spec.container.mounts, index), [&](const auto& id) {
+               return was_displaced_since(view, id, released);
+           });
+}
 
 bool is_after_last_good(const View& view, const std::string& job, std::uint64_t template_gen) {
     const auto& good = view.release(job).fallback;
@@ -64,7 +83,7 @@ bool is_kept_up(const View& view, const job::Spec& spec, std::uint32_t index) {
     const job::Spec& good = held_template(view, spec, index);
     if (&good == &spec) return false;
     const bool has_volumes = !job::volumes_of(good.container.mounts, index).empty();
-    bool had_replica = false;
+    bool had_replica = has_stopped_for_volume(view, spec, index) && waits_for(view, spec);
     for (const auto& [owner, claim] : view.claims_at({spec.name, index})) {
         // If the last good version no longer starts, it must not hold up the new one.
         if (claim.state == ClaimState::Failed && !claim.of_node && is_of(claim, good)) return false;

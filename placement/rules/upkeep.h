@@ -26,6 +26,11 @@ namespace shoal::placement {
 
 [[nodiscard]] bool needs_upkeep(const View& view, const job::Spec& spec);
 
+// Whether the slot's volume was moved or replaced since the job's release began. That stops the old
+// replica, which leaves no claim.
+[[nodiscard]] bool has_stopped_for_volume(const View& view, const job::Spec& spec,
+                                          std::uint32_t index);
+
 // Whether the slot has had a replica, and may get one of the last good version now.
 [[nodiscard]] bool is_kept_up(const View& view, const job::Spec& spec, std::uint32_t index);
 

@@ -154,7 +154,7 @@ std::optional<std::string> run_waits_for(const View& view, const After& after,
                ": it has no replicas";
     }
     const auto& runs = view.notes.joined(after.job).runs;
-    const RunRecord* run = run_of_step(runs, later);
+    const RunRecord* run = run_of_step(view, *step, runs, later);
     if (run != nullptr && step->run.in_progress && step->run.time_ms == run->time_ms &&
         after.condition != After::Condition::Complete) {
         return waits_for(view, after);

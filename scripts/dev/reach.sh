@@ -34,7 +34,7 @@ trace_change() {
     choose --build "$root/build/release" <<<"$paths" \
         --stage sanitized shoal-sim "${pure_libraries[@]/%/_tests}" "${fuzzers[@]}" \
         --stage fuzz "${pure_libraries[@]/#/shoal_}" "${fuzzers[@]}" tests/fuzz/ \
-        --stage sim shoal-sim shoal-operator chaos/operator/cases/ chaos/operator/known/ \
+        --stage sim shoal-sim shoal-operator chaos/operator/cases/ \
         --stage mutants shoal-mutants \
         --stage package package_files docs/examples/ \
         --stage demo cli/shoal scripts/demo/demo.py \

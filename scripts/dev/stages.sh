@@ -59,7 +59,7 @@ stage_sim() {
 
 # operator_sweep FIRST SEEDS
 operator_sweep() {
-    local half=$(($2 / 2)) command='sim operator --keep-going --except-known'
+    local half=$(($2 / 2)) command='sim operator --keep-going'
     compile release shoal-operator >&2
     both "$command --first-seed $1 --seeds $half" "$command --first-seed $(($1 + half)) --seeds $half"
 }

@@ -73,6 +73,19 @@ class Scratch(OneNode):
         up("old", 1000)
         self.assertEqual(shoal("exec", "old/cache", "ls", "/run/fish"), "rows\n")
 
+    def test_a_volume_of_the_image_does_not_tie_a_hook_to_a_node(self):
+        layers = [make_image.layer(make_image.programs), make_image.layer(make_image.files)]
+        archive = os.path.join(self.root, "tool.tar")
+        make_image.oci(archive, [("test/tool:1", make_image.config(layers, "fish", Volumes={"/run": {}}))], layers)
+        self.assertEqual(self.agent.cli("image", "load", archive).code, 0)
+        project = {"services": {"web": {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_period": "0s",
+                                        "pre_start": [{"image": "test/tool:1", "command": ["mkdir", "/run/fish/rows"]}]}}}
+        for text in ("", "is up to date"):
+            ran = self.agent.cli("up", "-y", "-p", "shop", "-f", "-", stdin=json.dumps(project).encode(), timeout=120)
+            self.assertEqual(ran.code, 0, ran)
+            self.assertIn(text, ran.out)
+        self.assertEqual(self.agent.cli("volume", "ls", "-q").out, "")
+
     def test_a_scratch_volume_lasts_as_long_as_its_replica(self):
         self.start_web()
         self.web_prints(f"ls /run; {STAT} /run /memory; grep -c 'memory tmpfs.*size=1024k' /proc/mounts",

@@ -33,7 +33,7 @@ public:
     }
 
     // A new process on its disk; its containers run on.
-    void boots(std::size_t i) {
+    void boots(std::size_t i, bool reaches_others = true) {
         Node& node = *nodes_[i];
         node.up = true;
         node.machine =
@@ -57,7 +57,7 @@ public:
             all.claims.push_back({key.first, key.second.slot, key.second.epoch, claim});
         }
         step(i, all);
-        if (nodes_.size() > 1) step(i, SyncedWith{nodes_[i == 0 ? 1 : 0]->id});
+        if (nodes_.size() > 1 && reaches_others) step(i, SyncedWith{nodes_[i == 0 ? 1 : 0]->id});
     }
 
     // The process is gone; its containers too if the host is.

@@ -43,7 +43,10 @@ public:
             const DeclaredJob& job = declared().job(start->id.slot.job);
             // A higher priority takes the room (docs/reference/priorities.md#preemption).
             std::erase_if(stops_, [&](const Stop& stop) {
-                return stop.host == m.host && stop.job->file.priority < job.file.priority;
+                const bool is_victim =
+                    stop.host == m.host && stop.job->file.priority < job.file.priority;
+                if (is_victim) check_spared_tasks(stop);
+                return is_victim;
             });
             std::erase_if(gaps_, [&](const Stop& gap) {
                 return gap.job == &job || gap.job->file.priority < job.file.priority;
@@ -79,6 +82,7 @@ private:
         Host host = 0;
         Instant at{};
         std::string text{};
+        bool is_only_replica = false;
     };
 
     void judge(const Machine& m, const agent::StopContainer& request) {
@@ -94,7 +98,8 @@ private:
         if (is_removed(job, replica) || has_successor(job, replica) || m.leaving) return;
         const Stop stop{&job, m.host, now(),
                         m.facts.name + " stops " + to_string(replica.slot) + " (" +
-                            std::string{to_string(request.reason)} + ")"};
+                            std::string{to_string(request.reason)} + ")",
+                        world().replicas(job.file.name).size() == 1};
         if (is_released(job, replica)) {
             // A larger successor may have to wait
             // (docs/reference/priorities.md#updates-and-drains-beside-a-backlog).
@@ -105,6 +110,20 @@ private:
         const bool moves =
             may_move(job, m.host) && world().active_move(volume_of(job.file)) != nullptr;
         (moves || has_run_at(replica, restored_, job.file.name) ? gaps_ : stops_).push_back(stop);
+    }
+
+    // The only replica of a service is a victim only after the tasks of its priority
+    // (docs/reference/priorities.md#preemption). Tasks that have started since do not count.
+    void check_spared_tasks(const Stop& stop) {
+        std::int64_t spared = 0;
+        for (const auto& [id, container] : world().machine(stop.host).containers) {
+            const Service& other = declared().job(id.slot.job).file;
+            const bool may_be_victim = other.is_batch() && container.up_at + 1s < stop.at &&
+                                       other.priority <= stop.job->file.priority;
+            if (may_be_victim) spared += cpus_of(container);
+        }
+        if (stop.is_only_replica && spared >= stop.job->most_cpus())
+            fail(stop.text + ", although the room of tasks would have been enough");
     }
 
     // Whether the replica ran when the command with that key was given.
@@ -159,7 +178,7 @@ private:
         const bool is_requested = move != nullptr && request != requested_.end() &&
                                   move->began <= request->second + kLicenceLingers &&
                                   move->began >= request->second - kLicenceLingers;
-        return is_requested ||
+        return is_requested || declared().may_move_all_volumes(host) ||
                (job.file.standby != Standby::None && declared().may_be_drained(host)) ||
                (job.file.takes_over() && world().departure(host) == Verb::Shutdown);
     }

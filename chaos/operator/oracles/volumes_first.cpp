@@ -60,8 +60,9 @@ private:
     // docs/reference/standbys.md#automatic-takeover.
     [[nodiscard]] bool must_go(const DeclaredJob& job) const {
         const Service& file = job.file;
-        if (file.standby == Standby::None || world().holder(volume_of(file)) != event_.node)
-            return false;
+        if (file.volume.empty() || world().holder(volume_of(file)) != event_.node) return false;
+        if (event_.with_volumes || declared().may_move_all_volumes(event_.node)) return true;
+        if (file.standby == Standby::None) return false;
         if (event_.verb == Verb::Drain || event_.verb == Verb::Leave) return true;
         const bool needs_person =
             world().members().size() == 2 && file.standby != Standby::Unwitnessed;
@@ -74,7 +75,7 @@ private:
             if (!must_go(job) || world().replicas(job.file.name).empty() ||
                 waits_for_other_move(job))
                 continue;
-            for (const Round& round : world().standbys(volume_of(job.file))) {
+            for (const Round& round : destinations(job)) {
                 const bool is_usable = world().machine(round.host).instance == round.instance &&
                                        now() - round.began < 2min &&
                                        declared().is_open(round.host) &&
@@ -83,6 +84,18 @@ private:
                 if (has_room || (is_usable && event_.verb == Verb::Leave))
                     out.push_back({&job, round.host, has_room});
             }
+        }
+        return out;
+    }
+
+    // `drain --volumes` can use any node, as if each had a standby
+    // (docs/reference/maintenance.md#drain-a-node).
+    [[nodiscard]] std::vector<Round> destinations(const DeclaredJob& job) const {
+        if (!event_.with_volumes) return world().standbys(volume_of(job.file));
+        std::vector<Round> out;
+        for (const Host host : world().members()) {
+            if (host != event_.node)
+                out.push_back({host, event_.node, now(), world().machine(host).instance});
         }
         return out;
     }
@@ -98,8 +111,7 @@ private:
 
     // The order is that of docs/reference/priorities.md#the-order-for-free-room.
     [[nodiscard]] std::int64_t spare_room(const DeclaredJob& job, Host standby) const {
-        std::int64_t out =
-            room_for(world(), declared(), job, standby, {.lower_priorities = !job.has_crashed});
+        std::int64_t out = room_for(world(), declared(), job, standby, {.lower_priorities = true});
         for (const DeclaredJob& other : declared().jobs()) {
             out -= other.most_cpus() * std::ssize(world().replicas(hook_of(other.file.name)));
             const bool is_group_ahead = must_go(other) && other.file.priority >= job.file.priority;

@@ -105,15 +105,14 @@ bool Witnesses::takes_over(const DeclaredJob& job, const Round& round) const {
            (!absence->was_announced || world_.now() >= absence->began + kRebootTime);
 }
 
-// A job that has crashed may have to pause
-// (docs/reference/priorities.md#replicas-that-keep-failing), and a replica that may still run gets
-// no room for a second one (docs/reference/priorities.md#network-partitions-and-two-nodes).
+// A replica that may still run gets no room for a second one
+// (docs/reference/priorities.md#network-partitions-and-two-nodes).
 bool Witnesses::may_preempt(const DeclaredJob& job) const {
     const auto is_here = [&](const Replica& replica) {
         return std::ranges::contains(side_, replica.host);
     };
-    return !job.has_crashed && (side_.size() == world_.members().size() ||
-                                std::ranges::none_of(world_.replicas(job.file.name), is_here));
+    return side_.size() == world_.members().size() ||
+           std::ranges::none_of(world_.replicas(job.file.name), is_here);
 }
 
 bool Witnesses::is_coming(const DeclaredJob& job, Host host) const {
@@ -129,7 +128,7 @@ bool Witnesses::is_coming(const DeclaredJob& job, Host host) const {
 
 // A node keeps room for replicas that wait behind its tasks
 // (docs/reference/priorities.md#the-waiting-line), and for those whose volumes are coming
-// (docs/reference/priorities.md#room-for-takeovers-and-moves).
+// (docs/reference/priorities.md#room-follows-the-volume).
 std::int64_t Witnesses::kept_for_others(const DeclaredJob& job, Host host) const {
     std::int64_t endless = 0;
     for (const auto& [id, container] : world_.machine(host).containers) {

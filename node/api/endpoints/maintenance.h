@@ -16,9 +16,10 @@ inline constexpr Endpoint<WrittenName, Empty, WriteQuery> kUncordonNode{
 
 struct NewDrain {
     std::optional<std::int64_t> deadline_ms{};
+    bool volumes = false;
 };
 
-SHOAL_FIELDS(NewDrain, ROW(deadline_ms).duration().at_most(UINT32_MAX));
+SHOAL_FIELDS(NewDrain, ROW(deadline_ms).duration().at_most(UINT32_MAX), ROW(volumes).if_set());
 
 inline constexpr Endpoint<WrittenName, NewDrain, WriteQuery> kDrainNode{
     "POST", "/v1/nodes/{name}/drain", Permission::Administer,

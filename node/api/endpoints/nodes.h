@@ -70,10 +70,11 @@ struct Maintenance {
     std::string drain_deadline{};
     bool applied = false;
     std::string shutdown{};
+    bool drain_volumes = false;
 };
 
 SHOAL_SCHEMA("Maintenance", Maintenance, ROW(mode), ROW(drain_deadline).or_null(), ROW(applied),
-             ROW(shutdown));
+             ROW(shutdown), ROW(drain_volumes).if_set());
 
 struct Node : Link, Maintenance {
     std::string name{};

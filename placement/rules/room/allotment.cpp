@@ -64,6 +64,7 @@ std::vector<KeptRoom> allot(const std::vector<const Waiter*>& waiters, NodeRoom 
         if (!is_free) {
             is_blocked = !SHOAL_MUTANT(TasksPassTheLine);
             next.slots = 0;
+            if (waiter.is_assured) room.free = reduced_by(room.free, waiter.need);
             continue;
         }
         room.free = reduced_by(room.free, waiter.need);

@@ -19,6 +19,7 @@ struct Waiter {
     bool keeps_room = false;  // While it does not fit, lower ranks may not delay it.
     std::uint64_t turn = 0;   // The lower number has waited longer.
     Resources preemptible{};  // It can get this room too, once that is enough.
+    bool is_assured = false;  // The free room and that of its victims are enough for it now.
 };
 
 // The jobs of a project within one class share the room equally with those of other projects.

@@ -21,4 +21,11 @@ namespace shoal::placement {
     return out;
 }
 
+[[nodiscard]] inline bool runs_on(const View& view, const NodeId& node,
+                                  const GroupReplica& replica) {
+    return std::ranges::any_of(
+        view.claims_at({replica.spec->name, replica.index}),
+        [&](const auto& item) { return item.first.first == node && is_live(item.second.state); });
+}
+
 }  // namespace shoal::placement

@@ -29,16 +29,18 @@ enum class WorkClass : std::uint8_t {
 [[nodiscard]] bool may_change_priorities(const View& view, const job::Spec* before,
                                          const job::Spec* after);
 
+inline constexpr std::uint32_t kNoHold = UINT32_MAX;
+
 struct Precedence {
     std::int32_t priority = 0;
     WorkClass work = WorkClass::Service;
-    bool is_takeover = false;  // Its volumes are on their way to this node.
+    std::uint32_t hold = kNoHold;  // its place among the jobs whose volumes are here or are coming
     bool is_down = false;      // It is a service without a healthy replica.
     friend bool operator==(const Precedence&, const Precedence&) = default;
 
     // The lower key comes first.
     [[nodiscard]] auto key() const {
-        return std::tuple{-std::int64_t{priority}, work, !is_takeover, !is_down};
+        return std::tuple{-std::int64_t{priority}, work, hold, !is_down};
     }
 };
 

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/job/one_off.h"
+#include "placement/model/ledger.h"
 #include "placement/model/room.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/slots.h"
@@ -54,6 +55,8 @@ std::optional<VictimJob> as_victim(const View& view, const job::Spec& spec, Pree
     const std::int32_t priority = effective_priority(view, other);
     if (!volumes_of(other.container.mounts, 0).empty()) return VictimJob{priority, 0};
     if (work_class(other) == WorkClass::Batch) return VictimJob{priority, UINT32_MAX};
+    if (SHOAL_MUTANT(PreemptStarting) && count_healthy(view, name) == 0)
+        return VictimJob{priority, UINT32_MAX};
     // A service that is still starting has no replica to spare either.
     return VictimJob{priority, std::max(count_healthy(view, name), 1U) - 1};
 }
@@ -98,6 +101,15 @@ bool may_preempt(const View& view, const job::Spec& spec, Preemption scope,
     const std::int32_t its = effective_priority(view, *victim);
     return (its < own || (its == own && SHOAL_MUTANT(PreemptEquals))) &&
            can_be_victim(view, *victim);
+}
+
+bool would_preempt_again(const View& view, const Promise& promise) {
+    return !promise.victims.empty() &&
+           std::ranges::any_of(view.claims_at(promise.slot), [&](const auto& item) {
+               const Claim& claim = item.second;
+               return claim.state == ClaimState::Failed && !claim.of_node &&
+                      claim.epoch + 1 == promise.epoch && is_of(claim, promise.spec);
+           });
 }
 
 VictimChoice choose_victims(const View& view, const job::Spec& spec, Preemption scope,

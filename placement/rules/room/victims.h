@@ -8,6 +8,8 @@
 
 namespace shoal::placement {
 
+struct Promise;
+
 // A replica that holds room on the node.
 struct Occupant {
     ContainerId id{};
@@ -19,6 +21,10 @@ struct Occupant {
 // Whether replicas of the job `other` may be stopped for the job `spec`.
 [[nodiscard]] bool may_preempt(const View& view, const job::Spec& spec, Preemption scope,
                                const std::string& other);
+
+// True if the replica has preempted others, and its predecessor has failed with the same template.
+// If it keeps failing too, another node is no cure, and would only bring further victims.
+[[nodiscard]] bool would_preempt_again(const View& view, const Promise& promise);
 
 struct VictimChoice {
     std::vector<Occupant> victims{};  // empty if all that may be stopped would not be enough

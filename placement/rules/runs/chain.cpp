@@ -1,10 +1,14 @@
 #include "placement/rules/runs/chain.h"
 
 #include "node/base/mutant.h"
+#include "placement/rules/hooks/dependencies.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -46,7 +50,40 @@ std::vector<ChainStep> ordered_steps(const View& view, const job::Spec& last) {
     return out;
 }
 
+// True if a takeover has replaced the volume's data of that time with an earlier copy.
+bool has_lost_time(const View& view, const VolumeId& id, std::int64_t time_ms) {
+    // The time of a claim may lag by half a second, and the standby's clock may be slightly ahead.
+    constexpr std::int64_t kClockMarginMs = 1'000;
+    const auto holder = view.holder(id);
+    if (!holder) return false;
+    const VolumeRecord& record = view.volumes.at(id).at(*holder);
+    WallTime replaced = record.since;
+    for (const Ancestor& ancestor : record.ancestors | std::views::reverse) {
+        if (time_ms > ancestor.copied.ms - kClockMarginMs && time_ms <= replaced.ms) return true;
+        replaced = ancestor.since;
+    }
+    return false;
+}
+
+bool has_lasting_result(const View& view, const job::Spec& step, const RunRecord* run) {
+    return run != nullptr && has_succeeded(*run) && !lost_writes(view, step, *run);
+}
+
 }  // namespace
+
+std::optional<VolumeId> lost_writes(const View& view, const job::Spec& step, const RunRecord& run) {
+    if (!has_succeeded(run) || view.volumes.empty()) return std::nullopt;
+    for (const job::Spec* spec : with_dependencies(view, step)) {
+        if (spec->container.mounts.empty()) continue;
+        for (const WantedSlot& slot : slots_when_running(view, *spec)) {
+            for (const VolumeId& id : volumes_of(spec->container.mounts, slot.index)) {
+                if (has_lost_time(view, id, run.ended_ms) && !may_recreate(view, *spec, id))
+                    return id;
+            }
+        }
+    }
+    return std::nullopt;
+}
 
 const RunRecord* last_attempt(const std::vector<RunRecord>& runs, std::int64_t for_ms,
                               std::int64_t before_ms) {
@@ -63,10 +100,11 @@ const RunRecord* last_failed_run(const std::vector<RunRecord>& runs) {
     return found == runs.end() ? nullptr : &*found;
 }
 
-const RunRecord* run_of_step(const std::vector<RunRecord>& runs, const job::LatestRun& later) {
+const RunRecord* run_of_step(const View& view, const job::Spec& step,
+                             const std::vector<RunRecord>& runs, const job::LatestRun& later) {
     if (later.resume != job::Resume::No && !SHOAL_MUTANT(ResumeRepeatsSteps)) {
         const RunRecord* earlier = last_attempt(runs, later.for_ms, later.time_ms);
-        if (earlier != nullptr && has_succeeded(*earlier)) return earlier;
+        if (has_lasting_result(view, step, earlier)) return earlier;
     }
     const RunRecord* out = nullptr;
     for (const RunRecord& run : runs) {
@@ -96,7 +134,7 @@ std::vector<ChainStep> chain_steps(const View& view, const job::Spec& last, std:
         ChainStep& step = out[left - 1];
         step.run = last_attempt(view.notes.joined(step.spec->name).runs, for_ms);
         step.is_resumed =
-            needed.contains(step.spec->name) && (step.run == nullptr || !has_succeeded(*step.run));
+            needed.contains(step.spec->name) && !has_lasting_result(view, *step.spec, step.run);
         if (!step.is_resumed) continue;
         for (const After& after : step.spec->after) {
             needed.insert(after.job);

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,9 +22,15 @@ namespace shoal::placement {
 // Returns the newest run that has failed and has no later attempt, or null.
 [[nodiscard]] const RunRecord* last_failed_run(const std::vector<RunRecord>& runs);
 
+// Returns a volume of the step, or of its dependencies, whose takeover may have lost writes of this
+// completed run. The run then no longer counts for later steps.
+[[nodiscard]] std::optional<VolumeId> lost_writes(const View& view, const job::Spec& step,
+                                                  const RunRecord& run);
+
 // Returns the run, among the `runs` of a step, that serves the run of a later step. Null means
 // that the step has yet to start.
-[[nodiscard]] const RunRecord* run_of_step(const std::vector<RunRecord>& runs,
+[[nodiscard]] const RunRecord* run_of_step(const View& view, const job::Spec& step,
+                                           const std::vector<RunRecord>& runs,
                                            const job::LatestRun& later);
 
 // Whether a resumed run must not start the step, because the step may have completed and the user

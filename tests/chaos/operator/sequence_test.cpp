@@ -103,12 +103,6 @@ TEST(OperatorShrinker, TriesFurtherSeeds) {
     EXPECT_EQ(shrunk.seed, 9U);
 }
 
-TEST(OperatorShrinker, AFailureIsLikeAKnownOneOnlyWithAllOfItsSteps) {
-    const auto known = with_steps("up shop web:new\ndrain n1\n");
-    EXPECT_TRUE(has_steps_of(with_steps("drain n2 -d\nheal\nup shop db:bad\n"), known));
-    EXPECT_FALSE(has_steps_of(with_steps("up shop\ndrain n1\n"), known));
-}
-
 TEST(OperatorPlayer, JudgesATakeoverAndSkipsImpossibleSteps) {
     const auto result = play(with_steps("up shop\nboot n1\nafter 70s: power-off holder(shop/db)\n"
                                         "at takeover-installs: boot absent\nuncordon closed\n"

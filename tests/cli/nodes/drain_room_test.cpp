@@ -23,11 +23,8 @@ using DrainWithVolumes = CliTest;
 
 TEST_F(DrainWithVolumes, NamesTheVictimsOfAMoveOnce) {
     node_.answers("GET /v1/nodes/a", R"({"name": "a", "id": "9f", "standing": "alive"})");
-    node_.answers("GET /v1/volumes",
-                  R"([{"name": "data.0", "node": "a", "node_id": "9f", "standing": "alive",
-  "holder": true, "used": true, "state": "moving", "move": {"group": "g", "round": 5, "active": true}}])");
+    node_.answers("GET /v1/volumes", "[]");
     node_.answers("POST /v1/nodes/a/drain", R"({"name": "a"})");
-    node_.answers("POST /v1/volumes/data.0/move", R"({"group": "g", "round": 5, "to_id": "2222"})");
     node_.answers("GET /v1/nodes/9f/drain",
                   R"({"name": "a", "standing": "alive", "mode": "drained", "applied": true,
   "replicas": [{"job": "db", "state": "moving", "detail": "it preempts", "awaits": ["lab"]}]})");

@@ -3,6 +3,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/standby_choice.h"
+#include "placement/rules/wanted_moves.h"
 #include "tests/placement/world.h"
 
 #include <gtest/gtest.h>
@@ -84,7 +85,7 @@ TEST_F(CopyRequests, AMoveNeedsAnOpenTargetWithRoomAndNoOlderNode) {
     EXPECT_EQ(world.running("db"), (std::vector<std::size_t>{0, 1}));
 }
 
-TEST_F(CopyRequests, ADrainJoinsAMoveThatHasBegun) {
+TEST_F(CopyRequests, AMoveWithItsProjectJoinsOneThatHasBegun) {
     world.told(0).clear();
     for (const bool joins : {false, false, true}) {
         world.sees(
@@ -119,6 +120,21 @@ TEST_F(CopyRequests, AStandbyVerifiesItsCopyWhenItsAgentStarts) {
     world.runs(seconds{5});
     EXPECT_EQ(
         std::ranges::count(all<CopyTask>(world.told(1)), CopyTaskKind::Verify, &CopyTask::kind), 1);
+}
+
+TEST_F(CopyRequests, AContainerThatOutlivesItsAgentRestartsWithoutTheStandby) {
+    auto spec = job_with_standby("db", {"data"});
+    spec.standby.unwitnessed = true;
+    spec.on_volume_loss = OnVolumeLoss::Standby;
+    world.submits(spec);
+    world.runs(seconds{10});
+    world.dies(1, Standing::Unreachable);
+    world.boots(0, false);
+    world.runs(seconds{1});
+    world.exits(0, auto{*world.containers(0).begin()}, 1);
+    world.runs(minutes{1});
+    EXPECT_TRUE(world[0].view().unconfirmed_volumes.empty());
+    EXPECT_EQ(world.running("db").at(0), 1U);
 }
 
 TEST_F(CopyRequests, AReplicaKeepsRunningIfItsSuccessorCannotStart) {
@@ -295,9 +311,9 @@ TEST_F(CopyGroups, AMemberAvoidsTheNodeOfAnotherMemberEvenIfItsStandbyIsThere) {
     add(other);
     ASSERT_EQ(standbys_after({}), std::vector{kBob});
     finish_round(kBob);
-    EXPECT_EQ(choose_move_target(view, kSelf, group).value_or(kSelf), kBob);
+    EXPECT_EQ(MoveTargets{view}.choose(kSelf, group).value_or(kSelf), kBob);
     view.see(ClaimSeen{kBob, {other.name, 0}, 1, claim_of(other, 0, 1, ClaimState::Healthy)});
-    EXPECT_EQ(choose_move_target(view, kSelf, group).value_or(kSelf), kAnn);
+    EXPECT_EQ(MoveTargets{view}.choose(kSelf, group).value_or(kSelf), kAnn);
 }
 
 TEST_F(CopyGroups, TheMostProtectiveOptionsCount) {

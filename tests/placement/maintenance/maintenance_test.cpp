@@ -162,11 +162,12 @@ TEST_F(MaintainedNodes, ADepartureLastsWhileReplicasMoveAndNoLongerThanItsLimit)
     EXPECT_EQ(phase_after(seconds{30}), Departure::Finished);
 }
 
-TEST_F(MaintainedNodes, ADepartureEndsWhenNoNodeTakesAReplica) {
+TEST_F(MaintainedNodes, ADepartureWaitsForANodeWithRoomToTakeAReplica) {
     runs(job(), {kSelf});
     maintenance_.depart(kMorning, seconds{30});
-    EXPECT_EQ(phase_after(seconds{5}), Departure::Moving);
-    EXPECT_EQ(phase_after(seconds{6}), Departure::Finished);
+    EXPECT_EQ(phase_after(seconds{20}), Departure::Moving);
+    view_.facts.at(kAnn).capacity = view_.facts.at(kBob).capacity = {};
+    EXPECT_EQ(phase_after(seconds{21}), Departure::Finished);
 }
 
 TEST_F(MaintainedNodes, ADepartureEndsAtOnceWhenAllOthersShutDown) {

@@ -43,7 +43,7 @@ TEST_F(Allotment, GoesByPriorityClassTakeoverOutageAndWait) {
     waits("older", 100);
     waits("newer", 100);
     waits("down", 100, {.is_down = true});
-    waits("takeover", 100, {.is_takeover = true});
+    waits("takeover", 100, {.hold = 0});
     waits("urgent", 100, {.priority = 1, .work = WorkClass::Batch});
     EXPECT_THAT(order(4000), ElementsAre("urgent", "takeover", "down", "older", "newer", "preview",
                                          "task", "negative"));

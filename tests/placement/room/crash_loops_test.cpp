@@ -1,80 +1,50 @@
-// The coordinator of a job with a priority, whose replica fails on one full node after another.
-#include "tests/placement/lone_coordinator.h"
+// A replica with a priority has preempted a task on a full node, and keeps crashing.
+#include "tests/placement/lone_executor.h"
 #include "tests/placement/room/sized_jobs.h"
 
-#include <gmock/gmock.h>
+#include <gtest/gtest.h>
 
 namespace shoal::placement {
 namespace {
 
-using ::testing::HasSubstr;
-
-struct CrashingJob : testing::Test {
-    CrashingJob() {
-        (void)lone.meets(kBob, "bob");
-        (void)lone.sees(kBob, claim_of(spec, 0, epoch));
-        (void)lone.learns(spec);
+struct CrashingPreemptor : testing::Test {
+    CrashingPreemptor() {
+        (void)lone.starts();
+        (void)lone.learns(tasks);
+        (void)lone.learns(urgent);
+        (void)lone.runs(tasks);
     }
 
-    // Bob's replica is healthy for that long, and is then given back.
-    Effects fails_after(Duration healthy) {
-        runs_for(healthy);
-        return lone.sees(kBob, claim_of(spec, 0, epoch++, ClaimState::Failed));
-    }
-
-    void runs_for(Duration healthy) {
-        (void)lone.sees(kBob, claim_of(spec, 0, epoch));
-        (void)lone.waits(healthy);
-    }
-
-    // Returns the whole minutes until a request may preempt. No node has room.
-    std::int64_t minutes_until_preemption(Effects effects) {
-        const Instant began = lone.now();
-        while (lone.now() < began + minutes{90}) {
-            const auto requests = sent<BidRequest>(effects);
-            if (!requests.empty() && requests[0].preempts != Preemption::None) break;
-            for (const NodeId& node : asked_of(effects)) {
-                (void)lone.declines(node, effects, {Filter::Cpu, 0, 0, "is full"});
-            }
-            effects = lone.waits(milliseconds{250});
+    // Returns how often it is started again, up to 20 times.
+    int restarts_after_preemption() {
+        auto request = request_for(urgent);
+        request.preempts = Preemption::Any;
+        const Ticket ticket = sent<Bid>(lone.asked(request)).at(0).ticket;
+        (void)lone.synced(lone.awarded({2, ticket, urgent, {{0, id.epoch, {}}}, Preemption::Any}));
+        (void)lone.synced(lone.reports({{tasks.name, 0}, 1}, ContainerState::Gone));
+        (void)lone.waits(seconds{1});
+        int restarts = 0;
+        for (; restarts < 20; ++restarts) {
+            (void)lone.reports(id, ContainerState::Running);
+            (void)lone.reports(id, ContainerState::Exited, 1);
+            if (!has<StartContainer>(lone.waits(seconds{40}))) break;
         }
-        return (lone.now() - began) / minutes{1};
+        return restarts;
     }
 
-    void crashes_twice() {
-        (void)fails_after(seconds{1});
-        (void)fails_after(seconds{1});
-    }
-
-    LoneCoordinator lone;
-    job::Spec spec = sized_service(name_with_rank(0, {kBob}), 1000, 9);
-    Epoch epoch = 1;
+    LoneExecutor lone;
+    job::Spec tasks = sized_batch("tasks", 4000);
+    job::Spec urgent = sized_service("urgent", 1000, 9);
+    ContainerId id{{"urgent", 0}, 2};
 };
 
-TEST_F(CrashingJob, PausesItsPreemptionsForLongerAfterEachFailureButTheFirst) {
-    for (const std::int64_t pause : {0, 1, 2, 4, 8, 16, 32, 60, 60}) {
-        EXPECT_EQ(minutes_until_preemption(fails_after(seconds{1})), pause);
-    }
-    EXPECT_THAT(lone.machine().sentence(spec.name), HasSubstr("failed 9 times in a row"));
+TEST_F(CrashingPreemptor, IsGivenUpOnceBecauseTheNodeMayBeTheCause) {
+    EXPECT_EQ(restarts_after_preemption(), 5);
 }
 
-TEST_F(CrashingJob, BeginsAnewAfterAHealthyMinute) {
-    crashes_twice();
-    EXPECT_EQ(minutes_until_preemption(fails_after(minutes{1})), 0);
-}
-
-TEST_F(CrashingJob, PreemptsAtOnceForAHealthyReplicaThatIsLost) {
-    crashes_twice();
-    (void)fails_after(seconds{1});
-    runs_for(seconds{1});
-    EXPECT_EQ(minutes_until_preemption(lone.stands(kBob, Standing::Dead)), 0);
-}
-
-TEST_F(CrashingJob, PreemptsAtOnceWithANewTemplate) {
-    crashes_twice();
-    (void)fails_after(seconds{1});
-    ++spec.template_gen;
-    EXPECT_EQ(minutes_until_preemption(lone.learns(spec, 2)), 0);
+TEST_F(CrashingPreemptor, StaysInItsRoomIfItsPredecessorHasFailedToo) {
+    (void)lone.sees(kBob, claim_of(urgent, 0, 1, ClaimState::Failed));
+    EXPECT_EQ(restarts_after_preemption(), 20);
 }
 
 }  // namespace

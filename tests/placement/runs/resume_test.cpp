@@ -143,6 +143,29 @@ TEST_F(ResumedRuns, StartAStepWithoutARecordOnlyWithConsent) {
     EXPECT_THAT(wanted("shard"), testing::ElementsAre(1));
 }
 
+TEST_F(ResumedRuns, RepeatAStepWhoseWritesATakeoverHasLost) {
+    auto extract = *view_.spec("extract");
+    extract.container.mounts.push_back({.source = "rows", .target = "/rows"});
+    submit(extract);
+    const auto take_over = [&](std::int64_t copied_ms) {
+        const VolumeRecord record{
+            .used = true, .since = {now_}, .ancestors = {{.since = {1}, .copied = {copied_ms}}}};
+        view_.see(VolumeSeen{kSelf, {"rows", 0}, record});
+        plan();
+    };
+    request(job::Resume::No);
+    finish("extract", 0, 0);
+    const std::int64_t ended_ms = runs("extract").at(0).ended_ms;
+    take_over(ended_ms + 2'000);
+    EXPECT_EQ(runs("report").at(0).state, RunState::Running);
+    take_over(ended_ms - 2'000);
+    EXPECT_THAT(runs("report").at(0).why, testing::HasSubstr("extract has lost its last writes"));
+    request(job::Resume::RecordedSteps);
+    EXPECT_THAT(wanted("extract"), testing::ElementsAre(0));
+    finish("extract", 0, 0);
+    EXPECT_EQ(runs("shard").at(0).state, RunState::Running);
+}
+
 TEST_F(ResumedRuns, ListTheStepsOfACircularChainOnce) {
     fail_second_shard();
     submit_step("extract", "report");

@@ -58,6 +58,28 @@ class BesideTheLastRelease(ProcessTest):
         for node in nodes:
             until(lambda: node.api("GET", "/v1/kv/count")[0] == 404, f"{node.name} has deleted it", node)
 
+    def test_volumes_move_to_and_from_a_released_node(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+        self.apply(a, name="db", image="example/db", restart="always", standby={"copies": 1},
+                   mounts=[{"type": "volume", "source": "data", "target": "/data"}])
+        self.runs(nodes, "db", 1)
+        for node in nodes:
+            until(lambda: any(one["standbys"] for one in node.api("GET", "/v1/volumes")[1]), "a standby exists", a, b)
+        holder, = self.healthy_on(a, "db")
+        directory = pathlib.Path({"a": a, "b": b}[holder].data, "volumes")
+        next(directory.glob("*/data/0")).joinpath("rows").write_text("first")
+        for _ in nodes:
+            ran = a.cli("node", "drain", holder)
+            self.assertEqual(ran.code, 0, ran)
+            self.assertEqual(a.cli("node", "uncordon", holder).code, 0)
+            target = b if holder == "a" else a
+            until(lambda: target.api("GET", f"/v1/nodes/{holder}/drain")[1]["applied"], "it is open", a, b)
+            self.assertEqual(self.healthy_on(a, "db"), [holder := target.name])
+            self.assertEqual(next(pathlib.Path(target.data).glob("volumes/*/data/0/rows")).read_text(), "first")
+        refused = a.cli("node", "drain", "a", "--volumes")
+        self.assertEqual(refused.code, 6, refused)
+        self.assertIn("node b needs an upgrade", " ".join(refused.err.split()))
+
     def test_merged_logs_include_a_released_node(self):
         nodes = a, _ = self.mixed(AGENT, self.released)
         self.apply(a, name="web", image="fake/talk", replicas=2)

@@ -1,5 +1,7 @@
 """What a drain waits for if replicas have volumes or are runs."""
+import os
 import re
+import signal
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -17,6 +19,11 @@ class DrainVolumes(ProcessTest):
 
     def volume(self, node):
         return next((one for one in node.api("GET", "/v1/volumes?sizes=false")[1] if one["holder"]), {})
+
+    def has_copied(self, node):
+        volume = self.volume(node)
+        return (volume.get("move") or {}).get("active") and any(
+            copy["round"] >= volume["move"]["round"] for copy in volume["standbys"])
 
     def start_on_first(self, shutdown_limit="0", **job):
         """Returns two nodes. The job runs on the first, and may move to the second."""
@@ -53,10 +60,39 @@ class DrainVolumes(ProcessTest):
         until(lambda: self.volume(a).get("used"), "the volume is in use", a)
         with ThreadPoolExecutor() as pool:
             drain = pool.submit(a.cli, "node", "drain", "a", "--volumes")
-            until(lambda: "would be interrupted" in str(self.volume(a)), "the first move is refused", a, b)
+            until(lambda: self.has_copied(a), "the move waits", a, b)
             self.ok(a, "stop", "work")
             ran = drain.result()
         self.assertEqual((ran.code, self.volume(a)["node"]), (0, "b"), ran)
+
+    def test_the_cluster_moves_all_volumes_without_the_command_and_after_a_restart(self):
+        a, b = self.start_on_first(mounts=MOUNTS, restart="always")
+        until(lambda: self.volume(b).get("used"), "the volume is in use", a, b)
+        self.ok(a, "node", "cordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
+        self.ok(b, "node", "drain", "a", "--volumes", "-d")
+        until(lambda: a.api("GET", "/v1/nodes/a/drain")[1].get("drain_volumes"), "a knows of it", a, b)
+        a.kill()
+        a.start()
+        self.ok(b, "node", "uncordon", "b")
+        until(lambda: self.healthy_on(b, "work") == ["b"], "the volume has moved", a, b)
+
+    def test_down_removes_a_volume_whose_move_waits(self):
+        a, b = self.cluster("a", "b")
+        self.ok(a, "node", "cordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
+        file = Path(self.root, "compose.yaml")
+        file.write_text("name: shop\nservices: {db: {image: example/db, volumes: ['data:/data']}}\nvolumes: {data: }\n")
+        self.ok(a, "up", "-y", "-f", str(file))
+        self.ok(a, "node", "uncordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is open", a, b)
+        os.kill(b.process.pid, signal.SIGSTOP)
+        self.ok(a, "volume", "mv", "shop_data", "b", "-d", "--acks", "1")
+        with ThreadPoolExecutor() as pool:
+            down = pool.submit(a.cli, "down", "-y", "-v", "-f", str(file))
+            os.kill(b.process.pid, signal.SIGCONT)
+            self.assertEqual(down.result().code, 0, down.result())
+        until(lambda: not self.volume(a) and not self.volume(b), "the volume is gone", a, b)
 
     def test_a_shutdown_moves_a_database_as_soon_as_its_dump_has_ended(self):
         a, b = self.start_on_first("1h", mounts=MOUNTS, restart="always", standby={"copies": 1},
@@ -65,7 +101,7 @@ class DrainVolumes(ProcessTest):
         self.ok(a, "job", "run", "dump", "-d")
         until(lambda: self.healthy_on(a, "dump") and self.volume(a).get("standbys"), "the dump runs", a, b)
         self.assertEqual(a.api("POST", "/v1/shutdown/drain", {})[0], 202)
-        until(lambda: "would be interrupted" in str(self.volume(a)), "the first move is refused", a, b)
+        until(lambda: self.has_copied(a), "the move waits", a, b)
         self.ok(a, "stop", "dump")
         until(lambda: self.healthy_on(b, "work") == ["b"], "the database has moved", a, b)
 

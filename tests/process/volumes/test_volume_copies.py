@@ -258,8 +258,7 @@ class VolumeCopies(ProcessTest):
         self.start_on(a, "bound", "bound", constraints=["node.name == a"])
         self.says(b, "node drain a", 0, "files.0 stays", "shoal node drain a --volumes")
         self.assertEqual([row(b, one)["node"] for one in ("data.0", "files.0")], ["b", "a"])
-        self.says(b, "node drain a --volumes -d", 2)
-        self.says(b, "node drain a --volumes", 3, "moved files.0 from a to b", "bound.0 cannot move")
+        self.says(b, "node drain a --volumes", 3, "moved files.0 from a to b", "bound.0 has no place")
         self.says(b, "node uncordon a")
         self.says(a, "node drain b --volumes", 0, "b is drained")
         for volume, job in (("data", "db"), ("files", "files")):

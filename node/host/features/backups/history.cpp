@@ -47,7 +47,8 @@ std::set<std::string> displaced_backups(const std::vector<Snapshot>& known,
         const auto since = one.value("since");
         // A lineage that begins after a later backup was dated by a wrong clock.
         const bool is_outdated = since < latest && latest <= show_time(one.run());
-        if (!since.empty() && (has_present ? since != present : is_outdated)) {
+        const bool is_beside_present = !present.empty() && present < show_time(one.run());
+        if (!since.empty() && (has_present ? since != present : is_outdated || is_beside_present)) {
             out.insert(one.id);
         } else {
             latest = since;

@@ -130,7 +130,7 @@ OperationResult<std::vector<std::string>> apply_images(const Member& member,
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
-    images::choose_implied_kinds(spec.container, before);
+    images::choose_implied_kinds(spec, before);
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
     if (auto refused = refuse_canary(view, spec)) return reject(std::move(*refused));
     return image ? images::unkept(image->volumes, spec.container) : std::vector<std::string>{};

@@ -7,6 +7,7 @@
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "placement/model/level.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/rebalance.h"
 
@@ -46,6 +47,14 @@ void write_node_settings(const TypedCall<Declared>& call, const NodeId& node,
                                    call.reply.after_write({.name = shown})));
 }
 
+// A member that cannot move all volumes of a drained node, or keep room for them.
+std::optional<std::string> older_member(const ClusterView& cluster, Instant now) {
+    constexpr std::uint32_t kDrainVolumesLevel = 7;
+    const auto common = placement::common_level(cluster.view(), now);
+    if (!common.held_by || common.level >= kDrainVolumesLevel) return std::nullopt;
+    return display_name(cluster, *common.held_by);
+}
+
 template <class Declared>
 void set_node_mode(const TypedCall<Declared>& call, NodeMode mode) {
     const auto& cluster = call.member().cluster();
@@ -55,8 +64,15 @@ void set_node_mode(const TypedCall<Declared>& call, NodeMode mode) {
     if (!body) return call.respond(error(body.error()));
     placement::ModeSetting setting{.value = mode};
     if constexpr (requires { body->deadline_ms; }) {
-        // A repeated drain keeps its deadline unless it sets a new one.
-        setting.deadline = agent::read_settings(cluster.store(), *node).mode.deadline;
+        if (const auto older = older_member(cluster, call.clock().now()); older && body->volumes) {
+            return call.respond(error(
+                Errc::Conflict, "volumes: node " + *older + " needs an upgrade of shoal first",
+                "until then, drain the node without it, and run: shoal volume mv VOLUME"));
+        }
+        // A repeated drain keeps its options, and its deadline unless it sets a new one.
+        const auto earlier = agent::read_settings(cluster.store(), *node).mode;
+        setting.deadline = earlier.deadline;
+        setting.moves_all_volumes = earlier.moves_all_volumes || body->volumes;
         if (body->deadline_ms) {
             setting.deadline = WallTime{call.clock().wall().ms + *body->deadline_ms};
         }

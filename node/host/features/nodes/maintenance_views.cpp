@@ -37,6 +37,7 @@ bool has_applied(const placement::View& view, const NodeId& node,
     if (found == view.facts.end()) return settings == placement::NodeSettings{};
     const placement::NodeFacts& facts = found->second;
     return facts.availability.mode == settings.mode.value &&
+           facts.availability.moves_all_volumes == settings.mode.moves_all_volumes &&
            facts.labels == placement::with_overrides(facts.labels, settings.labels);
 }
 
@@ -63,7 +64,8 @@ api::Maintenance view_maintenance(const ClusterView& cluster, const NodeId& node
     return {.mode = std::string{placement::to_string(settings.mode.value)},
             .drain_deadline = deadline ? show_time(*deadline) : "",
             .applied = has_applied(cluster.view(), node, settings),
-            .shutdown = departure_name(cluster.view(), node)};
+            .shutdown = departure_name(cluster.view(), node),
+            .drain_volumes = settings.mode.moves_all_volumes};
 }
 
 api::Drain view_drain(const ClusterView& cluster, const NodeId& node) {

@@ -8,6 +8,7 @@
 #include "node/host/router/answers.h"
 #include "placement/model/room.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/room/group_room.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/room/queued_work.h"
 #include "placement/rules/room/room_holds.h"
@@ -29,9 +30,9 @@ RoomByNode room_kept_for_others(const ClusterView& cluster, Instant now, WallTim
     const auto keep = [&](const NodeId& node, const job::Spec& spec) {
         out[node] = placement::sum_of(out[node], placement::reserved(spec));
     };
-    for (const auto& [node, facts] : view.facts) {
-        for (const auto& replica : placement::expected_replicas(view, node, now)) {
-            keep(node, *replica.spec);
+    for (const auto& group : placement::arriving_groups(view, now)) {
+        for (const auto& replica : placement::expected_replicas(view, group.volumes)) {
+            if (!placement::runs_on(view, group.node, replica)) keep(group.node, *replica.spec);
         }
     }
     placement::QueuedWork work{view, now};

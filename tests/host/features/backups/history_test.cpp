@@ -25,6 +25,11 @@ TEST(BackupHistory, TheLosingSideIsDisplaced) {
               SnapshotIds{"4"});
 }
 
+TEST(BackupHistory, TheLosingSideIsDisplacedBeforeThePresentDataHasABackup) {
+    EXPECT_EQ(displaced_backups({made_on(4, 1), made_on(2, 1)}, show_time({3 * kDayMs})),
+              SnapshotIds{"4"});
+}
+
 TEST(BackupHistory, AnEmptyLineageIsNeverDisplaced) {
     for (const auto& present : {std::string{}, show_time({kDayMs})}) {
         EXPECT_EQ(displaced_backups({made_on(3, 0), made_on(2, 1)}, present), SnapshotIds{});
