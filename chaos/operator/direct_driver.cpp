@@ -267,7 +267,8 @@ Completion DirectDriver::leave(const Action& action) {
         return {};
     world_.begin_departure(Verb::Leave, host);
     cluster_.machine(host).leaving = true;
-    cluster_.feed(host, agent::Leave{.deadline = 30s, .drain_ms = kDrainMs});
+    cluster_.feed(host,
+                  agent::Leave{.deadline = 30s, .drain_ms = kDrainMs, .awaits_volumes = true});
     return [this, host] { return !world_.departure(host); };
 }
 

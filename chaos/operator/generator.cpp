@@ -13,13 +13,20 @@ public:
     explicit Generator(std::uint64_t seed) : dice_(seed), out_{.seed = seed} {
         for (bool* feature : {&features_.standbys, &features_.priorities, &features_.backlog,
                               &features_.hooks, &features_.bad_releases, &features_.partitions,
-                              &features_.older_node, &features_.slow_starts, &features_.overlaps}) {
+                              &features_.older_node, &features_.slow_starts, &features_.episodes}) {
             *feature = dice_.percent(50);
         }
+        if (!features_.episodes) return;
+        // Episodes are about volumes that compete for room.
+        features_.standbys = dice_.percent(90);
+        features_.priorities = dice_.percent(70);
+        features_.backlog = dice_.percent(70);
+        features_.older_node = dice_.percent(15);
     }
 
     Sequence draw() {
         out_.nodes.resize(dice_.weighted<std::size_t>({{1, 1}, {2, 8}, {3, 8}, {4, 2}, {5, 1}}));
+        if (features_.episodes) out_.nodes.resize(dice_.between(2, 3));
         for (std::size_t index = 0; index < out_.nodes.size(); ++index) {
             out_.nodes[index].name = "n" + std::to_string(index + 1);
         }
@@ -52,7 +59,7 @@ private:
     }
 
     std::uint32_t draw_start() {
-        return features_.slow_starts && dice_.percent(60) ? dice_.one_of({3U, 10U, 20U}) : 0;
+        return features_.slow_starts && dice_.percent(60) ? dice_.one_of({3U, 10U, 20U, 45U}) : 0;
     }
 
     Standby draw_standby() {

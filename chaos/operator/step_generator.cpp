@@ -1,13 +1,13 @@
 #include "chaos/operator/step_generator.h"
 
+#include "chaos/operator/episodes.h"
+
 #include <algorithm>
 #include <set>
 #include <string>
 
 namespace shoal::chaos::ops {
 namespace {
-
-constexpr std::uint32_t kRestSeconds = 70;  // The oracles then take the cluster for resting.
 
 std::uint32_t when(bool holds, std::uint32_t weight, std::uint32_t otherwise = 0) {
     return holds ? weight : otherwise;
@@ -21,11 +21,14 @@ public:
 
     std::vector<Step> draw() {
         deploy();
+        if (features_.episodes) {
+            steps_.append_range(draw_episodes(sequence_, features_, dice_));
+            return std::move(steps_);
+        }
         for (auto left = dice_.between(3, 12); left > 0;) {
-            const auto follower = features_.overlaps && has_acted_ ? draw_follower() : std::nullopt;
-            Step step = follower ? *follower : Step{.verb = draw_verb()};
-            if (!follower && !draw_operands(step)) continue;
-            if (!follower) draw_start(step);
+            Step step{.verb = draw_verb()};
+            if (!draw_operands(step)) continue;
+            draw_start(step);
             steps_.push_back(std::move(step));
             has_acted_ = true;
             --left;
@@ -41,8 +44,8 @@ private:
             if (!std::ranges::contains(projects, service.project()))
                 projects.push_back(service.project());
         }
-        if (dice_.percent(25)) dice_.shuffle(projects);
-        if (dice_.percent(20)) {
+        if (dice_.percent(features_.episodes ? 10 : 25)) dice_.shuffle(projects);
+        if (!features_.episodes && dice_.percent(20)) {
             std::erase(projects, *removed_.insert(dice_.one_of(projects)).first);
         }
         std::string late_node = members_ > 1 && dice_.percent(50) ? any_node() : "";
@@ -81,16 +84,14 @@ private:
             {Verb::Scale, 10},
             {Verb::Rollback, when(!edited_.empty(), 8)},
             {Verb::Cordon, when(has_target, 2)},
-            {Verb::Drain, when(has_target, 8 * moves * when(may_wait, 8, boost))},
+            {Verb::Drain, when(has_target, 8 * moves * boost)},
             {Verb::Uncordon, when(closed_ != 0, when(is_moving, 60, 40))},
             {Verb::Move, when(has_target, 12 * moves * when(may_wait, 12, 1))},
             {Verb::Restore, 4},
             {Verb::Leave, when(has_target && features_.standbys, 6)},
             {Verb::Forget, when(absent_ != 0 && features_.standbys, 5)},
             {Verb::PowerOff, when(has_spare, 16, when(runs, 4))},
-            {Verb::Shutdown,
-             when(has_spare, 7 * moves * when(may_wait && features_.standbys, 12, boost),
-                  when(runs, 2))},
+            {Verb::Shutdown, when(has_spare, 7 * moves * boost, when(runs, 2))},
             {Verb::Boot, when(absent_ != 0, when(has_spare, 40, 70))},
             {Verb::RestartAgent, when(runs, 7 * boost)},
             {Verb::Crash, when(features_.bad_releases, 3)},
@@ -99,63 +100,6 @@ private:
             {Verb::FailRounds, when(!has_fault_, moves * boost)},
             {Verb::Settle, when(last != Verb::Settle && has_acted_, 25)},
         });
-    }
-
-    // The steps that meet the last one while it is at work: they interrupt it, compete with it,
-    // undo it, or free the room for which it waits.
-    [[nodiscard]] std::vector<Verb> followers_of(const Step& last) const {
-        using enum Verb;
-        const bool has_waited = features_.backlog && deployed_.contains("night");
-        switch (last.verb) {
-            case Move:
-                return {Move, Move, FailRounds, PowerOff, Shutdown, Scale, Up};
-            case Drain:
-                return {RestartAgent, RestartAgent, Uncordon, FailRounds, Drain, Scale};
-            case Shutdown:
-                return {Boot};
-            case PowerOff:
-                return {Scale, Up, Start};
-            case RestartAgent:
-                return closed_ == 0 ? std::vector<Verb>{} : std::vector{Uncordon};
-            case Uncordon:
-            case Boot:
-                return has_waited ? std::vector{Down} : std::vector<Verb>{};
-            case Up:
-                return features_.hooks ? std::vector{Shutdown, Shutdown, Move, Restore, Scale}
-                                       : std::vector{Scale, Up};
-            default:
-                return {};
-        }
-    }
-
-    std::optional<Step> draw_follower() {
-        const Step last = steps_.back();
-        const auto verbs = followers_of(last);
-        if (verbs.empty() || dice_.percent(20)) return std::nullopt;
-        Step step{.verb = dice_.one_of(verbs)};
-        const bool takes_node =
-            step.verb == Verb::Drain || step.verb == Verb::PowerOff || step.verb == Verb::Shutdown;
-        if (takes_node && members_ <= absent_ + closed_ + 1) return std::nullopt;
-        const auto node = last_node_;
-        if (!draw_operands(step)) return std::nullopt;
-        if (step.verb == Verb::RestartAgent || step.verb == Verb::Shutdown)
-            step.subject = last_node_ = node.empty() ? step.subject : node;
-        if (last.verb == Verb::Move && step.verb == Verb::PowerOff) step.subject = "target";
-        if (last.verb == Verb::Move && step.verb == Verb::Move) step.argument = "target";
-        draw_follower_start(step, last.verb);
-        return step;
-    }
-
-    void draw_follower_start(Step& step, Verb last) {
-        const bool moves = last == Verb::Move || last == Verb::Drain;
-        if (moves && (step.verb == Verb::FailRounds || step.verb == Verb::PowerOff)) {
-            step.phase = Phase::MoveSealed;
-        } else if (last == Verb::Up && features_.hooks) {
-            step.phase = Phase::HookRuns;
-        } else if (last != Verb::Shutdown) {
-            const bool competes = step.verb == last;
-            step.delay_seconds = competes ? 0 : dice_.between(1, last == Verb::Boot ? 40 : 8);
-        }
     }
 
     // Returns false if the step is probably impossible.

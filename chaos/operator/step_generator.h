@@ -8,6 +8,8 @@
 
 namespace shoal::chaos::ops {
 
+inline constexpr std::uint32_t kRestSeconds = 70;  // The oracles then take the cluster for resting.
+
 struct Features {
     bool standbys = false;
     bool priorities = false;
@@ -17,7 +19,7 @@ struct Features {
     bool partitions = false;
     bool older_node = false;
     bool slow_starts = false;
-    bool overlaps = false;  // Most steps follow up on the one before, instead of waiting for it.
+    bool episodes = false;  // The steps are those of episodes.h, instead of independent ones.
 };
 
 [[nodiscard]] std::vector<Step> draw_steps(const Sequence& sequence, const Features& features,

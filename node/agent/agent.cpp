@@ -350,9 +350,10 @@ void Agent::on(Instant now, const Leave& leave, Effects& /*out*/) {
     const Duration grace = leave.now ? Duration{0} : leave.deadline;
     if (leaving_.step == Leaving::HandingOver) return;  // Nothing runs here any more.
     facts_.draining = true;
-    if (!leave.now && leave.drain_ms != 0 && leaving_.step != Leaving::Stopping) {
+    if (!leave.now && (leave.drain_ms != 0 || leave.awaits_volumes) &&
+        leaving_.step != Leaving::Stopping) {
         leaving_ = {.step = Leaving::Draining, .deadline = leave.deadline};
-        maintenance_.depart(now, std::chrono::milliseconds{leave.drain_ms});
+        maintenance_.depart(now, std::chrono::milliseconds{leave.drain_ms}, leave.awaits_volumes);
         return;
     }
     leaving_.step = Leaving::Stopping;

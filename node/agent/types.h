@@ -168,15 +168,17 @@ inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};
 
 // Leave the cluster for good: drain, then say LEFT, then MustStop. `now`: stop the containers at
 // once; otherwise they get their grace within `deadline`, which is none to kLeaveDeadlineMax.
-// Before that, replicas have `drain_ms` to move to other nodes.
+// Before that, replicas have `drain_ms` to move to other nodes. With `awaits_volumes`, those with a
+// standby have as long as they need, because the standby would take over without their last writes.
 struct Leave {
     bool now = false;
     Duration deadline{};
     std::uint32_t drain_ms = 0;
+    bool awaits_volumes = false;
 };
 
 auto fields(Is<Leave> auto& v) {
-    return std::tie(v.now, v.deadline, v.drain_ms);
+    return std::tie(v.now, v.deadline, v.drain_ms, v.awaits_volumes);
 }
 
 // The host is about to shut down: move replicas away for at most `drain_ms`, and accept no new ones

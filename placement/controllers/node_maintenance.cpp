@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/base/utf8.h"
+#include "placement/model/copy_index.h"
 #include "placement/rules/address_status.h"
 #include "placement/rules/drain_status.h"
 
@@ -20,6 +21,16 @@ bool has_open_peer(const View& view) {
     return std::any_of(view.facts.begin(), view.facts.end(), [&](const auto& item) {
         return item.first != view.self && accepts_replicas(view, item.first);
     });
+}
+
+// The target installs a group that is transferred, also without this node.
+bool has_group_with_standby(const View& view) {
+    return !view.excluded && view.members() > 1 &&
+           std::ranges::any_of(copy_index(view).groups(), [&](const auto& item) {
+               const auto& [key, group] = item;
+               return key.second == view.self && group.phase <= GroupPhase::Sealed &&
+                      (group.options.copies != 0 || group.move.active);
+           });
 }
 
 }  // namespace
@@ -87,8 +98,9 @@ void NodeMaintenance::apply(Instant now, WallTime wall, NodeSettings settings) {
     changed_ = true;
 }
 
-void NodeMaintenance::depart(Instant now, Duration limit) {
+void NodeMaintenance::depart(Instant now, Duration limit, bool awaits_volumes) {
     changed_ = true;
+    awaits_volumes_ = awaits_volumes;
     if (check_at_ != kNever) return;
     state_.departure = Departure::Announced;
     check_at_ = now;
@@ -99,9 +111,11 @@ void NodeMaintenance::depart(Instant now, Duration limit) {
 Departure NodeMaintenance::next_phase(Instant now, const View& view) const {
     const bool hands_over = has_address_to_hand_over(view, view.self);
     const bool moves_replicas = has_open_peer(view);
-    if (now >= depart_by_ || (!moves_replicas && !hands_over)) return Departure::Finished;
+    const bool has_volumes = awaits_volumes_ && has_group_with_standby(view);
+    if (!has_volumes && (now >= depart_by_ || (!moves_replicas && !hands_over)))
+        return Departure::Finished;
     if (now < moves_from_) return Departure::Announced;
-    if (hands_over) return Departure::Moving;
+    if (hands_over || has_volumes) return Departure::Moving;
     const auto may_still_move = [](const RemainingReplica& replica) {
         return replica.state <= DrainState::Pending;
     };

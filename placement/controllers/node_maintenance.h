@@ -24,8 +24,9 @@ public:
     void start(Instant now, WallTime wall, NodeSettings stored);
     void apply(Instant now, WallTime wall, NodeSettings settings);
 
-    // Begins to drain the node for at most `limit`, unless such a drain is in progress.
-    void depart(Instant now, Duration limit);
+    // Begins to drain the node for at most `limit`, unless such a drain is in progress. With
+    // `awaits_volumes`, it lasts until the groups that have to move are gone.
+    void depart(Instant now, Duration limit, bool awaits_volumes = false);
 
     void apply(Instant now, const RebalanceSetting& setting) {
         rebalancer_.configure(now, setting);
@@ -55,6 +56,7 @@ private:
     Availability state_{};
     AutoRebalancer rebalancer_{};
     bool changed_ = false;
+    bool awaits_volumes_ = false;
     Instant evict_at_ = kNever;
     Instant move_expires_at_ = kNever;
     Instant check_at_ = kNever;  // set while a departure is in progress, like the next two

@@ -107,7 +107,9 @@ bool GroupHolder::is_turn_to_move(const CopyStep& step, const GroupRecord& group
         // Without a health check, that member is healthy before it serves.
         progress.members_serve_at = step.now + std::chrono::milliseconds{job::kDefaultTrialMs};
     }
-    const Duration pause = has_time ? kDrainMoveRetry : kDepartureMoveRetry;
+    // A leave can outlast its time limit, and then tries as seldom as a drain.
+    const bool is_urgent = !has_time && step.now - kDrainMoveRetry < step.runs_end_at;
+    const Duration pause = is_urgent ? kDepartureMoveRetry : kDrainMoveRetry;
     return availability.is_drained() && (!has_time || step.now >= progress.members_serve_at) &&
            (!progress.tried || step.now >= *progress.tried + pause);
 }

@@ -352,6 +352,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
                                               .victims = std::move(*victims)});
         line_.served(now, id.slot.job);
         runs_.change(id).since = wall_;
+        runs_.change(id).is_last_resort = would_preempt_again(view_, promise);
         Handover{*this, now, id, out}.awarded();
         pending.accepted.push_back({wanted.index, wanted.epoch, promise.token});
         rows.push_back(ledger_.row(promise));

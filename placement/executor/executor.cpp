@@ -14,7 +14,6 @@
 #include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/publishing.h"
 #include "placement/rules/reload_rules.h"
-#include "placement/rules/room/victims.h"
 #include "placement/rules/run_rules.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/waiting.h"
@@ -389,7 +388,7 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     run.fast_failures = stable ? 1 : run.fast_failures + 1;
     const bool has_own_limit = job::is_batch(ledger_.find(id)->spec);
     const bool has_never_been_stable = run.fast_failures > run.restarts;
-    const bool stays = has_never_been_stable && would_preempt_again(view_, *ledger_.find(id));
+    const bool stays = has_never_been_stable && run.is_last_resort;
     if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit && !stays)) {
         give_up(now, id, ClaimState::Failed, hopeless, out);
         return;

@@ -174,6 +174,7 @@ private:
         bool restarting = false;  // being stopped as unhealthy, to start again
         std::uint32_t restarts = 0;
         std::uint32_t fast_failures = 0;
+        bool is_last_resort = false;  // see would_preempt_again()
         std::int32_t exit_code = 0;
         StatusText detail{};
         Instant well_since{};         // when it got healthy; none: not since it started

@@ -14,7 +14,7 @@ namespace {
 
 // For how long free room is kept for a job that does not take it.
 constexpr Duration kAnswerTime = std::chrono::seconds{10};
-// A framework needs a moment to ask for its next task.
+// After a hook, the coordinator needs a moment to ask. So does a framework for its next task.
 constexpr Duration kPlaceOutlasts = std::chrono::seconds{5};
 constexpr Duration kNextOfferTime = std::chrono::seconds{1};
 // A coordinator asks again every few minutes, unless it has lost track of the job.
@@ -34,20 +34,28 @@ bool keeps_room(const RoomRequest& request, const job::Spec& spec, const Waiter&
     return request.keeps_room || waiter.precedence.hold != kNoHold || spec.from_offer;
 }
 
-// A stopped service with a volume can start again only on this node, and cannot preempt tasks of
-// its own priority. This place ranks just ahead of those, so it delays no service of that priority.
-std::optional<Waiter> place_for_return(const View& view, const job::Spec& spec) {
+struct PlaceLeft {
+    Waiter waiter{};
+    Duration lasts{};
+};
+
+// A stopped service with a volume can start again only on this node, and a service needs the room
+// in which its hook has run. Neither can preempt tasks of its own priority. This place ranks just
+// ahead of those, so it delays no service of that priority.
+std::optional<PlaceLeft> place_left_by(const View& view, const job::Spec& spec) {
+    const auto place = [&](const std::string& name, Duration lasts) {
+        const Precedence precedence{effective_priority(view, spec), WorkClass::Batch, 0};
+        return PlaceLeft{{.job = name, .precedence = precedence, .need = reserved(spec)}, lasts};
+    };
+    if (spec.hooks.kind == job::HookKind::PreStart)
+        return place(job::service_of_hook(spec) + " to start", kPlaceOutlasts);
     const job::Spec* wanted = view.spec(spec.name);
-    if (wanted != nullptr && wanted->replicas != 0) return std::nullopt;
-    if (work_class(spec) != WorkClass::Service || job::is_hook(spec) ||
-        job::is_one_off(spec.name) || job::volumes_of(spec.container.mounts, 0).empty()) {
+    if ((wanted != nullptr && wanted->replicas != 0) || work_class(spec) != WorkClass::Service ||
+        job::is_hook(spec) || job::is_one_off(spec.name) ||
+        job::volumes_of(spec.container.mounts, 0).empty()) {
         return std::nullopt;
     }
-    return Waiter{.job = spec.name + " to return",
-                  .precedence = {.priority = effective_priority(view, spec),
-                                 .work = WorkClass::Batch,
-                                 .hold = 0},
-                  .need = reserved(spec)};
+    return place(spec.name + " to return", kReturnTime);
 }
 
 }  // namespace
@@ -179,19 +187,19 @@ void WaitingLine::replica_ended(Instant now, const job::Spec& spec) {
     holds_.replica_ended(now, spec);
     if (entries_.empty()) return;
     if (!spec.from_offer) {
-        const auto place = place_for_return(view_, spec);
+        const auto place = place_left_by(view_, spec);
         const auto is_rival = [&](const auto& item) {
             const Precedence& other = item.second.waiter.precedence;
             return item.second.asker && other.work == WorkClass::Batch &&
-                   other.priority == place->precedence.priority;
+                   other.priority == place->waiter.precedence.priority;
         };
         if (!place || std::ranges::none_of(entries_, is_rival)) return;
-        Entry& entry = entries_[place->job];
-        const Resources need = larger_of(entry.waiter.need, place->need);
-        entry = {.waiter = *place,
+        Entry& entry = entries_[place->waiter.job];
+        const Resources need = larger_of(entry.waiter.need, place->waiter.need);
+        entry = {.waiter = place->waiter,
                  .wants_room_kept = true,
-                 .expires = now + kReturnTime,
-                 .lets_pass_at = now + kReturnTime};
+                 .expires = now + place->lasts,
+                 .lets_pass_at = now + place->lasts};
         entry.waiter.need = need;
         is_outdated_ = true;
         return;

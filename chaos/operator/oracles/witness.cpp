@@ -126,6 +126,15 @@ bool Witnesses::is_coming(const DeclaredJob& job, Host host) const {
            std::ranges::any_of(world_.standbys(volume_of(job.file)), may_take_over);
 }
 
+// It has its room, and waits to hear whether a standby has taken over
+// (docs/reference/volumes.md#when-a-volumes-directory-is-missing).
+bool Witnesses::is_isolated_on(const DeclaredJob& job, Host host) const {
+    return job.file.takes_over() && 2 * side_.size() <= world_.members().size() &&
+           world_.machine(host).instance > 1 &&
+           world_.files(host).volumes.contains(volume_of(job.file)) &&
+           !std::ranges::contains(world_.replicas(job.file.name), host, &Replica::host);
+}
+
 // A node keeps room for replicas that wait behind its tasks
 // (docs/reference/priorities.md#the-waiting-line), and for those whose volumes are coming
 // (docs/reference/priorities.md#room-follows-the-volume).
@@ -140,7 +149,7 @@ std::int64_t Witnesses::kept_for_others(const DeclaredJob& job, Host host) const
         if (&other == &job || other.file.priority < job.file.priority ||
             !may_run_on(world_, other, host))
             continue;
-        if (is_coming(other, host)) {
+        if (is_coming(other, host) || is_isolated_on(other, host)) {
             out += other.most_cpus();
         } else if (other.file.is_batch() ? other.file.priority > job.file.priority : endless != 0) {
             const auto missing = missing_slots(world_, other, side_, other.most_replicas());

@@ -32,6 +32,7 @@ private:
     [[nodiscard]] std::optional<Host> after_loss(const DeclaredJob& job, Host holder) const;
     [[nodiscard]] bool takes_over(const DeclaredJob& job, const Round& round) const;
     [[nodiscard]] bool may_preempt(const DeclaredJob& job) const;
+    [[nodiscard]] bool is_isolated_on(const DeclaredJob& job, Host host) const;
     [[nodiscard]] bool is_coming(const DeclaredJob& job, Host host) const;
     [[nodiscard]] std::int64_t kept_for_others(const DeclaredJob& job, Host host) const;
     [[nodiscard]] bool fits(const DeclaredJob& job, Host host, Reclaim reclaim) const;

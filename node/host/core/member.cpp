@@ -460,8 +460,8 @@ void Member::on_docker_socket(OpenDockerSocket open) {
     containers_->on_docker_socket(std::move(open));
 }
 
-void Member::leave(bool now, Duration deadline, std::uint32_t drain_ms) {
-    machine_->feed(agent::Leave{now, deadline, drain_ms});
+void Member::leave(const agent::Leave& how) {
+    machine_->feed(how);
 }
 
 void Member::prepare_shutdown(std::uint32_t drain_ms) {

@@ -139,7 +139,7 @@ public:
     using OpenDockerSocket = std::function<Result<std::string>(const placement::StartContainer&)>;
     void on_docker_socket(OpenDockerSocket open);
 
-    void leave(bool now, Duration deadline, std::uint32_t drain_ms);
+    void leave(const agent::Leave& how);
     void prepare_shutdown(std::uint32_t drain_ms);
     void announce_restart();
 

@@ -75,7 +75,7 @@ public:
     Result<std::vector<std::string>> reset();
     // Drains, stops what still runs, says LEFT; then Events::end(0). Conflict: in no cluster, or
     // the last one there.
-    Result<void> leave(bool now, Duration deadline);
+    Result<void> leave(bool now, Duration deadline, bool abandons_volumes);
     void announce_restart();
     // Replaces the member with one that advertises this address of the host. As in a restart of the
     // agent, containers keep running. If that member cannot start, the process ends.

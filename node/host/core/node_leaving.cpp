@@ -22,13 +22,17 @@ constexpr const char* kExcludedNodeRemedy =
     "detach it with 'shoal cluster recover', stop its replicas with 'shoal node drain NAME "
     "--deadline 1s', and run 'shoal reset'";
 
+constexpr std::string_view kAbandonsVolumes = " without volumes";
+
 // `how` is what the data directory records of a leave: "now", "default", or a deadline in
-// milliseconds.
-void begin_leaving(Member& member, const std::string& how, std::uint32_t drain_ms) {
+// milliseconds. kAbandonsVolumes may follow the last two.
+void begin_leaving(Member& member, std::string_view how, std::uint32_t drain_ms) {
     constexpr std::uint32_t kDefaultGraceMs = 30'000;
-    const auto deadline_ms = parse_number<std::uint32_t>(how);
-    member.leave(how == "now", std::chrono::milliseconds{deadline_ms.value_or(kDefaultGraceMs)},
-                 std::min(drain_ms, deadline_ms.value_or(drain_ms)));
+    const auto deadline_ms = parse_number<std::uint32_t>(how.substr(0, how.find(' ')));
+    member.leave({.now = how == "now",
+                  .deadline = std::chrono::milliseconds{deadline_ms.value_or(kDefaultGraceMs)},
+                  .drain_ms = std::min(drain_ms, deadline_ms.value_or(drain_ms)),
+                  .awaits_volumes = !how.ends_with(kAbandonsVolumes)});
 }
 
 }  // namespace
@@ -59,7 +63,7 @@ Result<std::vector<std::string>> Node::reset() {
 
 // Leaving deletes all that this node holds of the cluster, so another node has to stay that holds
 // it, too.
-Result<void> Node::leave(bool now, Duration deadline) {
+Result<void> Node::leave(bool now, Duration deadline, bool abandons_volumes) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
     if (member_->peers().trust().is_excluded()) {
         const std::string remedy = member_->cluster().ledger().all().empty()
@@ -75,7 +79,8 @@ Result<void> Node::leave(bool now, Duration deadline) {
     leaving_ = true;
     const auto grace = std::chrono::duration_cast<std::chrono::milliseconds>(deadline).count();
     const std::string limit = deadline == kNoLeaveDeadline ? "default" : std::to_string(grace);
-    const std::string how = now ? "now" : limit;
+    const std::string how =
+        now ? "now" : limit + std::string{abandons_volumes ? kAbandonsVolumes : ""};
     const auto noted = note_doing(data_.path(), Doing::Leaving, how);
     if (!noted)
         spdlog::warn("a restart would forget that this node leaves: {}", noted.error().detail);

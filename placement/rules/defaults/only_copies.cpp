@@ -54,7 +54,8 @@ std::vector<VolumeId> stranded_by_leaving(const View& view, bool moves) {
             !could_be_used_elsewhere(view, id, records.at(view.self)))
             continue;
         const auto takes_over = [&](const auto& copy) {
-            return copy->state == CopyState::Standby && view.is_present(copy.node);
+            return copy->state == CopyState::Standby &&
+                   obstacle_besides_room(view, copy.node, {id}).empty();
         };
         if (!moves || std::ranges::none_of(usable_copies(view, id), takes_over)) out.push_back(id);
     }

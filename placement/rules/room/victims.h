@@ -23,7 +23,8 @@ struct Occupant {
                                const std::string& other);
 
 // True if the replica has preempted others, and its predecessor has failed with the same template.
-// If it keeps failing too, another node is no cure, and would only bring further victims.
+// If it keeps failing too, another node is no cure, and would only bring further victims. Ask at
+// the award, because the predecessor's claim ends when the replica is healthy for a moment.
 [[nodiscard]] bool would_preempt_again(const View& view, const Promise& promise);
 
 struct VictimChoice {

@@ -89,7 +89,7 @@ void leave_cluster(const CallOf<api::kLeaveCluster>& call) {
     }
     Duration limit = kNoLeaveDeadline;
     if (body->deadline_ms) limit = std::chrono::milliseconds{*body->deadline_ms};
-    const auto left = call.node.leave(body->now, limit);
+    const auto left = call.node.leave(body->now, limit, body->abandon_volumes);
     if (!left) return call.respond(error(left.error()));
     call.reply({.state = "leaving"}, 202);
 }
