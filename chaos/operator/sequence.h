@@ -139,7 +139,7 @@ struct Step {
     std::optional<std::uint32_t> delay_seconds{};  // from the phase, or the previous step's start
     bool is_detached = false;
     bool with_volumes = false;  // of a drain
-    std::string via{};          // the node that gets the command; empty: the first one that runs
+    std::string via{};          // This node gets the command, or else the first one that runs.
     friend bool operator==(const Step&, const Step&) = default;
 };
 

@@ -17,7 +17,7 @@ namespace shoal::chaos::ops {
 
 using namespace std::chrono_literals;
 
-// The running agents that reach each other and no other agent.
+// A side is a set of running agents that reach each other and no other agent.
 using Side = std::vector<Host>;
 
 struct Replica {
@@ -34,7 +34,7 @@ struct Move {
     Instant ended = kNever;
 };
 
-// The last complete round that a machine has fetched.
+// This is the last complete round that a machine has fetched.
 struct Round {
     Host host = 0;
     Host source = 0;
@@ -71,19 +71,19 @@ public:
 
     // ---- machines
 
-    // Those that have neither left nor been forgotten.
+    // Returns the machines that have neither left nor been forgotten.
     [[nodiscard]] std::vector<Host> members() const;
     [[nodiscard]] std::vector<Side> sides() const;
-    // For how long both agents have been running and reaching each other; nothing if they do not.
+    // Returns for how long both agents have run and reached each other, if they do.
     [[nodiscard]] std::optional<Duration> linked_for(Host one, Host other) const;
-    // Whether all members have been on one side for that long.
+    // Returns whether all members have been on one side for that long.
     [[nodiscard]] bool is_whole(Duration duration = {}) const;
-    // Shutdown or Leave, while the machine does that.
+    // Returns Shutdown or Leave while the machine does that.
     [[nodiscard]] std::optional<Verb> departure(Host host) const;
 
     [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
 
-    // Why the machine is off; null if it is not.
+    // Returns why the machine is off, or null.
     [[nodiscard]] const Outage* absence(Host host) const;
     [[nodiscard]] bool was_cut_since(Instant since) const;
 
@@ -93,15 +93,15 @@ public:
 
     [[nodiscard]] std::vector<Replica> replicas(const std::string& job) const;
 
-    // The last start or stop of a service's container that does not crash.
+    // Returns when a service's container that does not crash has last started or stopped.
     [[nodiscard]] Instant last_change() const { return last_change_; }
 
-    // Of the machines that have the volume's directory, the one that has last written to it or
-    // begun to install it.
+    // Returns the machine with the volume's directory that has last written to it, or begun to
+    // install it.
     [[nodiscard]] std::optional<Host> holder(const job::VolumeId& volume) const;
-    // The members with a complete copy that they have fetched from the present holder.
+    // Returns the members with a complete copy that they have fetched from the present holder.
     [[nodiscard]] std::vector<Round> standbys(const job::VolumeId& volume) const;
-    // The present or the last move; null if there was none.
+    // Returns the present or the last move, or null.
     [[nodiscard]] const Move* last_move(const job::VolumeId& volume) const;
     [[nodiscard]] const Move* active_move(const job::VolumeId& volume) const;
 

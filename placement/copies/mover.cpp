@@ -13,6 +13,8 @@ namespace {
 constexpr Duration kMoveStallMax = std::chrono::seconds{60};
 constexpr Duration kMoveStopMax = std::chrono::minutes{15};
 constexpr Duration kMoveRoomMax = std::chrono::minutes{10};
+// The claims of a removed job outlast it for a moment, and look like those of a service.
+constexpr Duration kEstimateSettlesIn = std::chrono::seconds{2};
 constexpr std::uint64_t kMoveRoundsMax = 5;
 constexpr std::uint32_t kQuickRoundMs = 2'000;
 // Files that are being written are read again in every round, so such a pause does not get shorter.
@@ -122,12 +124,14 @@ void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy,
     }
     caught_up_ = true;
     const View& view = step.view;
-    const bool awaits_room = lacks_grant(step, group, *copy);
-    auto obstacle = target_obstacle(view, group, !is_leaving(view, view.self));
-    if (ungranted_.has_held(awaits_room, step.now, kMoveRoomMax))
-        obstacle = "has had no room for the replicas for 10 minutes";
-    if (!obstacle.empty())
+    const auto obstacle = target_obstacle(view, group, !is_leaving(view, view.self));
+    if (obstructed_.has_held(!obstacle.empty(), step.now, kEstimateSettlesIn))
         return abandon(step, group, view.name_of(group.move.to) + " " + obstacle);
+    const bool awaits_room = !obstacle.empty() || lacks_grant(step, group, *copy);
+    if (ungranted_.has_held(awaits_room, step.now, kMoveRoomMax)) {
+        return abandon(step, group,
+                       view.name_of(group.move.to) + " has had no room for 10 minutes");
+    }
     if (!companions.have_caught_up || waits_for_run(step, group) || awaits_room) {
         // The wait can take hours, in which the target and the standbys must not fall behind.
         if (!waiting_.has_held(true, step.now, round_interval(group.options, copy->pause_ms)))

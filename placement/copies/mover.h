@@ -46,6 +46,7 @@ private:
     bool caught_up_ = false;      // Further rounds would not shorten the last one.
     ConditionTimer waiting_;
     ConditionTimer stalled_;
+    ConditionTimer obstructed_;
     ConditionTimer ungranted_;
     // The round that was offered after the replicas had stopped. A restarted agent offers another.
     std::uint64_t last_round_ = 0;

@@ -95,6 +95,9 @@ VictimChoice Executor::Admission::victims_for(const RoomRequest& request, const 
     if (request.preempts == Preemption::None || spec == nullptr || frees_room) return {};
     auto ahead = line_.kept_before(now_, request.job);
     if (SHOAL_MUTANT(PreemptKeptRoom)) ahead.clear();
+    // A task that has to wait for another job does not pass it by preemption either.
+    if (work_class(*spec) == WorkClass::Batch && !std::ranges::all_of(ahead, &KeptRoom::is_free))
+        return {};
     const Resources kept = total_need(ahead);
     // The jobs before this one may need the same victims.
     if (!ahead.empty() && !line_.will_have_room(now_, request.job, kept)) return {};

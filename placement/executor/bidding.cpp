@@ -251,7 +251,10 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
             !promise.draining && promise.spec.template_gen >= award.spec.template_gen &&
             is_canary(view_, promise) == as_canary &&
             !runs_beside(view_, award.spec, wanted, claim_of(promise, *runs_.find(at->first)));
-        if (stands && !replaced(promise.epoch)) return because(Refusal::Taken);
+        // One that waits for its victims would start after this newer one.
+        const bool starts_later = !promise.draining && !promise.victims.empty() &&
+                                  runs_.find(at->first)->state == ClaimState::Awarded;
+        if ((stands && !replaced(promise.epoch)) || starts_later) return because(Refusal::Taken);
     }
     for (const Held& held : view_.claims_of(slot)) {
         if (!is_live(held.claim.state) || held.claim.canary != as_canary) continue;

@@ -42,12 +42,14 @@ public:
             if (start == nullptr) continue;
             const DeclaredJob& job = declared().job(start->id.slot.job);
             // A higher priority takes the room (docs/reference/priorities.md#preemption).
-            std::erase_if(stops_, [&](const Stop& stop) {
-                const bool is_victim =
-                    stop.host == m.host && stop.job->file.priority < job.file.priority;
-                if (is_victim) check_spared_tasks(stop);
-                return is_victim;
-            });
+            const auto is_victim = [&](const Stop& stop) {
+                return stop.host == m.host && stop.job->file.priority < job.file.priority;
+            };
+            for (const Stop& stop : only_replicas_) {
+                if (is_victim(stop)) check_spared_tasks(stop);
+            }
+            std::erase_if(only_replicas_, is_victim);
+            std::erase_if(stops_, is_victim);
             std::erase_if(gaps_, [&](const Stop& gap) {
                 return gap.job == &job || gap.job->file.priority < job.file.priority;
             });
@@ -69,6 +71,8 @@ public:
             if (now() >= stop.at + kPreemptorStartsIn)
                 fail(stop.text + " without a reason that still holds");
         }
+        std::erase_if(only_replicas_,
+                      [&](const Stop& stop) { return now() >= stop.at + kPreemptorStartsIn; });
         std::erase_if(gaps_, [&](const Stop& gap) { return is_gap_excused(gap); });
         for (const Stop& gap : gaps_) {
             if (now() >= gap.at + kMoveGapAtMost)
@@ -82,7 +86,6 @@ private:
         Host host = 0;
         Instant at{};
         std::string text{};
-        bool is_only_replica = false;
     };
 
     void judge(const Machine& m, const agent::StopContainer& request) {
@@ -93,13 +96,18 @@ private:
             return;
         note_demand();
         const Replica replica{m.host, request.id.slot, &found->second};
+        const Stop stop{&job, m.host, now(),
+                        m.facts.name + " stops " + to_string(replica.slot) + " (" +
+                            std::string{to_string(request.reason)} + ")"};
+        if (request.reason == placement::StopReason::Preempted) {
+            if (job.most_replicas() == 1 && world().replicas(job.file.name).size() == 1)
+                only_replicas_.push_back(stop);
+            // The preemptor may be a job whose removal the node has not heard of yet.
+            if (!declared().is_all_known({m.host})) return;
+        }
         // A node that leaves stops all that is left
         // (docs/reference/maintenance.md#remove-a-node-from-the-cluster).
         if (is_removed(job, replica) || has_successor(job, replica) || m.leaving) return;
-        const Stop stop{&job, m.host, now(),
-                        m.facts.name + " stops " + to_string(replica.slot) + " (" +
-                            std::string{to_string(request.reason)} + ")",
-                        world().replicas(job.file.name).size() == 1};
         if (is_released(job, replica)) {
             // A larger successor may have to wait
             // (docs/reference/priorities.md#updates-and-drains-beside-a-backlog).
@@ -122,7 +130,7 @@ private:
                                        other.priority <= stop.job->file.priority;
             if (may_be_victim) spared += cpus_of(container);
         }
-        if (stop.is_only_replica && spared >= stop.job->most_cpus())
+        if (spared >= stop.job->most_cpus())
             fail(stop.text + ", although the room of tasks would have been enough");
     }
 
@@ -134,9 +142,7 @@ private:
 
     // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
     [[nodiscard]] bool is_removed(const DeclaredJob& job, const Replica& replica) const {
-        const bool may_preempt_in_vain =
-            has_higher_priority(job) && !declared().is_all_known({replica.host});
-        return may_preempt_in_vain || !declared().is_known(job, replica.host) ||
+        return !declared().is_known(job, replica.host) ||
                replica.slot.index >= job.least_replicas() ||
                has_run_at(replica, job.removed, replica.slot.index);
     }
@@ -197,8 +203,9 @@ private:
         });
     }
 
-    std::vector<Stop> stops_;  // Only a preemption can still justify them.
-    std::vector<Stop> gaps_;   // The replica has stopped for a moment, and has not started again.
+    std::vector<Stop> stops_;          // Only a preemption can still justify them.
+    std::vector<Stop> only_replicas_;  // They were preempted, and no preemptor has started yet.
+    std::vector<Stop> gaps_;  // The replica has stopped for a moment, and has not started again.
     std::map<std::string, Instant> restored_;   // by job
     std::map<std::string, Instant> requested_;  // the last move, by job
     std::map<placement::SlotId, std::map<Host, Instant>> last_ran_;

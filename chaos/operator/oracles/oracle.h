@@ -53,7 +53,7 @@ private:
     bool has_demanded_ = false;
 };
 
-// What `doctor --failover` says about one job.
+// A prediction is what `doctor --failover` says about one job.
 struct Prediction {
     std::uint32_t remaining = 0;
     std::uint32_t replaced = 0;
