@@ -137,16 +137,23 @@ void Declared::fix_replicas(DeclaredJob& job, std::uint32_t replicas) {
 void Declared::release(const std::map<std::string, Setting>& settings, Host via,
                        bool says_everything) {
     const auto project = job(settings.begin()->first).file.project();
+    // Repeating a release that is still open leaves its deadline as it is.
+    const bool is_repeated =
+        open_releases_.contains(project) && std::ranges::all_of(settings, [&](const auto& item) {
+            return item.second == job(item.first).wanted;
+        });
     for (const auto& [name, setting] : settings) {
         DeclaredJob& job = edit(name);
         if (setting == job.wanted && job.earlier.empty()) continue;
+        // A failing version is none to return to (docs/reference/releases.md#roll-back-by-default).
+        if (job.has_crashed && !runs_as_wanted(job)) job.has_worked = false;
         job.earlier.push_back(job.wanted);
         job.wanted.version = setting.version;
         set_replicas(job, setting.replicas);
-        open_releases_[project] = world_.now();
+        if (!is_repeated) open_releases_[project] = world_.now();
     }
     for (DeclaredJob* job : jobs_of(project)) {
-        job->may_be_undone = false;
+        if (!is_repeated) job->may_be_undone = false;
     }
     if (open_releases_.contains(project)) follow_release(project);
     knowledge_.write(project, via, says_everything);

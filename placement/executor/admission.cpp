@@ -30,6 +30,15 @@ Resources total_need(const std::vector<KeptRoom>& all) {
     return out;
 }
 
+// The move of a rebalance can wait for tasks for many minutes. Its replica runs meanwhile, so it
+// must not keep a missing one from preempting them.
+bool is_only_spreading(const View& view, const KeptRoom& kept) {
+    return !kept.is_free && std::ranges::any_of(view.facts, [&](const auto& item) {
+        const auto& move = item.second.availability.move;
+        return move && move->to == view.self && move->slot.job == kept.job;
+    });
+}
+
 Resources need_beyond(Resources need, const Promise* instead) {
     return instead == nullptr ? need : reduced_by(need, reserved(instead->spec));
 }
@@ -95,6 +104,7 @@ VictimChoice Executor::Admission::victims_for(const RoomRequest& request, const 
     if (request.preempts == Preemption::None || spec == nullptr || frees_room) return {};
     auto ahead = line_.kept_before(now_, request.job);
     if (SHOAL_MUTANT(PreemptKeptRoom)) ahead.clear();
+    std::erase_if(ahead, [&](const KeptRoom& kept) { return is_only_spreading(view, kept); });
     // A task that has to wait for another job does not pass it by preemption either.
     if (work_class(*spec) == WorkClass::Batch && !std::ranges::all_of(ahead, &KeptRoom::is_free))
         return {};

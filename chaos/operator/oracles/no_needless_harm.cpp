@@ -42,14 +42,9 @@ public:
             if (start == nullptr) continue;
             const DeclaredJob& job = declared().job(start->id.slot.job);
             // A higher priority takes the room (docs/reference/priorities.md#preemption).
-            const auto is_victim = [&](const Stop& stop) {
+            std::erase_if(stops_, [&](const Stop& stop) {
                 return stop.host == m.host && stop.job->file.priority < job.file.priority;
-            };
-            for (const Stop& stop : only_replicas_) {
-                if (is_victim(stop)) check_spared_tasks(stop);
-            }
-            std::erase_if(only_replicas_, is_victim);
-            std::erase_if(stops_, is_victim);
+            });
             std::erase_if(gaps_, [&](const Stop& gap) {
                 return gap.job == &job || gap.job->file.priority < job.file.priority;
             });
@@ -71,8 +66,11 @@ public:
             if (now() >= stop.at + kPreemptorStartsIn)
                 fail(stop.text + " without a reason that still holds");
         }
-        std::erase_if(only_replicas_,
-                      [&](const Stop& stop) { return now() >= stop.at + kPreemptorStartsIn; });
+        const auto is_due = [&](const Stop& stop) { return now() >= stop.at + kLicenceLingers; };
+        for (const Stop& stop : only_replicas_) {
+            if (is_due(stop)) check_spared_tasks(stop);
+        }
+        std::erase_if(only_replicas_, is_due);
         std::erase_if(gaps_, [&](const Stop& gap) { return is_gap_excused(gap); });
         for (const Stop& gap : gaps_) {
             if (now() >= gap.at + kMoveGapAtMost)
@@ -105,6 +103,8 @@ private:
             // The preemptor may be a job whose removal the node has not heard of yet.
             if (!declared().is_all_known({m.host})) return;
         }
+        // Only a healthy replica needs a licence (docs/guarantees.md#room).
+        if (job.file.start_seconds != 0 && !found->second.passed && job.file.volume.empty()) return;
         // A node that leaves stops all that is left
         // (docs/reference/maintenance.md#remove-a-node-from-the-cluster).
         if (is_removed(job, replica) || has_successor(job, replica) || m.leaving) return;
@@ -181,8 +181,15 @@ private:
     [[nodiscard]] bool may_move(const DeclaredJob& job, Host host) const {
         const Move* move = world().last_move(volume_of(job.file));
         const auto request = requested_.find(job.file.name);
+        // A holder that loses power at once announces the move only after its boot.
+        const auto has_hidden_it = [&](const Outage& outage) {
+            return outage.host == host && outage.began >= request->second &&
+                   outage.began <= request->second + 1s &&
+                   outage.ended >= move->began - kLicenceLingers;
+        };
         const bool is_requested = move != nullptr && request != requested_.end() &&
-                                  move->began <= request->second + kLicenceLingers &&
+                                  (move->began <= request->second + kLicenceLingers ||
+                                   std::ranges::any_of(world().outages(), has_hidden_it)) &&
                                   move->began >= request->second - kLicenceLingers;
         return is_requested || declared().may_move_all_volumes(host) ||
                (job.file.standby != Standby::None && declared().may_be_drained(host)) ||
@@ -203,8 +210,9 @@ private:
         });
     }
 
-    std::vector<Stop> stops_;          // Only a preemption can still justify them.
-    std::vector<Stop> only_replicas_;  // They were preempted, and no preemptor has started yet.
+    std::vector<Stop> stops_;  // Only a preemption can still justify them.
+    std::vector<Stop>
+        only_replicas_;       // They were preempted, and other victims may still be stopping.
     std::vector<Stop> gaps_;  // The replica has stopped for a moment, and has not started again.
     std::map<std::string, Instant> restored_;   // by job
     std::map<std::string, Instant> requested_;  // the last move, by job
