@@ -137,11 +137,14 @@ void Declared::fix_replicas(DeclaredJob& job, std::uint32_t replicas) {
 void Declared::release(const std::map<std::string, Setting>& settings, Host via,
                        bool says_everything) {
     const auto project = job(settings.begin()->first).file.project();
-    // Repeating a release that is still open leaves its deadline as it is.
+    // A job that this release leaves as it is keeps the deadline of its own open release.
     const bool is_repeated =
-        open_releases_.contains(project) && std::ranges::all_of(settings, [&](const auto& item) {
-            return item.second == job(item.first).wanted;
-        });
+        std::ranges::any_of(settings,
+                            [&](const auto& item) {
+                                const DeclaredJob& known = job(item.first);
+                                return item.second == known.wanted && !known.earlier.empty();
+                            }) &&
+        open_releases_.contains(project);
     for (const auto& [name, setting] : settings) {
         DeclaredJob& job = edit(name);
         if (setting == job.wanted && job.earlier.empty()) continue;

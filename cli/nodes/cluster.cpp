@@ -144,8 +144,8 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
     if (!answer) return failed(answer.error());
     const View view{answer->json,
                     {answer->state},
-                    "leaving; the agent exits when its containers have stopped and the other nodes "
-                    "have been notified\n",
+                    "leaving; the agent exits when its volumes with a standby have moved, its "
+                    "containers have stopped and the other nodes have been notified\n",
                     ""};
     print(view, context.flags.shape, context.world.out);
     return Exit::Ok;
@@ -196,7 +196,7 @@ void add_cluster_commands(Program& program) {
         .add_option("--deadline", arguments->deadline,
                     "maximum time for the replicas to move (default: the agent's "
                     "drain-on-shutdown), and again for the remaining containers to stop (default "
-                    "30s)")
+                    "30s); volumes with a standby take as long as they need")
         .type_name("DURATION");
     program.command(root, "reset",
                     "delete this node's cluster state so that it can join another cluster", reset,

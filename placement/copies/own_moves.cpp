@@ -1,5 +1,6 @@
 // The moves that a holder begins and cancels without a request: for its maintenance, and for a
 // stranded service.
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/copies/holder.h"
 #include "placement/rules/copy_queries.h"
@@ -91,7 +92,7 @@ void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progr
         return;
     }
     if (move.reason == MoveReason::Shutdown && SHOAL_MUTANT(FinishShutdownMove)) return;
-    Mover::abandon(step, group, cancellation_text(move.reason));
+    Mover::abandon(step, group, cancellation_text(move.reason), Cause::Aborted);
 }
 
 bool GroupHolder::is_turn_to_move(const CopyStep& step, const GroupRecord& group, MoveReason reason,

@@ -11,9 +11,11 @@
 namespace shoal::placement {
 namespace {
 
-// A template without a verdict is good once a replica of it is healthy and no other one runs.
+// A template without a verdict is good once a replica of it is healthy and no other one runs. So is
+// one whose replicas have all been preempted, because a failure would have left a claim.
 bool runs_alone_and_well(const View& view, const job::Spec& spec) {
-    bool any = false;
+    bool any = spec.replicas != 0 && view.has_begun(spec) &&
+               std::ranges::empty(view.claims_of_job(spec.name));
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
             if (is_of(claim, spec)) {

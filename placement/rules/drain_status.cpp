@@ -174,7 +174,7 @@ private:
             return {is_placed ? DrainState::Moving : DrainState::Pending,
                     "its volume moves once " + to_string(*member) + " has started"};
         }
-        if (group.move.error.empty())
+        if (!has_move_failed(group))
             return {DrainState::Moving, "its volume waits for its turn to move"};
         return {DrainState::Pending, "the last move of its volume has failed: " + group.move.error};
     }

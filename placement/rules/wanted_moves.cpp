@@ -1,5 +1,6 @@
 #include "placement/rules/wanted_moves.h"
 
+#include "node/base/cause.h"
 #include "node/base/mutant.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/copy_queries.h"
@@ -81,6 +82,10 @@ std::optional<MoveReason> wanted_move(const View& view, const NodeId& holder,
     // A takeover during a reboot would lose the writes since the last round.
     if (wants_takeover(view, ids_of(group.volumes))) return MoveReason::Shutdown;
     return std::nullopt;
+}
+
+bool has_move_failed(const GroupRecord& group) {
+    return !group.move.active && !group.move.error.empty() && group.move.cause != Cause::Aborted;
 }
 
 bool is_leaving(const View& view, const NodeId& node) {

@@ -16,6 +16,9 @@ namespace shoal::placement {
 [[nodiscard]] std::optional<MoveReason> wanted_move(const View& view, const NodeId& holder,
                                                     const GroupRecord& group);
 
+// True if the group's last move has failed, and was not just cancelled because its reason passed.
+[[nodiscard]] bool has_move_failed(const GroupRecord& group);
+
 // True if the holder's drain moves this volume even without a standby.
 [[nodiscard]] bool is_evacuated(const View& view, const NodeId& holder, const VolumeId& volume);
 

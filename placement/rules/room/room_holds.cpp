@@ -79,7 +79,9 @@ void add_coming_moves(const View& view, std::vector<ExpectedGroup>& out) {
             availability.is_drained() || availability.departure == Departure::Announced;
         if (!is_emptied || !view.is_present(holder) || SHOAL_MUTANT(KeepRoomOnlyInMove)) continue;
         for (const auto& [group, target] : departing_groups(view, holder)) {
-            if (target && !group.move.active)
+            // A drain can fail for days, while its replicas run on and others may need the room.
+            const bool is_stuck = group.move.reason == MoveReason::Drain && has_move_failed(group);
+            if (target && !group.move.active && !is_stuck)
                 out.push_back({*target, Arrival::Move, ids_of(group.volumes)});
         }
     }
@@ -108,7 +110,7 @@ std::vector<ExpectedGroup> arriving_groups(const View& view, Instant now,
         if (!group.move.active || !is_meant(group.move.to)) continue;
         if (auto one = arrival_of_move(view, key.second, group)) out.push_back(std::move(*one));
     }
-    add_coming_moves(view, out);
+    if (!view.volumes.empty()) add_coming_moves(view, out);
     std::erase_if(out, [&](const ExpectedGroup& group) { return !is_meant(group.node); });
     return out;
 }

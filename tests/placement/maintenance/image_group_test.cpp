@@ -3,9 +3,9 @@
 
 #include "node/base/level.h"
 #include "placement/coordinator/turns.h"
-#include "placement/copies/member_moves.h"
 #include "placement/failover/shared_nodes.h"
 #include "placement/model/prices.h"
+#include "placement/rules/member_moves.h"
 #include "placement/rules/rebalance.h"
 #include "placement/rules/waiting.h"
 #include "tests/placement/world.h"
@@ -249,7 +249,8 @@ TEST_F(GroupView, ADrainWaitsForTheMemberThatHasMovedUnlessItCrashes) {
     view.see(VolumeSeen{kAnn, {"kv_db1", 0}, VolumeRecord{.used = true}});
     for (const auto state : {ClaimState::Starting, ClaimState::Healthy, ClaimState::Backoff}) {
         run(group_member("db1"), kAnn, state);
-        EXPECT_EQ(is_other_member_starting(view, {{"kv_db2", 0}}), state == ClaimState::Starting);
+        EXPECT_EQ(starting_member(view, view.self, {{"kv_db2", 0}}).has_value(),
+                  state == ClaimState::Starting);
     }
 }
 

@@ -1,7 +1,5 @@
 """What a drain waits for if replicas have volumes or are runs."""
-import os
 import re
-import signal
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -77,21 +75,18 @@ class DrainVolumes(ProcessTest):
         self.ok(b, "node", "uncordon", "b")
         until(lambda: self.healthy_on(b, "work") == ["b"], "the volume has moved", a, b)
 
-    def test_down_removes_a_volume_whose_move_waits(self):
+    def test_down_removes_a_volume_that_is_moving(self):
         a, b = self.cluster("a", "b")
         self.ok(a, "node", "cordon", "b")
         until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
         file = Path(self.root, "compose.yaml")
-        file.write_text("name: shop\nservices: {db: {image: example/db, volumes: ['data:/data']}}\nvolumes: {data: }\n")
+        file.write_text("name: shop\nvolumes: {data: }\n"
+                        "services: {db: {image: fake/stubborn, stop_grace_period: 3s, volumes: ['data:/data']}}\n")
         self.ok(a, "up", "-y", "-f", str(file))
         self.ok(a, "node", "uncordon", "b")
         until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is open", a, b)
-        os.kill(b.process.pid, signal.SIGSTOP)
-        self.ok(a, "volume", "mv", "shop_data", "b", "-d", "--acks", "1")
-        with ThreadPoolExecutor() as pool:
-            down = pool.submit(a.cli, "down", "-y", "-v", "-f", str(file))
-            os.kill(b.process.pid, signal.SIGCONT)
-            self.assertEqual(down.result().code, 0, down.result())
+        self.ok(a, "volume", "mv", "shop_data", "b", "-d")
+        self.ok(a, "down", "-y", "-v", "-f", str(file))
         until(lambda: not self.volume(a) and not self.volume(b), "the volume is gone", a, b)
 
     def test_a_shutdown_moves_a_database_as_soon_as_its_dump_has_ended(self):

@@ -135,6 +135,7 @@ class VolumeCopies(ProcessTest):
         self.says(a, "volume accept --isolated -y", 1, "no volume of this node")
         b.kill()
         a.kill()
+        pathlib.Path(a.data, "state/fake-containers.json").unlink()  # as after a boot
         photos = file_of(a, "photos").parent
         shutil.copytree(photos.rename(pathlib.Path(self.root, "photos")), photos)
         a.start()

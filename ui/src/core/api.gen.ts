@@ -1034,6 +1034,7 @@ export type Losing = {
 export type Maintenance = {
   applied: boolean;
   drain_deadline: string | null;
+  drain_volumes?: boolean;
   mode: string;
   shutdown: string;
 };
