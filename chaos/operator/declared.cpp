@@ -178,9 +178,9 @@ void Declared::scale(const std::string& job, std::uint32_t replicas, Host via) {
     knowledge_.write(scaled.file.project(), via, false);
 }
 
-void Declared::set_mode(Host host, const placement::ModeSetting& mode, Host via) {
+void Declared::set_mode(Host host, placement::NodeMode mode, Host via, bool with_volumes) {
     DeclaredNode& node = nodes_.at(host);
-    node = {mode.value, may_be_drained(host), mode.moves_all_volumes, may_move_all_volumes(host)};
+    node = {mode, may_be_drained(host), with_volumes, may_move_all_volumes(host)};
     knowledge_.write("node " + world_.name(host), via, true);
 }
 

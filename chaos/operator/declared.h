@@ -4,7 +4,7 @@
 
 #include "chaos/operator/knowledge.h"
 #include "chaos/operator/world.h"
-#include "placement/model/node_settings.h"
+#include "placement/model/availability.h"
 
 #include <map>
 #include <set>
@@ -93,7 +93,7 @@ public:
     void remove(const std::string& project, Host via);
     // `stop` and `start` are changes of scale too.
     void scale(const std::string& job, std::uint32_t replicas, Host via);
-    void set_mode(Host host, const placement::ModeSetting& mode, Host via);
+    void set_mode(Host host, placement::NodeMode mode, Host via, bool with_volumes = false);
 
     // The last command about that project or node was not acknowledged.
     void dispute(const std::string& subject) { knowledge_.dispute(subject); }

@@ -210,7 +210,7 @@ Completion DirectDriver::set_mode(const Action& action, NodeMode mode) {
     const bool moves_all = mode == NodeMode::Drained &&
                            (action.with_volumes || declared_.moves_all_volumes(action.node));
     const placement::ModeSetting setting{.value = mode, .moves_all_volumes = moves_all};
-    declared_.set_mode(action.node, setting, action.via);
+    declared_.set_mode(action.node, mode, action.via, moves_all);
     write(action.via, agent::mode_key(world_.machine(action.node).id),
           Blob{placement::encode_settings({.mode = setting})});
     await_writes("node " + world_.name(action.node));
@@ -279,7 +279,7 @@ Completion DirectDriver::forget(const Action& action) {
         !placement::only_copies(view(action.via), gone.id).empty())
         return {};
     gone.lost = true;
-    declared_.set_mode(action.node, {.value = NodeMode::Cordoned}, action.via);
+    declared_.set_mode(action.node, NodeMode::Cordoned, action.via);
     dig_grave(cluster_, action.via, *member, ++requests_);
     cluster_.run_for(100ms);
     return has_returned;

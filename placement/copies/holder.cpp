@@ -6,9 +6,9 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/hook_data.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/standby_choice.h"
 #include "placement/rules/volume_identity.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 

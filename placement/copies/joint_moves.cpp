@@ -2,7 +2,7 @@
 #include "placement/copies/holder.h"
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/wanted_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 
 #include <algorithm>
 

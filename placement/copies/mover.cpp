@@ -5,7 +5,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/dependencies.h"
-#include "placement/rules/wanted_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 
 namespace shoal::placement {
 namespace {

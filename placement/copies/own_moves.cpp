@@ -4,9 +4,9 @@
 #include "node/base/mutant.h"
 #include "placement/copies/holder.h"
 #include "placement/rules/copy_queries.h"
-#include "placement/rules/member_moves.h"
+#include "placement/rules/moves/member_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/room/stranded.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <cstdint>

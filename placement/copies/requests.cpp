@@ -3,8 +3,8 @@
 #include "placement/copies/holder.h"
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/standby_choice.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 

@@ -3,10 +3,10 @@
 #include "node/base/mutant.h"
 #include "placement/model/copy_index.h"
 #include "placement/model/room.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/room/room_holds.h"
 #include "placement/rules/room/victims.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <chrono>

@@ -4,13 +4,13 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/hooks/dependencies.h"
-#include "placement/rules/member_moves.h"
+#include "placement/rules/moves/member_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/release_report.h"
 #include "placement/rules/room/group_room.h"
 #include "placement/rules/slots.h"
 #include "placement/rules/upkeep.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <array>

@@ -4,12 +4,12 @@
 #include "node/job/one_off.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/room/group_room.h"
 #include "placement/rules/room/precedence.h"
 #include "placement/rules/upkeep.h"
 #include "placement/rules/waiting.h"
-#include "placement/rules/wanted_moves.h"
 
 #include <algorithm>
 #include <chrono>

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <utility>
 
@@ -58,7 +57,8 @@ bool has_lost_time(const View& view, const VolumeId& id, std::int64_t time_ms) {
     if (!holder) return false;
     const VolumeRecord& record = view.volumes.at(id).at(*holder);
     WallTime replaced = record.since;
-    for (const Ancestor& ancestor : record.ancestors | std::views::reverse) {
+    for (std::size_t left = record.ancestors.size(); left > 0; --left) {
+        const Ancestor& ancestor = record.ancestors[left - 1];
         if (time_ms > ancestor.copied.ms - kClockMarginMs && time_ms <= replaced.ms) return true;
         replaced = ancestor.since;
     }

@@ -2,8 +2,8 @@
 #include "node/base/level.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/moves/wanted_moves.h"
 #include "placement/rules/standby_choice.h"
-#include "placement/rules/wanted_moves.h"
 #include "tests/placement/world.h"
 
 #include <gtest/gtest.h>

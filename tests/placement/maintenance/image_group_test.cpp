@@ -5,7 +5,7 @@
 #include "placement/coordinator/turns.h"
 #include "placement/failover/shared_nodes.h"
 #include "placement/model/prices.h"
-#include "placement/rules/member_moves.h"
+#include "placement/rules/moves/member_moves.h"
 #include "placement/rules/rebalance.h"
 #include "placement/rules/waiting.h"
 #include "tests/placement/world.h"

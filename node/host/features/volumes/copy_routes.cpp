@@ -5,7 +5,7 @@
 #include "node/host/features/volumes/volume_routes.h"
 #include "node/host/router/answers.h"
 #include "placement/model/copy_index.h"
-#include "placement/rules/wanted_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 
 #include <algorithm>
 #include <utility>

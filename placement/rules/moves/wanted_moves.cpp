@@ -1,4 +1,4 @@
-#include "placement/rules/wanted_moves.h"
+#include "placement/rules/moves/wanted_moves.h"
 
 #include "node/base/cause.h"
 #include "node/base/mutant.h"

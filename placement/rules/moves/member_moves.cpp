@@ -1,4 +1,4 @@
-#include "placement/rules/member_moves.h"
+#include "placement/rules/moves/member_moves.h"
 
 #include "placement/model/image_group.h"
 #include "placement/rules/copy_queries.h"
