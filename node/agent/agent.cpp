@@ -365,6 +365,7 @@ void Agent::on(Instant now, const Leave& leave, Effects& /*out*/) {
 }
 
 void Agent::on(Instant now, const PrepareShutdown& shutdown, Effects& /*out*/) {
+    if (leaving_.step == Leaving::Draining) return;  // It must still wait for its volumes.
     maintenance_.depart(now, std::chrono::milliseconds{shutdown.drain_ms});
 }
 
