@@ -138,13 +138,13 @@ void Declared::release(const std::map<std::string, Setting>& settings, Host via,
                        bool says_everything) {
     const auto project = job(settings.begin()->first).file.project();
     // A job that this release leaves as it is keeps the deadline of its own open release.
+    const auto stays_open = [&](const DeclaredJob* known) {
+        const auto setting = settings.find(known->file.name);
+        return !known->earlier.empty() &&
+               (setting == settings.end() || setting->second == known->wanted);
+    };
     const bool is_repeated =
-        std::ranges::any_of(settings,
-                            [&](const auto& item) {
-                                const DeclaredJob& known = job(item.first);
-                                return item.second == known.wanted && !known.earlier.empty();
-                            }) &&
-        open_releases_.contains(project);
+        open_releases_.contains(project) && std::ranges::any_of(jobs_of(project), stays_open);
     for (const auto& [name, setting] : settings) {
         DeclaredJob& job = edit(name);
         if (setting == job.wanted && job.earlier.empty()) continue;

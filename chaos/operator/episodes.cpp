@@ -11,18 +11,21 @@ public:
     Episode(const Sequence& sequence, const Features& features, Dice& dice)
         : sequence_(sequence), features_(features), dice_(dice) {}
 
-    std::vector<Step> draw() {
+    // A node that leaves does not return, so only the last episode may have one.
+    std::vector<Step> draw(bool is_last) {
         subject_ = service_with([](const Service& one) { return !one.volume.empty(); });
         const Verb event = dice_.weighted<Verb>({{Verb::Move, 3},
                                                  {Verb::Drain, 3},
                                                  {Verb::Shutdown, 2},
                                                  {Verb::PowerOff, 3},
                                                  {Verb::Up, 2},
-                                                 {Verb::Scale, 1}});
+                                                 {Verb::Scale, 1},
+                                                 {Verb::Leave, is_last ? 2 : 0}});
         if (event == Verb::Up)
             subject_ = service_with(
                 [](const Service& one) { return one.hook_seconds != 0 && one.takes_over(); });
         add(event, subject_).delay_seconds = kRestSeconds;
+        if (event == Verb::Leave) return std::move(steps_);
         for (auto left = dice_.one_of({0, 1, 1, 1, 2}); left > 0; --left) {
             interfere(event);
         }
@@ -86,6 +89,8 @@ private:
             step.phase = Phase::MoveSealed;
         } else if (event == Verb::Up && subject_.hook_seconds != 0 && verb != Verb::Scale) {
             step.phase = Phase::HookRuns;
+        } else if (event == Verb::PowerOff && dice_.percent(50)) {
+            step.phase = Phase::ReplicaReplaced;
         } else {
             step.delay_seconds =
                 dice_.between(verb == Verb::Move ? 0 : 1, verb == Verb::Move ? 1 : 8);
@@ -128,7 +133,7 @@ private:
 std::vector<Step> draw_episodes(const Sequence& sequence, const Features& features, Dice& dice) {
     std::vector<Step> out;
     for (auto left = dice.between(2, 3); left > 0; --left) {
-        out.append_range(Episode{sequence, features, dice}.draw());
+        out.append_range(Episode{sequence, features, dice}.draw(left == 1));
     }
     return out;
 }

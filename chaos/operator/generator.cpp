@@ -35,7 +35,8 @@ public:
         add_project("wiki");
         if (dice_.percent(out_.nodes.size() > 2 ? 70 : 30)) add_project("blog");
         // A backlog can fill any room, so the services alone need less beside it.
-        size_nodes(features_.backlog ? dice_.between(35, 85) : dice_.between(60, 130));
+        const std::uint32_t least = features_.episodes ? 55 : 35;
+        size_nodes(features_.backlog ? dice_.between(least, 85) : dice_.between(60, 130));
         if (features_.backlog) add_backlog();
         if (features_.older_node && out_.nodes.size() > 1)
             out_.nodes.at(any_node()).is_older = true;
