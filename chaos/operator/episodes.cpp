@@ -21,10 +21,15 @@ public:
                                                  {Verb::Up, 2},
                                                  {Verb::Scale, 1},
                                                  {Verb::Leave, is_last ? 2 : 0}});
+        // A move that can preempt never waits, so it overlaps with little.
+        if (event == Verb::Move)
+            subject_ = service_with(
+                [](const Service& one) { return !one.volume.empty() && one.priority == 0; });
         if (event == Verb::Up)
             subject_ = service_with(
                 [](const Service& one) { return one.hook_seconds != 0 && one.takes_over(); });
-        add(event, subject_).delay_seconds = kRestSeconds;
+        // The step before may take a minute, as an `up` with a hook does.
+        add(event, subject_).delay_seconds = 2 * kRestSeconds;
         if (event == Verb::Leave) return std::move(steps_);
         for (auto left = dice_.one_of({0, 1, 1, 1, 2}); left > 0; --left) {
             interfere(event);

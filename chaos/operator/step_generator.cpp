@@ -48,7 +48,8 @@ private:
         if (!features_.episodes && dice_.percent(20)) {
             std::erase(projects, *removed_.insert(dice_.one_of(projects)).first);
         }
-        std::string late_node = members_ > 1 && dice_.percent(50) ? any_node() : "";
+        std::string late_node =
+            members_ > 1 && dice_.percent(features_.episodes ? 75 : 50) ? any_node() : "";
         if (!late_node.empty()) steps_.push_back({.verb = Verb::Cordon, .subject = late_node});
         for (const auto& project : projects) {
             if (!late_node.empty() && deployed_.size() == 2)
