@@ -19,6 +19,7 @@ namespace {
 
 constexpr int kViolation = 1;
 constexpr int kBadUsage = 2;
+constexpr std::int64_t kSeedMax = 1'000'000'000'000'000;
 constexpr const char* kCases = "chaos/operator/cases";
 
 struct Options {
@@ -97,7 +98,11 @@ public:
         count(result);
         if (options_.play.hashes && !options_.is_json)
             std::println("seed {} trace {:016x}", sequence.seed, result.trace);
-        if (!result.has_failed() || !is_due_to_bug(sequence)) return true;
+        if (!result.has_failed()) return true;
+        if (!is_due_to_bug(sequence)) {
+            say("# " + source + " fails without the bug too, so it does not count");
+            return true;
+        }
         report(sequence, result, source);
         return options_.keeps_going;
     }
@@ -218,13 +223,13 @@ int play_seeds(const Options& options) {
 
 void add_options(CLI::App& app, Options& options) {
     auto* first = app.add_option("--first-seed", options.first_seed, "the first seed of a sweep")
-                      ->check(CLI::NonNegativeNumber)
+                      ->check(CLI::Range(std::int64_t{0}, kSeedMax))
                       ->capture_default_str();
     auto* seeds = app.add_option("--seeds", options.seeds, "the number of seeds")
-                      ->check(CLI::PositiveNumber)
+                      ->check(CLI::Range(std::int64_t{1}, kSeedMax))
                       ->capture_default_str();
     auto* seed = app.add_option("--seed", options.first_seed, "play only this seed")
-                     ->check(CLI::NonNegativeNumber)
+                     ->check(CLI::Range(std::int64_t{0}, kSeedMax))
                      ->excludes(first, seeds);
     auto* files =
         app.add_option("--play", options.files, "play these files")->excludes(first, seeds, seed);
@@ -236,7 +241,7 @@ void add_options(CLI::App& app, Options& options) {
         ->capture_default_str();
     auto* bug = app.add_option(
         "--bug", options.bug_name,
-        "plant this bug of node/base/mutant.h, and count only the failures that it causes");
+        "plant this bug of chaos/planted_bugs.cpp, and count only the failures that it causes");
     auto* keeps_going = app.add_flag("--keep-going", options.keeps_going, "go on after a failure");
     auto* shrinks =
         app.add_flag("--shrink", options.shrinks, "shrink each sequence that fails, and print it");

@@ -143,6 +143,7 @@ private:
         bool has_come = false;
         if (step.phase) {
             has_come = run_until([&] { return phases_.has_come(*step.phase); }, kPhaseTimeout, 2ms);
+            if (!has_come) say("  the phase of the next step has not come");
             at = cluster_.now() + delay;
         } else if (!step.delay_seconds && progress_.completion) {
             run_until(progress_.completion, kCommandTimeout, 250ms);

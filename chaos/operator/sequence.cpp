@@ -57,6 +57,7 @@ Result<void> check_options(const Sequence& sequence, const Service& service) {
         return refuse("cpus must be at least 1, and cpus, replicas and batch at most 1000");
     if (!service.node.empty() && !has_node(sequence, service.node))
         return refuse("there is no node '" + service.node + "'");
+    if (service.start_seconds > 60) return refuse("start must be at most 60s");
     const bool has_volume = !service.volume.empty();
     if (has_volume ? service.replicas != 1 : service.standby != Standby::None)
         return refuse("a standby needs a volume, and a service with a volume has one replica");
@@ -134,6 +135,9 @@ Result<void> check_service(const Sequence& sequence, const Service& service) {
 
 Result<void> check_step(const Sequence& sequence, const Step& step) {
     const VerbSyntax& syntax = syntax_of(step.verb);
+    if ((step.is_detached || !step.via.empty()) && step.verb > Verb::Forget &&
+        step.verb != Verb::Shutdown)
+        return refuse("only a command takes -d or via");
     if (step.with_volumes && step.verb != Verb::Drain) return refuse("only drain takes --volumes");
     auto out = check_operand(sequence, step, syntax.subject, step.subject);
     if (out && (!step.argument.empty() || syntax.argument == Operand::Count))

@@ -27,7 +27,7 @@ public:
             const Prediction prediction =
                 found == forecast.end() ? Prediction{running} : found->second;
             expected_.emplace_back(&job, prediction);
-            const Duration tasks = prediction.queued == 0 ? 0s : 100s;
+            const Duration tasks = prediction.queued == 0 ? 0s : longest_task() + 10s;
             deadline_ = std::max(deadline_, now() + prediction.after + tasks + 30s);
         }
     }
@@ -64,6 +64,14 @@ private:
                     return round.instance == world().machine(round.host).instance;
                 });
         });
+    }
+
+    [[nodiscard]] std::chrono::seconds longest_task() const {
+        std::uint32_t seconds = 90;
+        for (const DeclaredJob& job : declared().jobs()) {
+            seconds = std::max(seconds, job.file.task_seconds);
+        }
+        return std::chrono::seconds{seconds};
     }
 
     // The forecast cannot know whether tasks will end

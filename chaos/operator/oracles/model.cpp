@@ -126,6 +126,8 @@ private:
             const auto missing = missing_slots(world(), job, side, wanted);
             if (missing.empty() || declared().is_broken(job) || !has_dependency(job, side))
                 continue;
+            // It waits for its hook (docs/reference/hooks.md#run-a-migration-before-a-release).
+            if (!world().replicas(hook_of(job.file.name)).empty()) continue;
             const auto witness =
                 job.file.is_batch() ? witnesses.of_task(job) : witnesses.of_service(job);
             if (witness) out[{job.file.name, missing.front()}] = *witness;
