@@ -56,6 +56,15 @@ bool is_in_line(const api::RemainingReplica& replica) {
     return !replica.awaits.empty();
 }
 
+// A status also lists the volumes that have to move while none of their replicas runs.
+bool is_running(const api::RemainingReplica& replica) {
+    return replica.epoch != 0;
+}
+
+bool is_stopped_by_deadline(const api::RemainingReplica& replica) {
+    return is_running(replica) && replica.state != "global";
+}
+
 struct DrainLog {
     Drain last{};
     std::set<std::string> departed{};  // A slot may have had several replicas on the node.
@@ -70,6 +79,7 @@ void print_departure(Context& context, DrainLog& log, const api::RemainingReplic
     auto node = volume_target_of(context, label, log.last.name);
     if (!node.empty() && log.reports_moves) return;
     if (!node.empty()) return print_drain_line(context, label + " is moving to " + node);
+    if (!is_running(replica)) return;
     node = current_node_of(context, replica);
     const bool moved = !node.empty() && node != log.last.name;
     print_drain_line(context, label + (moved ? " moved to " + node : " has stopped"));
@@ -120,7 +130,10 @@ std::string staying_line(const api::RemainingReplica& replica) {
 bool is_drain_over(const Drain& status, milliseconds idle) {
     if (is_node_absent(status) || status.mode != "drained") return true;
     if (status.finished) return true;
-    if (!status.applied || !status.drain_deadline.empty()) return false;
+    if (!status.applied) return false;
+    if (!status.drain_deadline.empty() &&
+        std::ranges::any_of(status.replicas, is_stopped_by_deadline))
+        return false;
     if (api::any_in_state(status.replicas, {"moving", "stopping", "running"})) return false;
     if (api::any_in_state(status.replicas, {"pending"})) return idle >= kPendingPatience;
     return api::any_in_state(status.replicas, {"no-place"}) && idle >= kNoPlacePatience;
@@ -170,10 +183,17 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
                     {}};
     print(view, context.flags.shape, context.world.out);
     if (unplaced.empty()) return Exit::Ok;
-    return failed({Exit::NotPlaced, wanted, join(unplaced, "\n"),
-                   fmt::format("they keep running, and move when a node can take them; "
-                               "'shoal node drain {} --deadline 1m' stops them",
-                               status.name)});
+    std::string hint = "the drain goes on, and moves them as soon as it can";
+    const auto lacks_place = [](const api::RemainingReplica& replica) {
+        return is_running(replica) && replica.state == "no-place";
+    };
+    if (std::ranges::any_of(status.replicas, lacks_place)) {
+        hint = fmt::format(
+            "they keep running, and move when a node can take them; "
+            "'shoal node drain {} --deadline 1m' stops them",
+            status.name);
+    }
+    return failed({Exit::NotPlaced, wanted, join(unplaced, "\n"), hint});
 }
 
 // The events of a node after the one numbered `since`; empty if the node does not answer.

@@ -33,6 +33,21 @@ Resources need_of(const std::vector<GroupReplica>& replicas) {
     return out;
 }
 
+// A move that has time does not stop its replicas for room that is only about to be free. The room
+// of a victim counts as its preemptor's.
+Resources room_still_taken(const View& view, const Ledger& ledger, const ExpectedGroup& group) {
+    Resources out;
+    const auto record = copy_index(view).group(group.history);
+    if (group.arrival != Arrival::Move || !record ||
+        record->record->move.reason >= MoveReason::Shutdown)
+        return out;
+    for (const auto& [id, promise] : ledger.all()) {
+        if (promise.draining && ledger.preemptor_of(id) == nullptr)
+            out = sum_of(out, reserved(promise.spec));
+    }
+    return out;
+}
+
 }  // namespace
 
 struct VolumeHolds::Candidate {
@@ -177,8 +192,9 @@ std::map<std::string, Hold> VolumeHolds::review(Instant now, const Line& line) {
         });
         const Resources total = sum_of(given, need_of(replicas));
         const bool has_room_now =
-            replicas.empty() ||
-            fits_into(sum_of(total, line.kept_above(priority)), room_for(replicas, false));
+            replicas.empty() || fits_into(sum_of(total, line.kept_above(priority)),
+                                          reduced_by(room_for(replicas, false),
+                                                     room_still_taken(view_, ledger_, group)));
         if (group.first_round != 0) grants_[group.history] = has_room_now ? group.first_round : 0;
         if (!has_room_now && !fits_into(total, room_for(replicas, true))) continue;
         given = total;

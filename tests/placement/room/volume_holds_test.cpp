@@ -1,4 +1,5 @@
 // An executor with four cores keeps room for the services of its volumes.
+#include "placement/model/copy_index.h"
 #include "tests/placement/lone_executor.h"
 #include "tests/placement/room/sized_jobs.h"
 
@@ -59,6 +60,31 @@ TEST_F(ResidentVolume, KeepsNoRoomForAGroupThatDoesNotFitWhole) {
     (void)lone.learns(database);
     (void)lone.learns(with_data(sized_service("worker", 2000)));
     EXPECT_TRUE(gets_bid(web));
+}
+
+TEST(MoveToAFullNode, IsGrantedOnlyWhenAStoppingReplicaHasEnded) {
+    LoneExecutor lone;
+    CopyIndex index;
+    lone.view().copies = &index;
+    (void)lone.starts();
+    lone.view().see(FactsSeen{kSelf, facts_of("self")});
+    (void)lone.meets(kAnn);
+    const auto slow = sized_service("slow", 3000);
+    (void)lone.learns(slow);
+    const ContainerId stopping = lone.runs(slow);
+    (void)lone.synced(lone.learns_of_deletion(slow.name));
+    (void)lone.learns(ResidentVolume::with_data(sized_service("db", 2000)));
+    (void)lone.sees_volume(kAnn, {"data", 0});
+    const GroupRecord group{.history = 7,
+                            .volumes = {{{"data", 0}, {.used = true}}},
+                            .round = 3,
+                            .move = {.from = kAnn, .to = kSelf, .first_round = 3, .active = true}};
+    (void)index.see({kAnn, group_key(group.history), Blob{encode_group(group)}});
+    lone.machine().line().review_holds(kMorning);
+    EXPECT_EQ(lone.machine().line().granted_move(group.history), 0U);
+    (void)lone.synced(lone.reports(stopping, ContainerState::Gone));
+    (void)lone.waits(seconds{1});
+    EXPECT_EQ(lone.machine().line().granted_move(group.history), 3U);
 }
 
 }  // namespace

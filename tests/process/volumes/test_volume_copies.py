@@ -260,6 +260,7 @@ class VolumeCopies(ProcessTest):
         self.says(b, "node drain a", 0, "files.0 stays", "shoal node drain a --volumes")
         self.assertEqual([row(b, one)["node"] for one in ("data.0", "files.0")], ["b", "a"])
         self.says(b, "node drain a --volumes", 3, "moved files.0 from a to b", "bound.0 has no place")
+        self.assertNotIn("--deadline", self.says(b, "node drain a --deadline 0", 3, "bound.0 has no place"))
         self.says(b, "node uncordon a")
         self.says(a, "node drain b --volumes", 0, "b is drained")
         for volume, job in (("data", "db"), ("files", "files")):
