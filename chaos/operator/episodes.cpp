@@ -48,9 +48,13 @@ private:
         return dice_.one_of(found.empty() ? all : found);
     }
 
+    // Only rivals of one priority compete for room on equal terms.
     Service rival() {
-        return service_with(
-            [&](const Service& one) { return !one.volume.empty() && one.name != subject_.name; });
+        const bool is_equal = dice_.percent(70);
+        return service_with([&](const Service& one) {
+            return !one.volume.empty() && one.name != subject_.name &&
+                   (!is_equal || one.priority == subject_.priority);
+        });
     }
 
     Step& add(Verb verb, const Service& service) {

@@ -21,6 +21,7 @@ public:
         features_.standbys = dice_.percent(90);
         features_.priorities = dice_.percent(70);
         features_.backlog = dice_.percent(70);
+        features_.hooks = dice_.percent(60);
         features_.older_node = dice_.percent(15);
     }
 
@@ -33,7 +34,8 @@ public:
         out_.rebalances = dice_.percent(85);
         add_project("shop");
         add_project("wiki");
-        if (dice_.percent(out_.nodes.size() > 2 ? 70 : 30)) add_project("blog");
+        if (dice_.percent(out_.nodes.size() > 2 || features_.episodes ? 70 : 30))
+            add_project("blog");
         // A backlog can fill any room, so the services alone need less beside it.
         const std::uint32_t least = features_.episodes ? 55 : 35;
         size_nodes(features_.backlog ? dice_.between(least, 85) : dice_.between(60, 130));
@@ -56,7 +58,7 @@ private:
     }
 
     std::uint32_t draw_hook(std::uint32_t percent) {
-        return features_.hooks && dice_.percent(percent) ? dice_.one_of({3U, 10U, 20U, 60U}) : 0;
+        return features_.hooks && dice_.percent(percent) ? dice_.one_of({3U, 20U, 60U, 60U}) : 0;
     }
 
     std::uint32_t draw_start() {
@@ -81,7 +83,7 @@ private:
                 Service{.name = project + "/db", .priority = priority, .volume = "data"});
             database.cpus = dice_.one_of({1U, 1U, 2U});
             database.standby = draw_standby();
-            database.hook_seconds = draw_hook(40);
+            database.hook_seconds = draw_hook(features_.episodes ? 60 : 40);
             database.start_seconds = draw_start();
         }
         if (has_database && dice_.percent(35)) return;

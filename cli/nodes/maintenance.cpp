@@ -46,7 +46,8 @@ Outcome<Exit> apply_node_change(Context& context, const NodeChange& change,
     const bool is_uncordon = std::string_view{endpoint.path} == api::kUncordonNode.path;
     if (is_uncordon && status->shutdown != "none") {
         warn(context,
-             status->name + " is shutting down, and accepts no replicas until its agent restarts");
+             status->name +
+                 " is shutting down or leaving the cluster, and accepts no replicas meanwhile");
     }
     print(View{answer->json,
                {status->name},

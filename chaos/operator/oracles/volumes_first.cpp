@@ -113,7 +113,8 @@ private:
     [[nodiscard]] std::int64_t spare_room(const DeclaredJob& job, Host standby) const {
         std::int64_t out = room_for(world(), declared(), job, standby, {.lower_priorities = true});
         for (const DeclaredJob& other : declared().jobs()) {
-            out -= other.most_cpus() * std::ssize(world().replicas(hook_of(other.file.name)));
+            if (&other != &job)
+                out -= other.most_cpus() * std::ssize(world().replicas(hook_of(other.file.name)));
             const bool is_group_ahead = must_go(other) && other.file.priority >= job.file.priority;
             const bool is_higher = other.file.priority > job.file.priority;
             if (&other == &job || (!is_group_ahead && !is_higher)) continue;

@@ -73,8 +73,8 @@ Result<void> Node::leave(bool now, Duration deadline, bool abandons_volumes) {
     }
     if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,
-                    "no other node would remain in the cluster, so its jobs and values would be "
-                    "lost; `shoal reset` deletes them, once nothing runs");
+                    "no other node would remain to keep the cluster's jobs and values; start one "
+                    "that is down, or delete them with `shoal reset` once nothing runs");
     }
     leaving_ = true;
     const auto grace = std::chrono::duration_cast<std::chrono::milliseconds>(deadline).count();
