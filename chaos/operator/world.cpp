@@ -160,6 +160,13 @@ void World::heal() {
 void World::stepped(Instant /*now*/, const Machine& m, const agent::Input& input,
                     const agent::Effects& effects) {
     if (const auto* done = std::get_if<agent::CopyTaskDone>(&input)) note_result(*done);
+    // A runtime creates the directory of a volume also for a program that exits at once.
+    const auto* reported = std::get_if<agent::RuntimeReported>(&input);
+    if (reported != nullptr && reported->report.state == placement::ContainerState::Exited) {
+        const Service* service = sequence_.find(reported->report.id.slot.job);
+        if (service != nullptr && !service->volume.empty())
+            contents_.files(m.host).volumes.try_emplace(volume_of(*service));
+    }
     for (const auto& effect : effects) {
         if (const auto* task = std::get_if<agent::CopyTask>(&effect)) note_task(m, *task);
         const auto* stop = std::get_if<agent::StopContainer>(&effect);
@@ -209,7 +216,9 @@ void World::note_group(const Machine& m, const placement::GroupRecord& group) {
     if (group.move.active && to) {
         const bool continues = known != nullptr && known->from == m.host && known->to == *to;
         moves_[volume] = {m.host, *to, group.phase, continues ? known->began : now()};
-    } else if (known != nullptr) {
+    } else if (known != nullptr &&
+               (m.host == known->from || (m.host == known->to && group.move.to == m.id))) {
+        // A former holder that boots publishes its old record, which says nothing about this move.
         moves_[volume].ended = now();
     }
 }

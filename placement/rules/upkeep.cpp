@@ -30,9 +30,10 @@ bool was_displaced_since(const View& view, const VolumeId& id, WallTime time) {
     const auto holder = view.holder(id);
     if (!holder) return false;
     const VolumeRecord& record = view.volumes.at(id).at(*holder);
-    const GroupRecord* group = copy_index(view).group_at(*holder, id);
+    // The former holder's record counts too, because the new one's can arrive after the volume's.
     return (record.promoted && record.since >= time) ||
-           (group != nullptr && group->move.sealed >= time);
+           std::ranges::any_of(copy_index(view).groups_of(id),
+                               [&](const auto& group) { return group->move.sealed >= time; });
 }
 
 }  // namespace

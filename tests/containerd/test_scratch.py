@@ -78,8 +78,9 @@ class Scratch(OneNode):
         archive = os.path.join(self.root, "tool.tar")
         make_image.oci(archive, [("test/tool:1", make_image.config(layers, "fish", Volumes={"/run": {}}))], layers)
         self.assertEqual(self.agent.cli("image", "load", archive).code, 0)
+        hook = {"image": "test/tool:1", "command": ["mkdir", "/run/fish/rows"]}
         project = {"services": {"web": {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_period": "0s",
-                                        "pre_start": [{"image": "test/tool:1", "command": ["mkdir", "/run/fish/rows"]}]}}}
+                                        "pre_start": [hook]}}}
         for text in ("", "is up to date"):
             ran = self.agent.cli("up", "-y", "-p", "shop", "-f", "-", stdin=json.dumps(project).encode(), timeout=120)
             self.assertEqual(ran.code, 0, ran)

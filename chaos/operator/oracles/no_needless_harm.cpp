@@ -199,7 +199,9 @@ private:
     // The replicas wait for a lost node (docs/reference/standbys.md#move-a-volume).
     [[nodiscard]] bool is_gap_excused(const Stop& gap) const {
         const auto& nodes = world().sequence().nodes;
-        return disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
+        const auto& outages = world().outages();
+        const bool has_shut_down = !outages.empty() && outages.back().began >= gap.at;
+        return has_shut_down || disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
                gap.job->least_replicas() == 0 || declared().is_broken(*gap.job) ||
                std::ranges::any_of(nodes, &Node::is_older);
     }

@@ -66,14 +66,15 @@ std::optional<Host> Witnesses::with_volume(const DeclaredJob& job, Host holder) 
                       [&](Host host) { return declared_.is_open(host) && fits(job, host, {}); });
 }
 
-// A holder that has started must first rule out a takeover
+// A holder that has started must first rule out a takeover, and may not know that nodes have left
 // (docs/reference/volumes.md#when-a-volumes-directory-is-missing).
 bool Witnesses::may_be_isolated(const DeclaredJob& job) const {
     const auto members = world_.members().size();
     const auto holder = world_.holder(volume_of(job.file));
     const auto has_restarted = holder && world_.machine(*holder).instance > 1;
     return has_restarted && 2 * side_.size() <= members &&
-           (members == 2 ? job.file.standby == Standby::Unwitnessed : job.file.takes_over());
+           (world_.sequence().nodes.size() == 2 ? job.file.standby == Standby::Unwitnessed
+                                                : job.file.takes_over());
 }
 
 std::optional<Host> Witnesses::after_loss(const DeclaredJob& job, Host holder) const {

@@ -61,8 +61,9 @@ class Takeovers(ProcessTest):
         holder.signal(signal.SIGSTOP)
         self.all_see([standby, other], holder, "dead")
         until(lambda: "takeover-pending" in self.shoal(other, "explain", "shop/db", "-o", "json"), "it is due", other)
-        self.up(other, shop(1, database=3, after="20s"))
-        self.assertEqual(self.healthy_on(other, "shop%2Fdb"), [standby.name])
+        output = self.up(other, shop(1, database=3, after="20s"))
+        self.assertEqual(self.healthy_on(other, "shop%2Fdb"), [standby.name],
+                         f"the holder was {holder.name}\n{output}\n{holder.read_log()}\n{standby.read_log()}")
         self.assertIn("lacks the writes after", self.warning(other, "taken-over"))
         holder.signal(signal.SIGCONT)
         until(lambda: "only this copy has the writes after" in (self.warning(other, "kept-copy") or ""),
