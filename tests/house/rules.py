@@ -12,6 +12,7 @@ from layers import DAEMON_PARTS, PURE, agent_users, floors, folder_sizes, impure
 from sources import SOURCES, files, within
 
 LINES_MAX = 500
+GENERATED = (".gen.ts", ".ci/landing")
 READS_BY_NAME_MAX = 100
 _READ_BY_NAME = re.compile(r"\b(?:(?:texts?|count|items|number)_at|member|is_set|texts_of)\(")
 # Words of others, kept as they wrote them.
@@ -136,7 +137,7 @@ def sentences(root):
 def sizes(root):
     for path, lines in files(root, SOURCES + (".py", ".sh", ".cmake", ".ts", ".tsx", ".css", ".mjs", "")):
         count = len(lines) - (lines[-1] == "")
-        if count > LINES_MAX and not path.endswith(".gen.ts"):
+        if count > LINES_MAX and not path.endswith(GENERATED):
             yield f"{path}: {count} lines have grown too long to hold in the head (at most {LINES_MAX})"
 
 

@@ -144,6 +144,7 @@ class Planted(unittest.TestCase):
 
     def test_sizes(self):
         self.expect(rules.sizes, "cli/a.cpp", "\n" * 501, "\n" * 500)
+        self.assertEqual([], self.complaints(rules.sizes, ".ci/landing", "\n" * 501))
 
     def test_reads_by_name(self):
         read = 'text_at(job, "name");\n'
