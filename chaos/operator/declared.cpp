@@ -134,6 +134,14 @@ void Declared::fix_replicas(DeclaredJob& job, std::uint32_t replicas) {
     }
 }
 
+void Declared::change(DeclaredJob& job, const Setting& setting) {
+    // A failing version is none to return to (docs/reference/releases.md#roll-back-by-default).
+    if (job.has_crashed && !runs_as_wanted(job)) job.has_worked = false;
+    job.earlier.push_back(job.wanted);
+    job.wanted.version = setting.version;
+    set_replicas(job, setting.replicas);
+}
+
 void Declared::release(const std::map<std::string, Setting>& settings, Host via,
                        bool says_everything) {
     const auto project = job(settings.begin()->first).file.project();
@@ -148,11 +156,7 @@ void Declared::release(const std::map<std::string, Setting>& settings, Host via,
     for (const auto& [name, setting] : settings) {
         DeclaredJob& job = edit(name);
         if (setting == job.wanted && job.earlier.empty()) continue;
-        // A failing version is none to return to (docs/reference/releases.md#roll-back-by-default).
-        if (job.has_crashed && !runs_as_wanted(job)) job.has_worked = false;
-        job.earlier.push_back(job.wanted);
-        job.wanted.version = setting.version;
-        set_replicas(job, setting.replicas);
+        change(job, setting);
         if (!is_repeated) open_releases_[project] = world_.now();
     }
     for (DeclaredJob* job : jobs_of(project)) {

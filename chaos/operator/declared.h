@@ -119,6 +119,7 @@ private:
     void set_replicas(DeclaredJob& job, std::uint32_t replicas);
     void fix_replicas(DeclaredJob& job, std::uint32_t replicas);
     [[nodiscard]] bool runs_as_wanted(const DeclaredJob& job) const;
+    void change(DeclaredJob& job, const Setting& setting);
     void follow_release(const std::string& project);
 
     const World& world_;

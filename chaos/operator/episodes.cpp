@@ -22,12 +22,14 @@ public:
                                                  {Verb::Scale, 1},
                                                  {Verb::Leave, is_last ? 2 : 0}});
         // A move that can preempt never waits, so it overlaps with little.
-        if (event == Verb::Move)
+        if (event == Verb::Move) {
             subject_ = service_with(
                 [](const Service& one) { return !one.volume.empty() && one.priority == 0; });
-        if (event == Verb::Up)
+        }
+        if (event == Verb::Up) {
             subject_ = service_with(
                 [](const Service& one) { return one.hook_seconds != 0 && one.takes_over(); });
+        }
         // The step before may take a minute, as an `up` with a hook does.
         add(event, subject_).delay_seconds = 2 * kRestSeconds;
         if (event == Verb::Leave) return std::move(steps_);
@@ -77,12 +79,14 @@ private:
 
     Verb draw_interference(Verb event) {
         using enum Verb;
-        if (event == Move)
+        if (event == Move) {
             return dice_.one_of(
                 {Move, Move, Move, Shutdown, Shutdown, FailRounds, FailRounds, Scale, PowerOff});
-        if (event == Drain)
+        }
+        if (event == Drain) {
             return dice_.one_of(
                 {RestartAgent, RestartAgent, RestartAgent, Move, FailRounds, Scale});
+        }
         if (event == Up)
             return dice_.one_of({Shutdown, Shutdown, Shutdown, Scale, Scale, Restore, PowerOff});
         return dice_.one_of({Scale, Scale, Up, Restore});
@@ -94,6 +98,11 @@ private:
         Step& step = add(verb, is_rival ? rival() : subject_);
         if (verb == Verb::Move) step.argument = "target";
         if (event == Verb::Move && verb == Verb::PowerOff) step.subject = "target";
+        choose_start(step, event);
+    }
+
+    void choose_start(Step& step, Verb event) {
+        const Verb verb = step.verb;
         if (verb == Verb::FailRounds || step.subject == "target") {
             step.phase = Phase::MoveSealed;
         } else if (event == Verb::Up && subject_.hook_seconds != 0 && verb != Verb::Scale) {
@@ -116,12 +125,14 @@ private:
         const bool frees_room = features_.backlog && has_waiting_move && dice_.percent(70);
         if (!frees_room && dice_.percent(70)) steps_.push_back({.verb = Verb::Settle});
         const auto soon = [&] { return dice_.between(2, 10); };
-        if (has(Verb::Shutdown) || has(Verb::PowerOff))
+        if (has(Verb::Shutdown) || has(Verb::PowerOff)) {
             steps_.push_back(
                 {.verb = Verb::Boot, .subject = "absent", .delay_seconds = 35 + soon()});
-        if (has(Verb::Drain))
+        }
+        if (has(Verb::Drain)) {
             steps_.push_back(
                 {.verb = Verb::Uncordon, .subject = "closed", .delay_seconds = soon()});
+        }
         if (has(Verb::FailRounds))
             steps_.push_back({.verb = Verb::Heal, .delay_seconds = kRestSeconds});
         if (!frees_room) return;

@@ -64,9 +64,10 @@ Result<void> check_options(const Sequence& sequence, const Service& service) {
     if (service.is_batch()
             ? has_volume || service.hook_seconds != 0 || service.start_seconds != 0 ||
                   service.replicas != 1 || !service.after.empty()
-            : service.task_seconds != 0)
+            : service.task_seconds != 0) {
         return refuse(
             "duration needs batch, which excludes volume, hook, start, after and replicas");
+    }
     return {};
 }
 

@@ -37,8 +37,8 @@ public:
     }
 
 private:
-    // Many clusters have begun on fewer nodes, so their volumes are crowded. A project may be late.
-    void deploy() {
+    // Returns the projects of the first deployment, in order. One project may be late.
+    std::vector<std::string> draw_projects() {
         std::vector<std::string> projects;
         for (const Service& service : sequence_.services) {
             if (!std::ranges::contains(projects, service.project()))
@@ -48,6 +48,12 @@ private:
         if (!features_.episodes && dice_.percent(20)) {
             std::erase(projects, *removed_.insert(dice_.one_of(projects)).first);
         }
+        return projects;
+    }
+
+    // Many clusters have begun on fewer nodes, so their volumes are crowded.
+    void deploy() {
+        const auto projects = draw_projects();
         std::string late_node =
             members_ > 1 && dice_.percent(features_.episodes ? 75 : 50) ? any_node() : "";
         if (!late_node.empty()) steps_.push_back({.verb = Verb::Cordon, .subject = late_node});

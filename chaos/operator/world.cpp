@@ -160,13 +160,9 @@ void World::heal() {
 void World::stepped(Instant /*now*/, const Machine& m, const agent::Input& input,
                     const agent::Effects& effects) {
     if (const auto* done = std::get_if<agent::CopyTaskDone>(&input)) note_result(*done);
-    // A runtime creates the directory of a volume also for a program that exits at once.
     const auto* reported = std::get_if<agent::RuntimeReported>(&input);
-    if (reported != nullptr && reported->report.state == placement::ContainerState::Exited) {
-        const Service* service = sequence_.find(reported->report.id.slot.job);
-        if (service != nullptr && !service->volume.empty())
-            contents_.files(m.host).volumes.try_emplace(volume_of(*service));
-    }
+    if (reported != nullptr && reported->report.state == placement::ContainerState::Exited)
+        note_exit(m, reported->report.id.slot.job);
     for (const auto& effect : effects) {
         if (const auto* task = std::get_if<agent::CopyTask>(&effect)) note_task(m, *task);
         const auto* stop = std::get_if<agent::StopContainer>(&effect);
@@ -186,6 +182,13 @@ void World::container_runs(Instant /*now*/, const Machine& /*m*/,
 void World::note_change(const std::string& job) {
     const Service* service = sequence_.find(job);
     if (service != nullptr && !service->is_batch() && !crashes(job)) last_change_ = now();
+}
+
+// A runtime creates the directory of a volume also for a program that exits at once.
+void World::note_exit(const Machine& m, const std::string& job) {
+    const Service* service = sequence_.find(job);
+    if (service != nullptr && !service->volume.empty())
+        contents_.files(m.host).volumes.try_emplace(volume_of(*service));
 }
 
 void World::note_task(const Machine& m, const agent::CopyTask& task) {

@@ -126,6 +126,7 @@ public:
 
 private:
     void note_change(const std::string& job);
+    void note_exit(const Machine& m, const std::string& job);
     void note_task(const Machine& m, const agent::CopyTask& task);
     void note_result(const agent::CopyTaskDone& done);
     void note_group(const Machine& m, const placement::GroupRecord& group);

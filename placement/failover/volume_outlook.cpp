@@ -132,7 +132,8 @@ private:
         } else if (!is_copied) {
             add_weakness(job, missing_standby(volumes.front(), !standbys.empty()));
         }
-        if (loss_.verdict != Standing::Dead && !(options.unwitnessed && after_.members() == 2))
+        const bool needs_no_witness = options.unwitnessed && after_.members() == 2;
+        if (loss_.verdict != Standing::Dead && !needs_no_witness)
             add_weakness(job, without_witness(before_));
     }
 

@@ -114,6 +114,12 @@ private:
         });
     }
 
+    // A job waits for its hook (docs/reference/hooks.md#run-a-migration-before-a-release).
+    [[nodiscard]] bool can_start(const DeclaredJob& job, const Side& side) const {
+        return !declared().is_broken(job) && has_dependency(job, side) &&
+               world().replicas(hook_of(job.file.name)).empty();
+    }
+
     // Returns the owed slots with a witness each.
     [[nodiscard]] std::map<placement::SlotId, Host> owed_on(const Side& side) const {
         const Witnesses witnesses{world(), declared(), side, usurpers_};
@@ -125,10 +131,7 @@ private:
             // A batch has no deadline (docs/reference/releases.md#the-deadline).
             const auto wanted = job.file.is_batch() ? job.wanted.replicas : job.least_replicas();
             const auto missing = missing_slots(world(), job, side, wanted);
-            if (missing.empty() || declared().is_broken(job) || !has_dependency(job, side))
-                continue;
-            // It waits for its hook (docs/reference/hooks.md#run-a-migration-before-a-release).
-            if (!world().replicas(hook_of(job.file.name)).empty()) continue;
+            if (missing.empty() || !can_start(job, side)) continue;
             const auto witness =
                 job.file.is_batch() ? witnesses.of_task(job) : witnesses.of_service(job);
             if (witness) out[{job.file.name, missing.front()}] = *witness;

@@ -103,15 +103,21 @@ private:
             // The preemptor may be a job whose removal the node has not heard of yet.
             if (!declared().is_all_known({m.host})) return;
         }
+        demand_licence(m, replica, stop);
+    }
+
+    void demand_licence(const Machine& m, const Replica& replica, const Stop& stop) {
+        const DeclaredJob& job = *stop.job;
         // Only a healthy replica needs a licence (docs/guarantees.md#room).
-        if (job.file.start_seconds != 0 && !found->second.passed && job.file.volume.empty()) return;
+        if (job.file.start_seconds != 0 && !replica.container->passed && job.file.volume.empty())
+            return;
         // A node that leaves stops all that is left
         // (docs/reference/maintenance.md#remove-a-node-from-the-cluster).
         if (is_removed(job, replica) || has_successor(job, replica) || m.leaving) return;
         if (is_released(job, replica)) {
             // A larger successor may have to wait
             // (docs/reference/priorities.md#updates-and-drains-beside-a-backlog).
-            if (job.most_cpus() <= cpus_of(found->second) && !job.file.volume.empty())
+            if (job.most_cpus() <= cpus_of(*replica.container) && !job.file.volume.empty())
                 gaps_.push_back(stop);
             return;
         }
