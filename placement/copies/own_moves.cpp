@@ -98,9 +98,10 @@ void GroupHolder::cancel_needless_move(CopyStep& step, GroupRecord& group, Progr
 bool GroupHolder::is_turn_to_move(const CopyStep& step, const GroupRecord& group, MoveReason reason,
                                   Progress& progress) {
     const View& view = step.view;
-    if (reason == MoveReason::Stranded)
+    if (reason == MoveReason::Stranded) {
         return progress.stranded.has_held(!SHOAL_MUTANT(StayStranded), step.now,
                                           kMoveStrandedAfter);
+    }
     const Availability& availability = view.facts.at(view.self).availability;
     // A shutdown has a deadline, and stops the member anyway.
     const bool has_time = availability.departure == Departure::None;
