@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <utility>
 
