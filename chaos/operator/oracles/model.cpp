@@ -54,7 +54,9 @@ public:
         for (const auto& [name, since] : waiting_since_) {
             const DeclaredJob& job = declared().job(name);
             if (now() < since + kLossIsNoticedIn || job.file.priority != task.priority) continue;
-            if (!world().replicas(hook_of(name)).empty()) continue;  // It cannot start yet.
+            // A service gets no room while it waits for its hook
+            // (docs/reference/priorities.md#room-follows-the-volume).
+            if (!world().replicas(hook_of(name)).empty()) continue;
             usurpers_[name].emplace(m.host, id);
             if (!world().is_whole() ||
                 !Witnesses{world(), declared(), side, usurpers_}.has_free_room(job, m.host))

@@ -202,12 +202,15 @@ private:
                (job.file.takes_over() && world().departure(host) == Verb::Shutdown);
     }
 
-    // The replicas wait for a lost node (docs/reference/standbys.md#move-a-volume).
+    // The replicas wait for a lost source or target (docs/reference/standbys.md#move-a-volume).
     [[nodiscard]] bool is_gap_excused(const Stop& gap) const {
         const auto& nodes = world().sequence().nodes;
-        const auto& outages = world().outages();
-        const bool has_shut_down = !outages.empty() && outages.back().began >= gap.at;
-        return has_shut_down || disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
+        const Move* move = world().last_move(volume_of(gap.job->file));
+        const auto interrupts_move = [&](const Outage& outage) {
+            return outage.began >= gap.at &&
+                   (outage.host == gap.host || (move != nullptr && outage.host == move->to));
+        };
+        return std::ranges::any_of(world().outages(), interrupts_move) || disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
                gap.job->least_replicas() == 0 || declared().is_broken(*gap.job) ||
                std::ranges::any_of(nodes, &Node::is_older);
     }

@@ -451,7 +451,8 @@ class Routes(DataRouteExamples, ReleaseRouteExamples, RouteTest):
         self.apply(a, name="pair", image="x", replicas=2)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 2, name="pair")
         self.assertTrue(self.ask(a, "GET /v1/nodes/{name}/drain", "a")["replicas"])
-        self.ask(a, "POST /v1/nodes/{name}/drain", "c", body={"deadline_ms": "1h"})
+        self.ask(a, "POST /v1/nodes/{name}/drain", "c", body={"deadline_ms": "1h", "volumes": True})
+        self.settles(a, "GET /v1/nodes/{name}/drain", lambda drain: drain.get("drain_volumes"), name="c")
         for node in (b, c):
             self.ask(a, "POST /v1/nodes/{name}/uncordon", node.name, body={})
         self.settles(a, "GET /v1/rebalance", lambda plan: plan["moves"], query="?jobs=pair")
