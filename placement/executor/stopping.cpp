@@ -151,6 +151,7 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
         return StopReason::Superseded;
     }
     bool wanted_stands = false;
+    Instant superseded_at = kNever;
     for (const Held& held : others) {
         if (!stands(held.claim)) continue;
         const bool wanted = is_wanted(held.claim);
@@ -159,7 +160,15 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
         const bool newer = wanted && held.claim.template_gen > ours.template_gen;
         const bool replaces = has_moved(held.claim.replaces, view_.self, promise.epoch) &&
                               may_replace(view_, held.claim, ours);
-        if (newer || replaces) return StopReason::Superseded;
+        if (!newer && !replaces) continue;
+        // After a power cut, a node's claims are out of date until it has listed its containers.
+        const auto peer = view_.peers.find(held.node);
+        superseded_at = std::min(
+            superseded_at, peer == view_.peers.end() ? now : peer->second.since + config_.linger);
+    }
+    if (superseded_at != kNever) {
+        run.yields_at = std::min(run.yields_at, superseded_at);
+        return run.yields_at <= now ? std::optional{StopReason::Superseded} : std::nullopt;
     }
     if (SHOAL_MUTANT(IgnoreWinner)) return std::nullopt;
     // Replicas of the job's present template count before outdated ones, even if those have a

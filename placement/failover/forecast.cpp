@@ -6,6 +6,7 @@
 #include "placement/model/ledger.h"
 #include "placement/rules/batch.h"
 #include "placement/rules/copy_groups.h"
+#include "placement/rules/hooks/hook_data.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/release_rules.h"
@@ -142,9 +143,11 @@ public:
             ++job.lost;
             if (!replace(replacement_of(before_, slot), slot.index, job)) job.fate = Fate::Waits;
         }
-        for (const auto& [turn, slot] : waiting_replicas()) {
-            follow_takeover(*before_.spec(slot.job));
+        for (const auto& [turn, slot] : waiting) {
+            const job::Spec& spec = *before_.spec(slot.job);
+            if (!job::is_hook(spec)) follow_takeover(spec, slot.index);
         }
+        follow_takeovers_with_hooks();
         for (const Stopped& victim : std::exchange(stopped_, {})) {
             replace_victim(victim);
         }
@@ -207,6 +210,7 @@ private:
     // A node keeps its free room for a replica that is queued behind its tasks.
     void keep_room(const SlotId& slot) {
         const job::Spec& spec = *before_.spec(slot.job);
+        if (!job::is_hook(spec) && follow_takeover(spec, slot.index)) return;
         auto nodes = survivors_;
         std::erase_if(nodes, [&](const NodeId& node) {
             return is_bound_elsewhere(before_, spec, {.index = slot.index}, node);
@@ -215,15 +219,36 @@ private:
         if (room && !room->awaited.empty()) occupancy_.take(*room, spec);
     }
 
-    // A hook that waits for room on the lost node runs where its service takes over.
-    void follow_takeover(const job::Spec& hook) {
-        const auto service =
-            job::is_hook(hook) ? jobs_.find(job::service_of_hook(hook)) : jobs_.end();
-        if (service == jobs_.end() || service->second.fate != Fate::TakesOver ||
-            !service->second.to)
-            return;
-        (void)place(hook, {*service->second.to}, Preemption::Any,
-                    loss_.now + service->second.after);
+    // A replica that is not lost, because it waits or is a hook, still takes its room where a
+    // standby takes over the service's volumes. Returns whether one does.
+    bool follow_takeover(const job::Spec& spec, std::uint32_t index) {
+        const job::Spec* service =
+            job::is_hook(spec) ? before_.spec(job::service_of_hook(spec)) : &spec;
+        if (service == nullptr) return false;
+        JobForecast unreported;
+        std::optional<NodeId> standby;
+        const Instant at = await_volumes({before_, after_, loss_, survivors_, occupancy_}, *service,
+                                         index, standby, unreported);
+        if (!standby) return false;
+        if (const auto room = occupancy_.find_room({*standby}, spec, Preemption::Any))
+            occupy(*room, spec, at);
+        return true;
+    }
+
+    // A hook runs where its service takes over if it waits, if it runs on the lost node, or if the
+    // standby lacks its writes.
+    void follow_takeovers_with_hooks() {
+        const auto is_lost = [&](const auto& item) {
+            return item.first.first == loss_.node && is_live(item.second.state);
+        };
+        for (const auto& [name, known] : before_.jobs) {
+            if (!known.spec || !job::is_hook(*known.spec)) continue;
+            const HookData data = judge_hook(before_, *known.spec).data;
+            if (data == HookData::Uncopied || data == HookData::StandbyAbsent ||
+                std::ranges::any_of(before_.claims_at({name, 0}), is_lost) ||
+                !unplaced_slots(before_, *known.spec, loss_.now).empty())
+                follow_takeover(*known.spec, 0);
+        }
     }
 
     // Returns false if the replica waits. All that holds it back is reported, not only the first.
@@ -270,10 +295,9 @@ private:
         JobForecast& job = jobs_[spec.name];
         const auto room = choose_room(spec, nodes, scope, job);
         if (at == kNever || !room) return false;
-        occupancy_.take(*room, spec);
+        occupy(*room, spec, at);
         for (const Occupant& victim : room->victims) {
             job.victims.insert(victim.id.slot.job);
-            count_victim({before_.spec(victim.id.slot.job), room->node, at});
         }
         if (!room->awaited.empty()) {
             ++job.queued;
@@ -287,11 +311,23 @@ private:
         return true;
     }
 
+    void occupy(const RoomFound& room, const job::Spec& spec, Instant at) {
+        occupancy_.take(room, spec);
+        for (const Occupant& victim : room.victims) {
+            count_victim({before_.spec(victim.id.slot.job), room.node, at});
+        }
+    }
+
     void count_victim(const Stopped& victim) {
         if (job::is_batch(*victim.spec)) return;
         JobForecast& job = jobs_[victim.spec->name];
-        if (job.remaining != 0) --job.remaining;
-        ++job.preempted;
+        if (job.remaining == 0 && job.replaced != 0) {
+            // A hook comes last, so its victim may be a replacement.
+            job.queued = std::min(job.queued, --job.replaced);
+        } else {
+            if (job.remaining != 0) --job.remaining;
+            ++job.preempted;
+        }
         stopped_.push_back(victim);
     }
 

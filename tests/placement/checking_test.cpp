@@ -199,6 +199,7 @@ TEST_F(CheckedPromises, GiveNoWayToAReplacementThatIsNotHealthy) {
     (void)lone.runs(spec);
     (void)answers(CheckOutcome::Passed);
     (void)lone.meets(kAnn);
+    (void)lone.waits(seconds{5});  // The claims of a node that has just appeared are in doubt.
     spec.template_gen = 2;
     (void)lone.learns(spec, 2);
     for (const auto state : {ClaimState::Starting, ClaimState::Unhealthy}) {

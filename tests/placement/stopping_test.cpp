@@ -13,6 +13,7 @@ struct Stopping : testing::Test {
     Stopping() {
         (void)lone.starts();
         (void)lone.meets(kAnn);
+        (void)lone.waits(seconds{5});  // The claims of a node that has just appeared are in doubt.
         (void)lone.learns(job());
         (void)lone.runs(job(), 0, 5);
     }
@@ -47,6 +48,20 @@ TEST_F(Stopping, FollowsAHealthyReplicaOfANewerTemplate) {
     EXPECT_EQ(reason(lone.sees(kAnn, claim_of(job(1, 2), 0, 6, ClaimState::Starting))),
               std::nullopt);
     EXPECT_EQ(reason(lone.sees(kAnn, claim_of(job(1, 2), 0, 6))), StopReason::Superseded);
+}
+
+TEST_F(Stopping, WaitsUntilAReturningNodeHasCheckedItsSuccessor) {
+    (void)lone.sees(kSelf, claim_of(job(), 0, 5));
+    (void)lone.learns(job(1, 2), 2);
+    for (const bool still_runs : {false, true}) {
+        (void)lone.meets(kAnn, Standing::Unreachable);
+        (void)lone.sees(kAnn, claim_of(job(1, 2), 0, 6));
+        EXPECT_EQ(reason(lone.meets(kAnn)), std::nullopt);
+        EXPECT_EQ(reason(lone.waits(seconds{4})), std::nullopt);
+        if (!still_runs) (void)lone.sees(kAnn, claim_of(job(1, 2), 0, 6, ClaimState::Awarded));
+        EXPECT_EQ(reason(lone.waits(seconds{1})),
+                  still_runs ? std::optional{StopReason::Superseded} : std::nullopt);
+    }
 }
 
 TEST_F(Stopping, FollowsANewerTemplateThatHasDoneItsWork) {

@@ -14,7 +14,7 @@ public:
     void before(const Action& action) override {
         expected_.clear();
         if (action.verb != Verb::PowerOff || world().members().size() < 2 ||
-            !declared().is_resting() || !are_standbys_updated())
+            !declared().is_resting() || !are_volumes_settled())
             return;
         lost_ = action.node;
         cut_at_ = now();
@@ -57,12 +57,13 @@ public:
 
 private:
     // The forecast holds only then (docs/guarantees.md#data).
-    [[nodiscard]] bool are_standbys_updated() const {
+    [[nodiscard]] bool are_volumes_settled() const {
+        const auto is_updated = [&](const Round& round) {
+            return round.instance == world().machine(round.host).instance;
+        };
         return std::ranges::all_of(declared().jobs(), [&](const DeclaredJob& job) {
-            return std::ranges::all_of(
-                world().standbys(volume_of(job.file)), [&](const Round& round) {
-                    return round.instance == world().machine(round.host).instance;
-                });
+            return world().active_move(volume_of(job.file)) == nullptr &&
+                   std::ranges::all_of(world().standbys(volume_of(job.file)), is_updated);
         });
     }
 
@@ -74,15 +75,16 @@ private:
         return std::chrono::seconds{seconds};
     }
 
-    // The forecast cannot know whether tasks will end
+    // A replica waits for an unknown time behind endless tasks, or a backlog of a higher priority
     // (docs/reference/commands.md#shoal-doctor---failover).
     [[nodiscard]] std::int64_t surplus(const DeclaredJob& job, const Prediction& prediction) const {
-        const bool has_endless_tasks =
-            std::ranges::any_of(declared().jobs(), [](const DeclaredJob& other) {
-                return other.file.is_batch() && other.file.task_seconds == 0;
+        const bool may_wait_long =
+            std::ranges::any_of(declared().jobs(), [&](const DeclaredJob& other) {
+                return other.file.is_batch() &&
+                       (other.file.task_seconds == 0 || other.file.priority > job.file.priority);
             });
-        const auto promised = prediction.remaining + prediction.replaced -
-                              (has_endless_tasks ? prediction.queued : 0);
+        const auto promised =
+            prediction.remaining + prediction.replaced - (may_wait_long ? prediction.queued : 0);
         return std::ssize(world().replicas(job.file.name)) -
                std::min(promised, job.least_replicas());
     }

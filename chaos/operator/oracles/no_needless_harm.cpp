@@ -54,6 +54,7 @@ public:
     void container_runs(Instant /*now*/, const Machine& m,
                         const placement::ContainerId& id) override {
         last_ran_[id.slot][m.host] = now();
+        first_ran_.try_emplace({m.host, id}, now());
     }
 
     void every_second() override {
@@ -87,6 +88,7 @@ private:
     };
 
     void judge(const Machine& m, const agent::StopContainer& request) {
+        const auto first_run = first_ran_.extract({m.host, request.id});
         const auto found = m.containers.find(request.id);
         const DeclaredJob& job = declared().job(request.id.slot.job);
         if (found == m.containers.end() || is_hook(request.id.slot.job) || job.file.is_batch() ||
@@ -103,6 +105,9 @@ private:
             // The preemptor may be a job whose removal the node has not heard of yet.
             if (!declared().is_all_known({m.host})) return;
         }
+        // A node that was off during the removal may have started the container again.
+        if (was_removed_since(job, replica, first_run ? first_run.mapped() : found->second.up_at))
+            return;
         demand_licence(m, replica, stop);
     }
 
@@ -123,7 +128,7 @@ private:
         }
         const bool moves =
             may_move(job, m.host) && world().active_move(volume_of(job.file)) != nullptr;
-        (moves || has_run_at(replica, restored_, job.file.name) ? gaps_ : stops_).push_back(stop);
+        (moves || has_run_at_restore(job, replica) ? gaps_ : stops_).push_back(stop);
     }
 
     // The only replica of a service is a victim only after the tasks of its priority
@@ -140,17 +145,21 @@ private:
             fail(stop.text + ", although the room of tasks would have been enough");
     }
 
-    // Whether the replica ran when the command with that key was given.
-    static bool has_run_at(const Replica& replica, const auto& times, const auto& key) {
-        const auto found = times.find(key);
-        return found != times.end() && replica.container->up_at <= found->second + kLicenceLingers;
+    [[nodiscard]] bool has_run_at_restore(const DeclaredJob& job, const Replica& replica) const {
+        const auto found = restored_.find(job.file.name);
+        return found != restored_.end() &&
+               replica.container->up_at <= found->second + kLicenceLingers;
     }
 
     // A node acts on the last command that it has heard of (docs/guides/writes.md#conflicts).
     [[nodiscard]] bool is_removed(const DeclaredJob& job, const Replica& replica) const {
         return !declared().is_known(job, replica.host) ||
-               replica.slot.index >= job.least_replicas() ||
-               has_run_at(replica, job.removed, replica.slot.index);
+               replica.slot.index >= job.least_replicas();
+    }
+
+    static bool was_removed_since(const DeclaredJob& job, const Replica& replica, Instant since) {
+        const auto found = job.removed.find(replica.slot.index);
+        return found != job.removed.end() && since <= found->second + kLicenceLingers;
     }
 
     // An update or its rollback replaces it (docs/reference/releases.md#how-an-update-runs).
@@ -210,7 +219,8 @@ private:
             return outage.began >= gap.at &&
                    (outage.host == gap.host || (move != nullptr && outage.host == move->to));
         };
-        return std::ranges::any_of(world().outages(), interrupts_move) || disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
+        return std::ranges::any_of(world().outages(), interrupts_move) ||
+               disturbed_ + 10s >= gap.at || gap.job->changed >= gap.at ||
                gap.job->least_replicas() == 0 || declared().is_broken(*gap.job) ||
                std::ranges::any_of(nodes, &Node::is_older);
     }
@@ -228,6 +238,7 @@ private:
     std::map<std::string, Instant> restored_;   // by job
     std::map<std::string, Instant> requested_;  // the last move, by job
     std::map<placement::SlotId, std::map<Host, Instant>> last_ran_;
+    std::map<std::pair<Host, placement::ContainerId>, Instant> first_ran_;
     Instant disturbed_{};
 };
 

@@ -30,6 +30,13 @@ public:
         if (!demands_.empty()) note_demand();
     }
 
+    void stepped(Instant /*now*/, const Machine& m, const agent::Input& input,
+                 const agent::Effects& /*effects*/) override {
+        const auto* reported = std::get_if<agent::RuntimeReported>(&input);
+        if (reported != nullptr && reported->report.state == placement::ContainerState::Exited)
+            last_exit_[m.host] = now();
+    }
+
     void every_second() override {
         constexpr Duration kStartTime = 3s;
         if (departs() && !world().departure(event_.node))
@@ -80,12 +87,20 @@ private:
                                        now() - round.began < 2min &&
                                        declared().is_open(round.host) &&
                                        may_run_on(world(), job, round.host);
-                const bool has_room = is_usable && spare_room(job, round.host) >= job.most_cpus();
+                const bool has_room = is_usable && !is_between_tasks(round.host) &&
+                                      spare_room(job, round.host) >= job.most_cpus();
                 if (has_room || (is_usable && event_.verb == Verb::Leave))
                     out.push_back({&job, round.host, has_room});
             }
         }
         return out;
+    }
+
+    // The room of a task that has just ended may be promised to the next one already, and the line
+    // stops no replica (docs/reference/priorities.md#the-waiting-line).
+    [[nodiscard]] bool is_between_tasks(Host host) const {
+        const auto found = last_exit_.find(host);
+        return found != last_exit_.end() && now() < found->second + 1s;
     }
 
     // `drain --volumes` can use any node, as if each had a standby
@@ -145,6 +160,7 @@ private:
     Action event_;
     std::vector<Demand> planned_;
     std::vector<Demand> demands_;
+    std::map<Host, Instant> last_exit_;
     Instant deadline_{};
 };
 

@@ -11,6 +11,7 @@ struct ReplicaCallers : testing::Test {
     void SetUp() override {
         (void)node.starts();
         (void)node.meets(kAnn);
+        (void)node.waits(seconds{5});  // The claims of a node that has just appeared are in doubt.
     }
 
     Effects replaces_registered() {

@@ -14,6 +14,7 @@ struct ReplicaInRelease : testing::Test {
                                    .template_hash = good.template_hash};
         (void)node.starts();
         (void)node.meets(kAnn);
+        (void)node.waits(seconds{5});  // The claims of a node that has just appeared are in doubt.
     }
 
     // A replica of the new template that runs beside the old one on another node.
