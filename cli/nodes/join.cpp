@@ -151,10 +151,27 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
     }
 }
 
+// A node knows no way to the others until it has set up its own network.
+bool is_network_starting(Context& context) {
+    const auto nodes = fetch_nodes(context.client).value_or(std::vector<ClusterNode>{});
+    const auto has_no_way = [](const ClusterNode& node) {
+        return !node.self && node.routes && api::is_present(node.standing) && node.way.empty();
+    };
+    const auto own = std::ranges::find_if(nodes, &ClusterNode::self);
+    return own != nodes.end() && own->routes && std::ranges::any_of(nodes, has_no_way);
+}
+
 void await_tunnel(Context& context, const Status& status) {
     if (status.runtime != "containerd") return;
     const auto deadline = context.world.now() + kTunnelWait;
     const auto is_cut_off = [](const api::LinkTo& link) { return link.way == "none"; };
+    while (is_network_starting(context)) {
+        if (context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
+            return warn(context,
+                        "this node has not set up its container network yet; 'shoal node "
+                        "reachability' checks the tunnel");
+        }
+    }
     for (;;) {
         const auto links = context.client.call(api::kListLinks, {"check the tunnel"});
         if (!links || std::ranges::none_of(links->links, is_cut_off)) return;

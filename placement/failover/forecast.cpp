@@ -114,11 +114,23 @@ bool is_forecast(const job::Spec* spec) {
            (!job::is_batch(*spec) || (is_plain_batch(*spec) && !is_never_repeated(*spec)));
 }
 
+// The fullest node wins a bid, unless the bid of another job takes its room at that moment.
+enum class Packing : std::uint8_t { Fullest, Emptiest };
+
+std::int64_t change_of_replicas(const std::map<std::string, JobForecast>& jobs) {
+    std::int64_t out = 0;
+    for (const auto& [name, job] : jobs) {
+        out += std::int64_t{job.replaced} - job.lost - job.preempted;
+    }
+    return out;
+}
+
 class Forecaster {
 public:
-    Forecaster(const View& view, const NodeLoss& loss)
+    Forecaster(const View& view, const NodeLoss& loss, Packing packing)
         : before_(view),
           loss_(loss),
+          packing_(packing),
           after_(view_after(view, loss)),
           occupancy_(view),
           braked_until_(end_of_braking(after_, loss.now)) {
@@ -343,12 +355,14 @@ private:
         return std::nullopt;
     }
 
-    // As with bids, a job's replicas spread out, and otherwise the fullest node wins. If all
+    // As with bids, a job's replicas spread out, and otherwise the packing decides. If all
     // decline, the advice is about the node that needs the fewest changes.
     std::optional<RoomFound> choose_room(const job::Spec& spec, std::vector<NodeId> nodes,
                                          Preemption scope, JobForecast& job) const {
         std::ranges::sort(nodes, {}, [&](const NodeId& node) {
-            return std::tuple{occupancy_.replicas(node, spec.name), ~occupancy_.load(node), node};
+            const auto load = occupancy_.load(node);
+            return std::tuple{occupancy_.replicas(node, spec.name),
+                              packing_ == Packing::Fullest ? ~load : load, node};
         });
         auto able = nodes;
         std::erase_if(
@@ -382,6 +396,7 @@ private:
 
     const View& before_;
     const NodeLoss& loss_;
+    Packing packing_;
     CoordinatorConfig config_{};
     View after_;
     Occupancy occupancy_;  // It includes the replacements so far.
@@ -394,7 +409,11 @@ private:
 }  // namespace
 
 std::map<std::string, JobForecast> forecast_loss(const View& view, const NodeLoss& loss) {
-    return Forecaster{view, loss}.forecast();
+    auto likely = Forecaster{view, loss, Packing::Fullest}.forecast();
+    if (likely.size() < 2) return likely;
+    auto possible = Forecaster{view, loss, Packing::Emptiest}.forecast();
+    if (change_of_replicas(possible) < change_of_replicas(likely)) return possible;
+    return likely;
 }
 
 }  // namespace shoal::placement

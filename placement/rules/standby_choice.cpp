@@ -4,12 +4,16 @@
 #include "node/base/level.h"
 #include "node/base/rendezvous.h"
 #include "placement/model/image_group.h"
+#include "placement/model/ledger.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
+#include "placement/rules/occupancy.h"
 #include "placement/rules/ordered_start.h"
+#include "placement/rules/room/group_room.h"
 #include "placement/rules/room/kept_copies.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 namespace shoal::placement {
@@ -32,14 +36,26 @@ std::map<NodeId, int> pods_by_node(const View& view, const std::string& job) {
     return out;
 }
 
-}  // namespace
+// The replicas would not fit on these nodes without preemption, even after their tasks have ended.
+std::set<NodeId> nodes_without_room(const View& view, const GroupRecord& group) {
+    Resources need;
+    for (const GroupReplica& replica : replicas_needing_room(view, ids_of(group.volumes))) {
+        need = sum_of(need, reserved(*replica.spec));
+    }
+    const Occupancy occupancy{view};
+    std::set<NodeId> out;
+    for (const auto& [node, facts] : view.facts) {
+        if (occupancy.lasting_load(node, need) > kFullLoad) out.insert(node);
+    }
+    return out;
+}
 
 // Some programs' files depend on the architecture. Members of a
 // clustered application stay apart even at the price of a full copy, except during a shutdown,
 // which has a deadline. Then come nodes with a copy, those whose disks are not full of kept
-// copies, and those in another zone.
-std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
-                                    const GroupRecord& group) {
+// copies, those in another zone, and those that are not `full`.
+std::vector<NodeId> rank_nodes(const View& view, const NodeId& holder, const GroupRecord& group,
+                               const std::set<NodeId>& full) {
     const auto own = view.facts.find(holder);
     const bool is_known = own != view.facts.end();
     const auto key = to_string(group.volumes.front().id);
@@ -50,7 +66,8 @@ std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
     GroupCounts members{view};
     members.add_group_of(user);
     auto pods = pods_by_node(view, user);
-    std::vector<std::tuple<bool, int, bool, bool, bool, bool, Crowding, std::uint64_t, NodeId>>
+    std::vector<
+        std::tuple<bool, int, bool, bool, bool, bool, bool, Crowding, std::uint64_t, NodeId>>
         ranked;
     for (const auto& [node, facts] : view.facts) {
         if (node == holder || has_departed(view, node)) continue;
@@ -60,13 +77,20 @@ std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
         const Crowding crowding = members.crowding(node, user);
         const int peers = pods[node] + (has_role ? crowding.of_role : 0);
         ranked.emplace_back(is_foreign && lacks_copy, has_time ? peers : 0, lacks_copy, is_foreign,
-                            is_crowded_by_kept_copies(view, node, nullptr), shares_zone, crowding,
-                            rendezvous_score(key, node), node);
+                            is_crowded_by_kept_copies(view, node, nullptr), shares_zone,
+                            full.contains(node), crowding, rendezvous_score(key, node), node);
     }
     std::sort(ranked.begin(), ranked.end());
     std::vector<NodeId> out(ranked.size());
     std::ranges::transform(ranked, out.begin(), [](auto& item) { return std::get<NodeId>(item); });
     return out;
+}
+
+}  // namespace
+
+std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
+                                    const GroupRecord& group) {
+    return rank_nodes(view, holder, group, {});
 }
 
 Result<NodeId> first_without(const View& view, const std::vector<NodeId>& nodes,
@@ -92,6 +116,17 @@ std::string standby_obstacle(const View& view, const GroupRecord& group, const N
     const NodeFacts& facts = view.facts.at(node);
     if (!facts.availability.is_open()) return closed_reason(facts);
     return is_standby_of(group, node) ? "is a standby already" : "";
+}
+
+Result<NodeId> next_standby(const View& view, const GroupRecord& group) {
+    const auto first = [&](const std::set<NodeId>& full) {
+        return first_without(
+            view, rank_nodes(view, view.self, group, full),
+            [&](const NodeId& node) { return standby_obstacle(view, group, node); });
+    };
+    // A shortage is checked at every step, so room is counted only if some node qualifies.
+    return first({}).and_then(
+        [&](const NodeId&) { return first(nodes_without_room(view, group)); });
 }
 
 bool remains_standby(const View& view, Instant now, const GroupRecord& group, const NodeId& node) {
@@ -143,9 +178,7 @@ void choose_standbys(const View& view, Instant now, const std::optional<NodeId>&
                   [&](const NodeId& node) { return !remains_standby(view, now, group, node); });
     group.shortage.clear();
     while (good.size() < group.options.copies) {
-        const auto next =
-            first_without(view, rank_copy_nodes(view, view.self, group),
-                          [&](const NodeId& node) { return standby_obstacle(view, group, node); });
+        const auto next = next_standby(view, group);
         if (!next) {
             group.shortage = next.error().detail;
             return;

@@ -305,6 +305,20 @@ TEST_F(CopyGroups, ReplicasTieVolumesTransitivelyButNotAcrossIndexes) {
     EXPECT_EQ(show_volumes(group_around(view, kSelf, {"a", 0})), "a.0, b.0, c.0");
 }
 
+TEST_F(CopyGroups, ANewStandbyPrefersANodeWithRoom) {
+    const auto db = job_with_standby("db", {"a"});
+    add(db);
+    view.facts[kBob].zone = view.facts[kAnn].zone;
+    for (const auto& [full, empty] : {std::pair{kAnn, kBob}, std::pair{kBob, kAnn}}) {
+        auto large = claim_of(job(1, 1, "web"), 0, 1);
+        large.need = view.facts[full].capacity;
+        view.see(ClaimSeen{empty, large.slot, 1, std::nullopt});
+        view.see(ClaimSeen{full, large.slot, 1, large});
+        group.standbys.clear();
+        EXPECT_EQ(standbys_after({}), std::vector{empty});
+    }
+}
+
 TEST_F(CopyGroups, AMemberAvoidsTheNodeOfAnotherMemberEvenIfItsStandbyIsThere) {
     const auto other = job_with_standby("kv/db2", {"b"});
     add(job_with_standby("kv/db1", {"a"}));
