@@ -181,6 +181,10 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
     const bool has_lost = best && !is_ours(*best);
     const bool is_stale = mounts_stale_copy(view_, volumes_, promise.spec, promise.slot.index);
     const auto reason = reason_to_yield(has_lost, is_stale);
+    // A node that boots takes all members for present, although the winner's may be off.
+    const auto rival = has_lost && !is_stale ? view_.peers.find(best->node) : view_.peers.end();
+    if (rival != view_.peers.end() && rival->second.standing == Standing::Suspect)
+        run.yields_at = kNever;
     run.yields_at = reason ? std::min(run.yields_at, now + config_.linger) : kNever;
     return run.yields_at <= now ? reason : std::nullopt;
 }
