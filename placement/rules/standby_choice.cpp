@@ -5,6 +5,7 @@
 #include "node/base/rendezvous.h"
 #include "placement/model/image_group.h"
 #include "placement/model/ledger.h"
+#include "placement/model/room.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/cordon.h"
 #include "placement/rules/occupancy.h"
